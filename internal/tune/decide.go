@@ -118,11 +118,11 @@ func (j *judge) decide() (*Report, error) {
 	}
 	if best != j.now {
 		r.Reason = j.whyChange(&all[best], &all[j.now])
-		return r, nil
+	} else {
+		r.Questions = append(r.Questions, j.questions()...)
+		r.Reason = j.whyKeep(&all[best], r.Questions)
 	}
-	r.Questions = append(r.Questions, j.questions()...)
-	r.Reason = j.whyKeep(&all[best], r.Questions)
-	if j.goal == nil && j.diagnosis.measured > 2/daysIn["month"] && !j.diagnosis.contradicted {
+	if j.goal == nil && min(j.diagnosis.measured, all[best].Elections.Value) > 2/daysIn["month"] && !j.diagnosis.contradicted {
 		r.Questions = slices.Insert(r.Questions, 0, Question{Flag: "--max-elections",
 			Text: "If the elections themselves are your problem, add a goal such as --max-elections 2/month. tune then chooses a longer timeout."})
 	}

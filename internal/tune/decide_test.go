@@ -109,7 +109,7 @@ func TestMetricsGiveTheRatesAndTheCause(t *testing.T) {
 	r := advise(t, "fsync @etcd-metrics.txt")
 	mustContain(t, r.Inputs, "60 fsyncs per second", "86 changes of the leader in 14 days")
 	mustContain(t, r.Diagnosis.Text, "6.1/day", "cause is the disk")
-	if !r.Recommended().Present || !r.asksFor("--max-elections") {
+	if r.shortens() || !r.asksFor("--max-elections") {
 		t.Errorf("without a goal: %s", r.Reason)
 	}
 	r = advise(t, "fsync @etcd-metrics.txt max-elections 2/month")
