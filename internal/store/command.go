@@ -34,10 +34,11 @@ func Command(d *results.Data) string {
 	program := "raftzab"
 	for _, c := range d.Manifest.Cells {
 		if c.Own != nil && c.Own.Program != "" { // raftzab itself lacks the system
-			program, _, _ = strings.Cut(c.Own.Program, " ")
+			name, _, _ := strings.Cut(c.Own.Program, " ")
+			program = "./" + filepath.Base(name) // a stored name must not choose a program in PATH
 		}
 	}
-	words := []string{escape.Shell(filepath.Base(program)), "run", escape.ShellPath(ScenarioFile(d))}
+	words := []string{escape.Shell(program), "run", escape.ShellPath(ScenarioFile(d))}
 	for _, flag := range d.Manifest.Flags {
 		name, value, _ := strings.Cut(flag, " ")
 		if slices.Contains(recordedFlags, name) {

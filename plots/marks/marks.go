@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/BurntSushi/toml"
 
@@ -204,7 +205,7 @@ type file struct {
 
 // renderFigure returns the files of a figure. It returns nil if there are no data for the figure.
 func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file, err error) {
-	if !owned.IsName(f.Name) {
+	if !owned.IsName(f.Name) || strings.ContainsFunc(f.Name, unicode.IsControl) {
 		return nil, errors.New("its name is a path; write letters, digits and hyphens")
 	}
 	d, text, table, err := r.buildFigure(s, f)
