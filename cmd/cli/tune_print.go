@@ -37,7 +37,7 @@ func printAdvice(out io.Writer, r *tune.Report) {
 	advice := "Keep the timeout of " + formatSeconds(present.TimeoutMS/1000)
 	figures := func(header string, o *tune.Outcome) column {
 		return column{header: header, texts: []string{formatSeconds(o.FailoverMS.Value / 1000),
-			fmt.Sprintf("%s (at worst %s)", tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections)), formatSeconds(o.Downtime.Value)}}
+			fmt.Sprintf("%s (at worst %s)", tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections)), formatDowntime(r, o)}}
 	}
 	columns := []column{{header: "predicted", texts: []string{"failover after a silent failure", "unnecessary elections", "downtime a year"}},
 		figures("now", present)}
@@ -47,6 +47,9 @@ func printAdvice(out io.Writer, r *tune.Report) {
 	}
 	fmt.Fprintln(out)
 	printHanging(out, "", advice+": "+r.Reason+".")
+	if r.Diagnosis.Text != "" {
+		printHanging(out, "", r.Diagnosis.Text)
+	}
 	fmt.Fprintln(out)
 	printColumns(out, columns)
 	if r.Live != nil {
@@ -61,9 +64,6 @@ func printAdvice(out io.Writer, r *tune.Report) {
 	}
 	fmt.Fprintln(out)
 	printColumns(out, causes)
-	if r.Diagnosis.Text != "" {
-		printHanging(out, "", r.Diagnosis.Text)
-	}
 	fmt.Fprintln(out)
 }
 
@@ -81,7 +81,7 @@ func printTuneInputs(out io.Writer, r *tune.Report, assumed bool, title string) 
 // printSteps prints what the user can do next, and the notes on it.
 func printSteps(out io.Writer, r *tune.Report) {
 	if len(r.Questions) > 0 {
-		fmt.Fprintln(out, "\nWhat would decide:")
+		fmt.Fprintln(out, "\nWhat could change the advice:")
 	}
 	for _, q := range r.Questions {
 		printHanging(out, fmt.Sprintf("  %-18s ", q.Flag), q.Text)
@@ -105,9 +105,9 @@ func printSteps(out io.Writer, r *tune.Report) {
 // printSettings prints a table of all timeouts. An excluded one has no predictions, because they would mislead.
 func printSettings(out io.Writer, r *tune.Report) {
 	columns := []column{{header: "timeout"}, {header: "failover"}, {header: "elections"}, {header: "at worst"},
-		{header: "downtime/year"}, {header: "at worst, vs. now"}, {header: "choice"}}
+		{header: "downtime/year"}, {header: "its worst change"}, {header: "choice"}}
 	for _, o := range r.Settings {
-		change, choice := fmt.Sprintf("%+.0f %%", math.Ceil(100*o.WorstRatio-100)), o.Excluded
+		change, choice := fmt.Sprintf("%+d %%", int(math.Ceil(100*o.WorstRatio-100))), o.Excluded
 		if o.WorstRatio > 10 {
 			change = "over 10 times"
 		}
@@ -117,7 +117,7 @@ func printSettings(out io.Writer, r *tune.Report) {
 			choice = "recommended"
 		}
 		texts := []string{formatSeconds(o.TimeoutMS / 1000), formatSeconds(o.FailoverMS.Value / 1000),
-			tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections), formatSeconds(o.Downtime.Value), change, choice}
+			tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections), formatDowntime(r, &o), change, choice}
 		if o.Excluded != "" {
 			clear(texts[2:6])
 		}
@@ -154,13 +154,19 @@ func formatCheck(c *tune.Check) string {
 
 // formatSeconds formats a time in the unit that suits it.
 func formatSeconds(s float64) string {
-	switch {
-	case s >= 3*3600:
-		return tune.FormatNumber(s/3600) + " h"
-	case s >= 180:
-		return tune.FormatNumber(s/60) + " min"
-	case s >= 1:
+	if s >= 1 {
 		return tune.FormatNumber(s) + " s"
 	}
 	return fmt.Sprintf("%.0f ms", 1000*s)
+}
+
+// formatDowntime formats the downtime of a setting. All settings have the unit that suits the recommended one.
+func formatDowntime(r *tune.Report, o *tune.Outcome) string {
+	switch usual := r.Recommended().Downtime.Value; {
+	case usual >= 3*3600:
+		return tune.FormatNumber(o.Downtime.Value/3600) + " h"
+	case usual >= 180:
+		return tune.FormatNumber(o.Downtime.Value/60) + " min"
+	}
+	return tune.FormatNumber(o.Downtime.Value) + " s"
 }

@@ -45,9 +45,9 @@ func (j *job) logEmpty(scenarios []*scenario.Scenario) {
 
 // logCurrent says that the given scenarios do not run, because their results are current.
 func (j *job) logCurrent(current []*scenario.Scenario) {
-	switch len(current) {
-	case 0:
-	case 1:
+	switch {
+	case current == nil, j.Terse:
+	case len(current) == 1:
 		s := current[0]
 		fmt.Fprintf(j.Log, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, j.dirOf(s))
 	default:
@@ -83,7 +83,7 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 	j.progress.Expect(j.Expected)
 	j.progress.Announce()
 	for _, why := range slices.Sorted(maps.Keys(j.reasons)) {
-		if why != noResults {
+		if why != noResults && !j.Terse {
 			fmt.Fprintf(j.Log, "%s: %s\n", why, strings.Join(j.reasons[why], ", "))
 		}
 	}

@@ -46,6 +46,7 @@ type Config struct {
 	Log      io.Writer // receives progress and warnings; can be nil
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil
+	Terse    bool      // do not log why a scenario runs or is kept; for scenarios that a command has written
 
 	// AfterMain, if not nil, is called when the main scenarios have run and others follow. It receives the number
 	// and the expected time of the others.

@@ -63,6 +63,7 @@ type owner struct {
 var (
 	k3s     = &owner{"the options of k3s or RKE2", "restart its service", setting{timeout: 5000 * ms, heartbeat: 500 * ms}}
 	kubeadm = &owner{file: "kubeadm's ClusterConfiguration", restart: "run kubeadm init phase etcd local --config FILE"}
+	kubelet = &owner{file: "the manifest of the pod", restart: "wait until the kubelet has restarted the pod"}
 )
 
 func (f form) name() string {

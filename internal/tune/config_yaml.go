@@ -68,7 +68,11 @@ func (w *yamlWalker) readDocument(root *yaml.Node) {
 		appended, _ := field(root, "etcd-arg+")
 		w.readArguments(root, k3s, `- "%s=%v"`, cmp.Or(appended.Value, "etcd-arg"))
 	default:
+		first := len(w.options)
 		w.walk(root, true)
+		for i := first; i < len(w.options) && textOf(root, "kind") == "Pod"; i++ {
+			w.options[i].owner = kubelet
+		}
 	}
 }
 

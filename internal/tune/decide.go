@@ -73,7 +73,7 @@ func (j *judge) objection(i int) string {
 	case i < j.now && j.diagnosis.unexplained():
 		return "cause unknown"
 	case i < j.now && j.gaps != nil:
-		return "stalls unknown"
+		return "record incomplete"
 	}
 	return ""
 }
@@ -157,7 +157,7 @@ func (j *judge) whyKeep(present *Outcome, questions []Question) string {
 	case j.goal != nil && j.missesGoal():
 		return "no timeout is sure to meet your goal; remove the cause, or allow as many elections as a row of the table has at worst"
 	case flags != nil:
-		return "whether another one is better depends on inputs that tune lacks (" + strings.Join(flags, ", ") + ")"
+		return "whether another one is better depends on " + strings.Join(flags, ", ")
 	}
 	return "no other timeout is clearly better"
 }
@@ -194,6 +194,10 @@ func (j *judge) questions() (all []Question) {
 		if j.now > 0 {
 			add(q, "A shorter timeout needs this measurement.")
 		}
+	}
+	if all == nil && j.now > 0 && j.diskBound(j.responses[j.now-1].setting, j.usual())*daysPerYear > 0.1 {
+		add(Question{Flag: "--fsync", Text: "Give the log a faster disk, and measure again."},
+			"With a shorter timeout, slow syncs of two followers at once could cause elections.")
 	}
 	return all
 }

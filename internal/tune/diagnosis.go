@@ -88,6 +88,8 @@ func (c *conditions) diagnose(present *response) (d Diagnosis) {
 		if c.product.logs != "" {
 			d.Text += " In the old leader's log, look before an election for " + c.product.logs + "."
 		}
+	case d.measured > 1.5*max(*d.Observed, failures):
+		comparison += " The prediction is often too high, because it assumes an idle, newly elected leader."
 	}
 	d.Text = strings.TrimSpace(comparison + " " + d.Text)
 	return d

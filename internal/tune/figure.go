@@ -23,7 +23,11 @@ func (r *Report) figure() (map[string][]byte, error) {
 	table := bytes.NewBufferString("timeout_ms,heartbeat_ms,present,recommended,unstable,failover_ms,elections_per_day,elections_low,elections_high," +
 		"downtime_s,downtime_low,downtime_high,most_elections_per_day,worst_ratio\n")
 	for _, o := range r.Settings {
-		t.Points = append(t.Points, marks.TradeOffPoint{Label: formatTime(o.setting.timeout), Elections: o.Elections.Value, MostElections: o.Elections.High,
+		label := formatTime(o.setting.timeout)
+		if o.Excluded != "" {
+			label += "?"
+		}
+		t.Points = append(t.Points, marks.TradeOffPoint{Label: label, Elections: o.Elections.Value, MostElections: o.Elections.High,
 			Failover: o.FailoverMS.Value, Present: o.Present, Recommended: o.Recommended})
 		fmt.Fprintf(table, "%v,%v,%v,%v,%v,%.1f,%.4g,%.4g,%.4g,%.1f,%.1f,%.1f,%.4g,%.4g\n", o.TimeoutMS, o.HeartbeatMS, o.Present, o.Recommended, o.Unstable,
 			o.FailoverMS.Value, o.Elections.Value, o.Elections.Low, o.Elections.High, o.Downtime.Value, o.Downtime.Low, o.Downtime.High, o.MostElections, o.WorstRatio)
@@ -35,6 +39,7 @@ func (r *Report) figure() (map[string][]byte, error) {
 	files[figureName+".csv"] = table.Bytes()
 	files[figureName+".txt"] = fmt.Appendf(nil, "Mean time from a silent failure until a write succeeds, against unnecessary elections. Each point is an election timeout. "+
 		"Inputs have their usual values, and bars end at the 95 %% upper limit. "+
+		"A question mark shows a timeout that tune excludes, because its prediction is not reliable. "+
 		"Rates below %v are drawn at that value. Simulated: %s.\n", FormatNumber(negligible), r.System)
 	return files, nil
 }

@@ -123,6 +123,8 @@ func (c *conditions) slowest(flag string, all []source) source {
 	return newSource(random.NewMeasured(measured.Reference{File: c.copyFile(flag, "slowest.csv", string(table))}.String(), times, counts))
 }
 
+const peerProbes = "etcd_network_peer_round_trip_time_seconds_count"
+
 var etcdVersion = regexp.MustCompile(`etcd_server_version\{.*server_version="(3\.\d+)`)
 
 // readMetrics takes what else a page of /metrics shows: the period of its counts, etcd's version, and the elections.
@@ -130,6 +132,9 @@ var etcdVersion = regexp.MustCompile(`etcd_server_version\{.*server_version="(3\
 func (c *conditions) readMetrics(s *measured.Samples, text string) {
 	if m := etcdVersion.FindStringSubmatch(text); m != nil {
 		c.present.version = m[1]
+	}
+	if peers := len(s.Values[peerProbes]); peers >= c.voters {
+		c.warnf("%s has round trips to %d peers, but tune simulates %d voters; check --servers.", s.File, peers, c.voters)
 	}
 	s.Period = c.uptime(s)
 	changes, days := s.Values["etcd_server_leader_changes_seen_total"], s.Period.Hours()/24
@@ -161,7 +166,7 @@ func (c *conditions) uptime(s *measured.Samples) time.Duration {
 	if info, err := os.Stat(s.File); err == nil {
 		consider(float64(info.ModTime().Unix())-started[0], "the date of the file")
 	}
-	if probes := s.Values["etcd_network_peer_round_trip_time_seconds_count"]; probes != nil { // at least one in 30 s
+	if probes := s.Values[peerProbes]; probes != nil { // at least one in 30 s
 		consider(30*slices.Max(probes), "its count of round trips")
 	}
 	if sign == "" {

@@ -79,12 +79,12 @@ func uncertainPauseRate(shortest time.Duration) uncertainty {
 
 func uncertainPauses(q Question) uncertainty {
 	const factor = 2
-	most := FormatRate(usualPauses.above(time.Second/factor)*float64(day/usualPauseEvery)) + " above 1 s"
-	return uncertainty{q, "unrecorded pauses (%s)", [2]string{"none", most}, func(g *guess, end int) { g.otherPauses = factor * end }}
+	most := FormatRate(usualPauses.above(time.Second/factor)*float64(day/usualPauseEvery))
+	return uncertainty{q, "%s unrecorded pauses above 1 s", [2]string{"0", most}, func(g *guess, end int) { g.otherPauses = factor * end }}
 }
 
 func uncertainDisk(q Question) uncertainty {
-	return uncertainty{q, "unrecorded slow syncs (%s)", [2]string{"none", "1/day above 1 s"}, func(g *guess, end int) { g.diskStalls = end == 1 }}
+	return uncertainty{q, "%s unrecorded syncs above 1 s", [2]string{"0", "1/day"}, func(g *guess, end int) { g.diskStalls = end == 1 }}
 }
 
 // varyRareStalls adds the uncertainty that every record has.

@@ -98,7 +98,7 @@ func (c *conditions) readServers() error {
 		return fmt.Errorf("--%s has %d servers, but %s lists %d, observers included; make them agree", countFlag, count, c.Config, len(votes))
 	case len(votes) == 0 || differs: // members of etcd can join later, so initial-cluster can be out of date
 		if len(votes) > 0 {
-			c.notef("initial-cluster lists %d servers. It is not used, because --%s has %d.", len(votes), countFlag, count)
+			c.notef("The size of initial-cluster is %d. It is not used, because --%s has %d.", len(votes), countFlag, count)
 		}
 		votes, flag = slices.Repeat([]bool{true}, min(max(count, 0), maxVoters+1)), countFlag
 	}
@@ -114,7 +114,7 @@ func (c *conditions) readServers() error {
 	case c.voters > maxVoters:
 		return fmt.Errorf("--%s: tune simulates at most %d voters; use a scenario for more", flag, maxVoters)
 	case c.voters < 3 && flag == "config" && !c.product.isZab():
-		return errors.New("--config: initial-cluster has fewer than 3 voters, but it lacks the members that joined later; add for instance --servers 3")
+		return errors.New("--config: initial-cluster has fewer than 3 voters; if members joined later, write the present size, for instance --servers 3")
 	case c.voters < 3:
 		return fmt.Errorf("--%s: with fewer than 3 voters no timeout helps, because no majority remains when the leader fails; name 3 or more servers", flag)
 	case c.voters%2 == 0:

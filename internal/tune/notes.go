@@ -22,7 +22,8 @@ func (c *conditions) guidance(s setting) (notes []string) {
 		}
 		local := trip <= 10*ms && s.heartbeat == standard.heartbeat // the guide accepts the default in a local network
 		if !local && (s.heartbeat < trip/2 || s.heartbeat > trip*3/2) {
-			add("The heartbeat departs from etcd's guide (%s), which suggests 0.5 to 1.5 round trips, here %s to %s.",
+			add("The heartbeat departs from etcd's guide (%s), which suggests 0.5 to 1.5 round trips, here %s to %s. "+
+				"tune changes the heartbeat only to keep 10 to 50 heartbeats per timeout.",
 				etcdGuide, formatTime(trip/2), formatTime(trip*3/2))
 		}
 		if !c.present.preVote {

@@ -28,7 +28,7 @@ const recordCommand = `python3 -uc 'import time, timeit; [print(max(timeit.repea
 
 // askForPauses returns the request for a complete record of pauses.
 func (c *conditions) askForPauses() Question {
-	text := "Record the stalls of a server for a day or more, under the server's own CPU limit. " +
+	text := "Record the stalls of a server, under its own CPU limit. This command runs for a week, but you can stop it after a day. " +
 		"Then add --pauses pauses.txt --pause-every 1m --pauses-complete."
 	if c.product.name == "zookeeper" {
 		text += " Name the log of -Xlog:gc with a second --pauses."
@@ -81,7 +81,7 @@ func (c *conditions) readPauses() error {
 		c.warnf("The record of pauses is not complete without their frequency; add --pause-every.")
 	}
 	c.gaps = append(c.gaps, c.askForPauses())
-	c.vary(uncertainPauses(c.askForPauses()), "pauses that no file shows")
+	c.vary(uncertainPauses(c.askForPauses()), "pauses above 1 s that no file shows")
 	return nil
 }
 
@@ -159,7 +159,7 @@ func (c *conditions) readDisk() error {
 	c.readWrites(whole)
 	if complete := c.addSyncs(whole); !complete || !isMeasured {
 		c.gaps = append(c.gaps, c.askForDisk())
-		c.vary(uncertainDisk(c.askForDisk()), "slow syncs that no file shows")
+		c.vary(uncertainDisk(c.askForDisk()), "syncs above 1 s that no file shows")
 	}
 	return nil
 }
@@ -194,6 +194,7 @@ func (c *conditions) addSyncs(disks []source) (complete bool) {
 		hours := 24 * r.count() / r.perDay(c.usual())
 		if s.samples.Period > 0 {
 			hours = s.samples.Period.Hours()
+			c.derive("fsync", "%s has at least %.0f syncs above the present timeout", s.samples.File, r.count()*r.surelyAbove(c.present.timeout))
 		} else if strings.HasPrefix(s.samples.Format, "fio") { // fio syncs without a break
 			hours = r.count() / capacity / 3600
 		}

@@ -151,7 +151,8 @@ func (c *conditions) run(ctx context.Context, dir string, names ...string) (map[
 	}
 	cells := map[string]*analysis.Cell{}
 	for _, s := range scenarios {
-		dirs, err := runner.Run(ctx, []*scenario.Scenario{s}, runner.Config{Out: dir, Jobs: c.Jobs, Log: c.Log, Expected: time.Duration(s.Minutes * float64(time.Minute))})
+		config := runner.Config{Out: dir, Jobs: c.Jobs, Log: c.Log, Terse: true, Expected: time.Duration(s.Minutes * float64(time.Minute))}
+		dirs, err := runner.Run(ctx, []*scenario.Scenario{s}, config)
 		if err != nil {
 			return nil, err
 		}
