@@ -132,6 +132,9 @@ generated: ## check faults and columns of random scenarios against their traces 
 bugs: ## plant every bug of the zoo and demand that the swarm finds it
 	@$(GO) run ./bench/swarm/bugs
 
+node-bugs: ## plant bugs in copies of the example node, and search three times for each with real processes; 20 minutes
+	@$(TEST) ./cmd/cli -v -timeout 0 -run SwarmFindsTheBugsOfANode -swarm-seeds 1,1001,2001
+
 verify: $(BIN) ## run a sample of the reference results again and compare byte by byte, 3 minutes; raftzab verify --all has all
 	@$(BIN) verify results/reference
 
@@ -210,4 +213,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE

@@ -336,8 +336,8 @@ func (e *Ensemble) handleExit(l *process, err error) {
 	if err != io.EOF {
 		why = err.Error()
 	}
-	if l.release != nil && l.exitReason != "" { // the exit status of a supervisor says nothing
-		e.fail(fmt.Errorf("server %d: %s; its log ends\n%s", n.id, l.exitReason, n.logTail()))
+	if l.release != nil && l.exitReason != "" { // a supervisor names its server, and its exit status says nothing
+		e.fail(fmt.Errorf("%s; its log ends\n%s", l.exitReason, n.logTail()))
 	}
 	if l.exitReason != "" {
 		why += ": " + l.exitReason

@@ -251,8 +251,9 @@ func (n *node) logTail() string {
 	text = text[max(0, len(text)-tailBytes):]
 	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
 	from := max(0, len(lines)-tailLines)
-	for i, conn := range lines {
-		if strings.HasPrefix(conn, "panic: ") || strings.HasPrefix(conn, "fatal error: ") {
+	for i := range lines {
+		_, lines[i] = proctree.CutStamp(lines[i])
+		if strings.HasPrefix(lines[i], "panic: ") || strings.HasPrefix(lines[i], "fatal error: ") {
 			from = i
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/internal/escape"
 	"raftzab/internal/registry"
+	"raftzab/internal/safety"
 	"raftzab/results"
 )
 
@@ -78,6 +79,10 @@ type Cell struct {
 
 	// The field chaos describes the faults that a chaos source may draw. It is set before the first trial.
 	chaos fault.Options
+
+	// These fields pass the Options of the same names to a live worker.
+	recorded   func(*safety.Record)
+	unmeasured bool
 }
 
 // bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers. The

@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/disturbance"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -36,6 +37,7 @@ type liveWorker struct {
 	network           lan.Network
 	servers           liveCluster
 	start             starter
+	dir               string          // has the servers' data and logs
 	used              bool            // whether a trial has run on the servers
 	firstTrial        map[*Cell]int   // number of each cell's first trial since the last boot
 	seesMessages      bool            // whether the servers report the messages that they send
@@ -115,13 +117,12 @@ func (w *liveWorker) reboot() (err error) {
 	if err != nil {
 		return err
 	}
-	var dir string
-	w.servers, dir, err = w.start()
+	w.servers, w.dir, err = w.start()
 	if err != nil {
 		return err
 	}
-	if w.firstTrial == nil {
-		if err := w.measureMachine(dir); err != nil {
+	if w.firstTrial == nil && !w.cell.unmeasured {
+		if err := w.measureMachine(w.dir); err != nil {
 			return err
 		}
 	}
@@ -142,7 +143,7 @@ func (w *liveWorker) prepareServers(trial int) error {
 		}
 		known = false
 	}
-	if !known {
+	if !known && !w.cell.unmeasured {
 		if _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
 			return err
 		}
@@ -186,7 +187,7 @@ func (w *liveWorker) replaceServers() (err error) {
 	if err := w.servers.Close(); err != nil {
 		return err
 	}
-	w.servers, _, err = w.start()
+	w.servers, w.dir, err = w.start()
 	if err != nil {
 		return err
 	}
@@ -215,8 +216,9 @@ func (w *liveWorker) warmUp() error {
 // inject applies faults between two trials.
 func (w *liveWorker) inject(faults []fault.Fault) error {
 	var failed error
-	err := w.between(0, func(Time) {
+	err := w.between(0, func(now Time) {
 		for _, f := range faults {
+			w.handler.recordFault(now, f)
 			failed = errors.Join(failed, w.servers.Inject(f))
 		}
 	})
@@ -254,7 +256,7 @@ func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksu
 	for try := 1; err == nil; try++ {
 		row, err = w.runOnce(trial, probed)
 		reason := rule.Reason(&row)
-		if err != nil || reason == "" || w.ctx.Err() != nil {
+		if err != nil || reason == "" || w.cell.unmeasured || w.ctx.Err() != nil {
 			break
 		}
 		w.cellStats().reason = reason
@@ -293,7 +295,12 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	w.network.Reset()
 	h.hidesMessages = !w.seesMessages
 	h.prepare(w.servers, trial, probed, w.servers.Now())
+	h.record = &safety.Record{Trial: trial, Begin: h.base}
+	defer func() { w.reportRecord(err) }()
 	if err := h.run(w.ctx); err != nil {
+		if h.safety != nil {
+			w.checkHistory() // a server can exit because of a violation
+		}
 		return row, err
 	}
 	after, _ := live.ReadPressure()

@@ -3,52 +3,66 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
 // checkSafety reads the written keys, checks the history of the clients, and fills the row's columns on
-// safety. It runs after all measurements of a trial, when the faults are repaired. A violation is stored in
-// w.violation.
+// safety. It runs after all measurements of a trial, when the faults are repaired.
 func (w *liveWorker) checkSafety(row *results.Trial) error {
 	h, s := &w.handler, &w.cell.Settings
 	if h.safety == nil {
 		return nil
 	}
 	complete, err := w.readLast()
-	result := h.safety.history.Check() // also after an error, because a violation can be its cause
+	result := w.checkHistory() // also after an error, because a violation can be its cause
 	row.CheckedOps = results.Number(result.Ops)
 	switch {
 	case h.safety.history.Full():
 		row.Safety = results.TooLarge
 	case !complete:
 		row.Safety = results.Unanswered
+		h.record.Failure = cmp.Or(h.record.Failure, "the servers did not answer the last reads, although all faults were repaired")
 	default:
 		row.Safety = results.Passed
 	}
 	if s.countsLostWrites() && (row.Safety == results.Passed || result.LostKeys > 0) {
 		row.WritesLost = results.Number(result.LostKeys)
 	}
+	return err
+}
+
+// checkHistory checks the operations of the trial. It stores a violation in w.violation, and in the trial's record.
+func (w *liveWorker) checkHistory() safety.Result {
+	h := &w.handler
+	h.record.Ops = h.safety.history.Ops()
+	result := h.safety.history.Check()
+	h.record.Checked = result.Ops
 	if result.Violation == nil {
-		return err
+		return result
 	}
-	v := &Violation{Cell: w.cell, Probed: h.probed, What: result.Violation.Format(h.base, s.clientName)}
+	v := &Violation{Cell: w.cell, Probed: h.probed, What: result.Violation.Format(h.base, w.names())}
+	if !v.IsMeasured() {
+		h.record.Failure, h.record.Violation = v.What, result.Violation
+	}
 	if h.trial < 0 {
 		if v.IsMeasured() {
-			return err
+			return result
 		}
 		v.What += "\n  This happened in the unmeasured trial that warms up the servers."
 	}
 	if w.violation == nil || !v.IsMeasured() {
 		w.violation = v
 	}
-	return err
+	return result
 }
 
 // takeViolation returns the last violation since its last call, or nil. The violation counts for the given

@@ -47,6 +47,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		}
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
+		cfg.Terms = protocol == "raft"
 		cfg.Summary, cfg.Check = summary, w.guard.check
 		if protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody {
 			w.epochs = make([]protocols.Registers, s.memberCount()+1)

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/faultstate"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 
@@ -98,12 +99,19 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 		h.err = err
 	}
 	h.active.record(f)
+	h.recordFault(now, f)
 	if h.safety != nil {
 		h.safety.retireKeys()
 	}
 	h.failover.onFault(f)
 	if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
 		h.failover.onStepDown(now)
+	}
+}
+
+func (h *trialHandler) recordFault(now Time, f fault.Fault) {
+	if h.record != nil {
+		h.record.Faults = append(h.record.Faults, safety.TimedFault{At: now, Fault: f})
 	}
 }
 

@@ -107,3 +107,17 @@ func TestZabStandsStillIfTheOldLeaderOutranksItsNeighbour(t *testing.T) {
 		t.Error(err, outcomes)
 	}
 }
+
+func TestLeaderFirstGivesTheLeaderTheNumberOne(t *testing.T) {
+	for fault, stayed := range map[string]results.Number{
+		`kind = "crash", target = [1]`: 0, `kind = "crash", target = "node:2"`: 1, `kind = "cut", from = "node:1"`: 0,
+		`kind = "partition", groups = [[1], [2, 3]]`: 0, `kind = "partition", groups = [[1, 2], [3]]`: 1,
+		`kind = "stall", target = [1], down = "2s", up = "1ms", for = "2s"`: 0,
+	} {
+		for _, row := range runFaults(t, "raft", 10, "cluster.leader_first = true", `{at = "2s", `+fault+`}`) {
+			if row.LeaderStayed != stayed {
+				t.Errorf("%s: leader_stayed is %v in trial %d", fault, row.LeaderStayed, row.Trial)
+			}
+		}
+	}
+}

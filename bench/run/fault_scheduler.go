@@ -30,6 +30,8 @@ type faultScheduler struct {
 	// The field roles maps the numbers in a partition's groups to servers. It is nil until assignRoles draws
 	// the mapping.
 	roles []NodeID
+
+	renumber bool // the plans still wait for the swap of cluster.leader_first
 }
 
 // A faultSource produces faults. Next returns when to call Due, or 0 if the source has ended. Due returns one
@@ -48,7 +50,7 @@ type repeatingSource struct {
 // reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
 	s, rng := &c.Settings, fs.timeRand.Start(c.Seed, trial, random.Schedule, 2)
-	fs.cell, fs.trial, fs.roles = c, trial, nil
+	fs.cell, fs.trial, fs.roles, fs.renumber = c, trial, nil, s.Cluster.LeaderFirst
 	fs.resetState(s)
 	fs.targets = targetPicker{s.Cluster.Voters, s.Cluster.Observers, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
 	fs.plans = planSource{&fs.targets, s.Raft.Heartbeat.Time(), fs.plans.plans[:0], fs.plans.events[:0]}
@@ -158,6 +160,10 @@ func (fs *faultScheduler) updateNext() {
 // time of the leader's last heartbeats. At one instant, faults first end, then repeat, and then begin.
 func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, bool) {
 	defer fs.updateNext()
+	if fs.renumber {
+		fs.renumber = false
+		fs.plans.renumber(swap(fault.Leading(fs.targets.voters, v)))
+	}
 	for {
 		if e, ok := fs.plans.dueEvent(now); ok {
 			if e.Late && !fs.state.InForce(e.Owner) {
@@ -193,7 +199,7 @@ func (fs *faultScheduler) beginRepeating(p *pendingPlan, now Time) bool {
 	case fault.Flapping:
 		fs.repeating = append(fs.repeating, repeatingSource{c.newFlapSource(p.owner, fs.trial, now, p.Fault), p.owner})
 	case fault.Stalling:
-		for _, source := range c.newStallSources(p.owner, fs.trial, now) {
+		for _, source := range c.newStallSources(p.owner, fs.trial, now, p.Target) {
 			fs.repeating = append(fs.repeating, repeatingSource{source, p.owner})
 		}
 	default:

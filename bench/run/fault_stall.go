@@ -20,11 +20,11 @@ type stallSource struct {
 
 // newStallSources returns one source per affected server for the scenario's i-th fault. The kind of that
 // fault must be stall.
-func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
+func (c *Cell) newStallSources(i, trial int, at Time, target fault.Target) (all []faultSource) {
 	p := &c.Settings.Faults[i]
-	ids := p.Target.Named()
+	ids := target.Named()
 	for id := range c.Settings.memberCount() {
-		if p.Target.Who == fault.Nobody {
+		if target.Who == fault.Nobody {
 			ids = append(ids, NodeID(id+1))
 		}
 	}

@@ -2,6 +2,7 @@ package run
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"raftzab/bench"
@@ -96,6 +97,14 @@ func (m *safetyMeter) onReply(now Time, r bench.Reply) {
 		r.Version = 0
 	}
 	m.history.Reply(now, &r)
+}
+
+// operations returns the operations of the current trial. A nil meter has none.
+func (m *safetyMeter) operations() iter.Seq[*safety.Op] {
+	if m == nil {
+		return safety.New().Ops()
+	}
+	return m.history.Ops()
 }
 
 // clientName returns the name of the client that uses a session in a live trial.

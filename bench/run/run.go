@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/random"
 	"raftzab/internal/limit"
+	"raftzab/internal/safety"
 	"raftzab/results"
 )
 
@@ -34,6 +35,12 @@ type Options struct {
 	// summed over all trials. Visible is called once, after the last trial. The argument rows is empty if the
 	// cell has no histograms.
 	Visible func(rows []results.Visibility)
+
+	// Recorded, if not nil, receives what happened in each live trial, also in the warm-up and in repeated attempts.
+	Recorded func(*safety.Record)
+
+	// Unmeasured is for live trials of which only the safety matters. They have no warm-up, and are never repeated.
+	Unmeasured bool
 }
 
 // Trials returns the number of the cell's trials that belong to this process.
@@ -129,6 +136,9 @@ func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 		cell.chaos = system.chaosOptions(cell)
 	}
 	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
+	if cell.Mode == Live {
+		cell.recorded, cell.unmeasured = o.Recorded, o.Unmeasured
+	}
 	for i := range o.Trials(cell) {
 		if before := o.Kept[i]; before != nil {
 			r.count(before)

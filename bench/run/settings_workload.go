@@ -58,8 +58,8 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 		Others:  uint32(s.Cluster.Voters) + 1, // sessions of the probes and of the figure16Setup
 		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
-		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)),
-		Keys:    w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: isTrue(w.Monotonic),
+		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay,
+		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: isTrue(w.Monotonic),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 
@@ -28,8 +29,9 @@ type trialHandler struct {
 	failover      failoverMeter
 	cause         causeTracker
 	probes        prober
-	load          *loadMeter   // nil without a workload
-	safety        *safetyMeter // nil unless the trial is live and has probes or a workload
+	load          *loadMeter     // nil without a workload
+	safety        *safetyMeter   // nil unless the trial is live and has probes or a workload
+	record        *safety.Record // nil unless the trial is live
 	requests      requestSender
 	scheduler     faultScheduler
 	figure16      *figure16Setup // nil unless Settings.Staged is true
@@ -288,6 +290,9 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	}
 	h.failover.observe(now, node, &e, h.sys)
 	h.cause.observe(node, &e)
+	if h.record != nil && e.Kind == protocols.Activated {
+		h.record.Leaders = append(h.record.Leaders, safety.NewLeader{At: now, Server: node})
+	}
 	if int(node) <= h.failover.voters {
 		h.availability.observe(now, &e)
 	}

@@ -82,6 +82,7 @@ type Config[M protocols.Message] struct {
 	Witness  bench.Witness           // optional observer of internal steps
 	Trace    func(e *trace.Event)    // optional receiver of trace events
 	KindName func(kind uint8) string // returns the name of a message kind for the trace
+	Terms    bool                    // the trace calls an epoch a term, as Raft does
 }
 
 // A Cluster is a set of simulated nodes and their network.

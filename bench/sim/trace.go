@@ -48,7 +48,7 @@ func (c *Cluster[M]) lossReason(from, to NodeID) string {
 // of event.
 func (c *Cluster[M]) traceEvent(h *host[M], e *protocols.Event) (asked bool) {
 	asked = c.listen&(1<<e.Kind) != 0
-	t := trace.Event{Kind: trace.Replica, Node: h.id, Peer: e.Peer, Type: e.Kind.String(), Epoch: e.Epoch, Position: e.At, Text: describeEvent(e), Quiet: !asked}
+	t := trace.Event{Kind: trace.Replica, Node: h.id, Peer: e.Peer, Type: e.Kind.String(), Epoch: e.Epoch, Position: e.At, Text: c.describeEvent(e), Quiet: !asked}
 	if e.ID != (protocols.RequestID{}) {
 		t.ID = requestID(e.ID)
 	}
@@ -88,10 +88,14 @@ func describeReply(r *bench.Reply) string {
 	return fmt.Sprintf("#%d unknown", r.ID.Seq)
 }
 
-func describeEvent(e *protocols.Event) string {
+func (c *Cluster[M]) describeEvent(e *protocols.Event) string {
+	epoch := "epoch"
+	if c.cfg.Terms {
+		epoch = "term"
+	}
 	switch e.Kind {
 	case protocols.RoleChanged:
-		return fmt.Sprintf("is %v, epoch %d", e.Role, e.Epoch)
+		return fmt.Sprintf("is %v, %s %d", e.Role, epoch, e.Epoch)
 	case protocols.RoundBegan:
 		return fmt.Sprintf("begins round %d", e.Epoch)
 	case protocols.VoteCast:
@@ -101,9 +105,9 @@ func describeEvent(e *protocols.Event) string {
 	case protocols.Elected:
 		return fmt.Sprintf("has won round %d", e.Epoch)
 	case protocols.PhaseEntered:
-		return fmt.Sprintf("enters %v, epoch %d", e.Phase, e.Epoch)
+		return fmt.Sprintf("enters %v, %s %d", e.Phase, epoch, e.Epoch)
 	case protocols.Activated:
-		return fmt.Sprintf("may commit in epoch %d", e.Epoch)
+		return fmt.Sprintf("may commit in %s %d", epoch, e.Epoch)
 	case protocols.SyncChosen:
 		return fmt.Sprintf("brings %d level from %v by %v", e.Peer, e.At, e.Phase)
 	case protocols.WaitRestarted:

@@ -129,7 +129,7 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 			Default: network.Quality{Delay: s.Air.Delay, Loss: s.Air.Loss, Duplicate: s.Air.Duplicate, Reorder: s.Air.Reorder, Bandwidth: s.Air.Bandwidth}},
 		Fsync:   s.Air.Fsync,
 		Images:  s.Images,
-		Witness: w, Trace: emit, KindName: w.kindName,
+		Witness: w, Trace: emit, KindName: w.kindName, Terms: w.rules == check.Raft,
 	}, s.Seed, 0)
 	defer func() {
 		if p := recover(); p != nil {

@@ -44,6 +44,7 @@ type Config struct {
 	Attach    Attach             // servers for read sessions; also the default for Writers
 	Writers   *Attach            // servers for write sessions; used only if Forwards is set
 	Finding   Finding
+	Stay      bool // each client has one server for the whole trial; overrides Attach, Writers and Finding
 	Keys      int
 	Skew      float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
 	ValueSize uint32  // size of a written value in bytes

@@ -351,3 +351,12 @@ func TestASteadyStateAllocatesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsStayAtASilentOrRefusingServer(t *testing.T) {
+	d := newFakeService(t, func(c *Config) { c.Stay, c.Voters, c.Clients, c.Timeout = true, 3, 3, 20*ms })
+	d.strict, d.silent = true, 2
+	d.run(0, 500*ms)
+	if moved := d.count(func(o *Operation) bool { return o.Node != NodeID(o.Client) }); moved > 0 || len(d.ended) < 400 {
+		t.Errorf("%d of %d operations went to another server", moved, len(d.ended))
+	}
+}

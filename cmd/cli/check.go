@@ -100,6 +100,7 @@ type plannedProgram struct {
 	Version []string          `json:"version"`
 	Env     []string          `json:"env"`
 	Peer    string            `json:"peer"`
+	Folder  string            `json:"folder"`
 	Files   map[string]string `json:"files"`
 	shown   []string
 }
@@ -111,7 +112,7 @@ func describePrograms(programs []*declared.Program) []plannedProgram {
 		for _, f := range p.Files {
 			files[f.Name] = f.Text
 		}
-		all = append(all, plannedProgram{p.Name, p.Client, p.Command, nonNilCopy(p.Version), nonNilCopy(p.Env), p.Peer, files, p.Show()})
+		all = append(all, plannedProgram{p.Name, p.Client, p.Command, nonNilCopy(p.Version), nonNilCopy(p.Env), p.Peer, p.Folder, files, p.Show()})
 	}
 	return all
 }

@@ -71,7 +71,7 @@ func TestTemplatesMeasureTheirPrograms(t *testing.T) {
 				for _, set := range append(sets, "warmup=400ms", "fault[0].at=500ms", "probe.interval=100ms") {
 					args = append(args, "--set", set)
 				}
-				wantRun(t, dir, exit.OK, "1 of 1 live trials passed", args...)
+				wantRun(t, dir, exit.OK, "could hardly have shown a violation", args...)
 				return load(t, filepath.Join(dir, "results", "my"))
 			}
 			d := measure("fault[0].target=follower", "observe=1500ms", "workload.clients=3", "workload.rate=30", "workload.reads=0.5", "workload.keys=3", "workload.read_mode=local")
@@ -80,7 +80,7 @@ func TestTemplatesMeasureTheirPrograms(t *testing.T) {
 			}
 			d = measure()
 			row := d.Trials[0]
-			if row.Outcome != results.OK || !(row.OutageMS > 100) || row.LeaderStayed != 0 {
+			if row.Outcome != results.OK || row.Safety != results.Passed || !(row.OutageMS > 100) || row.LeaderStayed != 0 {
 				t.Errorf("the clients saw no failover: %+v", row)
 			}
 			for _, column := range []string{"elect_ms", "rounds", "split_votes", "terms", "best_leader", "messages"} {
@@ -295,7 +295,7 @@ func TestTheSafetyOfAProgramIsChecked(t *testing.T) {
 	dir := writeOneNode(t, "rm -f [0-9]*\n"+shellStore)
 	writeFile(t, filepath.Join(dir, "one.toml"), oneNode+"[probe]\ninterval = \"20ms\"\n[[fault]]\nkind = \"crash\"\ntarget = \"node:1\"\nat = \"400ms\"\nfor = \"50ms\"\n")
 	wantRun(t, dir, exit.Violated, "a write is lost", append(args, "--set", "observe=1s")...)
-	wantRun(t, dir, exit.OK, "which this scenario measures", append(args, "--set", "observe=1s", "--set", `columns=["writes_lost"]`)...)
+	wantRun(t, dir, exit.OK, "saw a lost write", append(args, "--set", "observe=1s", "--set", `columns=["writes_lost"]`)...)
 
 	const staleRead = `*) value=null; if [ -e "$key.read" ]; then read -r value <"$key"; rm "$key.read"; else : >"$key.read"; fi;`
 	dir = writeOneNode(t, strings.Replace(shellStore, `*) value=null; read -r value <"$key";`, staleRead, 1))

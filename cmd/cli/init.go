@@ -53,11 +53,11 @@ Examples:
 			if err := createFiles(name, files); err != nil {
 				return err
 			}
-			flag := ""
+			rest := ""
 			if slices.Contains(templateNames(), from) {
-				flag = " --allow-commands"
+				rest = fmt.Sprintf(" --allow-commands\nto try to break its program: %s swarm %s --allow-commands", registry.Command(), escape.ShellPath(name))
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s%s\n", name, registry.Command(), escape.ShellPath(name), flag)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s%s\n", name, registry.Command(), escape.ShellPath(name), rest)
 			return err
 		},
 	}

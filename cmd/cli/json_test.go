@@ -69,7 +69,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		t.Fatal(err)
 	}
 	documents := map[string]map[string]any{}
-	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml", "--set", "disk.fsync=samples(fsync.csv)"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}} {
+	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml", "--set", "disk.fsync=samples(fsync.csv)"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}, {"swarm", "-n", "2"}} {
 		var document map[string]any
 		runJSON(t, &document, args...)
 		documents[args[0]] = document

@@ -54,7 +54,9 @@ func execute(ctx context.Context, args []string, out, errs io.Writer) int {
 	if err == nil {
 		return exit.OK
 	}
-	fmt.Fprintln(errs, err)
+	if err.Error() != "" {
+		fmt.Fprintln(errs, err)
+	}
 	if !parsed {
 		fmt.Fprintf(errs, "for help: %s --help\n", cmd.CommandPath())
 		return exit.Usage

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +23,7 @@ import (
 	"raftzab/internal/exit"
 	"raftzab/internal/owned"
 	"raftzab/internal/registry"
+	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/spacetime"
 	"raftzab/protocols"
@@ -163,6 +165,9 @@ func eventPrinter(out io.Writer) func(e *trace.Event) {
 
 // replayScenario replays a trial of a scenario.
 func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []string) error {
+	if err := r.refuseLive(cmd, files); err != nil {
+		return err
+	}
 	r.flags.options.Mode = string(run.Sim)
 	if !cmd.Flags().Changed("system") { // fall back to the first system if the scenario lacks the default one
 		if all, err := scenario.Load(files, r.flags.options); err == nil && len(all[0].Cells) > 0 && countCells(all[0].Cells, r.system) == 0 {
@@ -339,4 +344,18 @@ func (r *replayer) replayStory(cmd *cobra.Command, out io.Writer, file string) e
 		return exit.Errorf(exit.Usage, "%w", err)
 	}
 	return r.playSwarm(out, story.Play)
+}
+
+// refuseLive returns an error if the scenario, or the chosen system, has only live trials.
+func (r *replayer) refuseLive(cmd *cobra.Command, files []string) error {
+	o := r.flags.options
+	if cmd.Flags().Changed("system") {
+		o.Systems = strings.Split(r.system, ",")
+	}
+	all, _ := scenario.Load(files, o) // the caller reports errors
+	if all == nil || all[0].Cells == nil || slices.ContainsFunc(all[0].Cells, func(c run.Cell) bool { return c.Mode != run.Live }) {
+		return nil
+	}
+	return exit.Errorf(exit.Usage, "replay: %s runs live, and real servers cannot repeat a trial. raftzab run keeps the evidence of a failed trial in %s",
+		all[0].Cells[0].System, filepath.Join(runner.OwnResults, all[0].Name, "evidence"))
 }

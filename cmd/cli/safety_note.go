@@ -1,12 +1,17 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
+	"raftzab/internal/escape"
+	"raftzab/internal/registry"
 	"raftzab/internal/runner"
 	"raftzab/internal/safety"
 	"raftzab/results"
@@ -36,18 +41,97 @@ func printSafety(out io.Writer, m *runner.Measurement, brief bool) {
 		total += n
 	}
 	if total > 0 && !brief {
-		text := fmt.Sprintf("safety: %d of %d live trials passed (linearizable, no write lost); %d operations were checked", sum.Trials[results.Passed], total, sum.Operations)
+		tried := coverageOf(m.Cells)
+		text := fmt.Sprintf("safety: %d of %d live trials passed (no violation of linearizability, no write lost). %s",
+			sum.Trials[results.Passed], total, describeTried(sum.Operations, tried.leaderChanges, tried.faults))
 		if n := sum.Trials[results.Lost]; n > 0 {
-			text += fmt.Sprintf(". Clients saw a lost write in %s, which this scenario measures", runner.FormatTrials(n))
+			text += fmt.Sprintf(" Clients saw a lost write in %s, which this scenario measures.", runner.FormatTrials(n))
 		}
 		if unchecked != nil {
-			text += ". These reads may be stale and were not checked: " + strings.Join(unchecked, ", ")
+			text += " These reads may be stale and were not checked: " + strings.Join(unchecked, ", ") + "."
 		}
 		printWrapped(out, text)
+		if sum.Trials[results.Passed] == total {
+			printWeakness(out, m)
+		}
 	}
 	for _, r := range uncheckedReasons {
 		if i := slices.IndexFunc(cells, func(c *analysis.Cell) bool { return analysis.SafetyOf(c).Trials[r.value] > 0 }); i >= 0 {
 			printWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for instance in %s: %s. See the column safety", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
 		}
+	}
+}
+
+// A coverage says what the checked live trials of some cells had.
+type coverage struct {
+	leaderChanges int      // at least
+	faults        []string // kinds that had an effect
+	reads         bool     // checked reads
+}
+
+func coverageOf(cells []runner.Cell) (c coverage) {
+	for _, cell := range cells {
+		s := &cell.Spec.Settings
+		for _, row := range cell.Rows {
+			if row.Safety == "" {
+				continue
+			}
+			c.reads = c.reads || s.Workload.Reads > 0 && cell.Spec.ChecksReads()
+			if row.LeaderChanges > 0 {
+				c.leaderChanges += int(row.LeaderChanges)
+			} else if row.LeaderStayed == 0 {
+				c.leaderChanges++
+			}
+			for i, f := range s.Faults {
+				if !slices.Contains(strings.Fields(row.IdleFaults), strconv.Itoa(i)) && !c.has(f.Kind) {
+					c.faults = append(c.faults, f.Kind.String())
+				}
+			}
+		}
+	}
+	return c
+}
+
+func (c *coverage) has(kinds ...fault.Kind) bool {
+	return slices.ContainsFunc(kinds, func(k fault.Kind) bool { return slices.Contains(c.faults, k.String()) })
+}
+
+// lacks returns what most violations need, and the trials did not have.
+func (c *coverage) lacks() (all []string) {
+	if !c.reads {
+		all = append(all, "no checked reads during the faults")
+	}
+	if !c.has(fault.Partition, fault.Isolate, fault.Cut, fault.Flapping, fault.Chaotic) {
+		all = append(all, "no partition")
+	}
+	if !c.has(fault.Crash, fault.PowerOff, fault.Chaotic) {
+		all = append(all, "no crash")
+	}
+	if c.leaderChanges < 20 {
+		all = append(all, "few changes of leader")
+	}
+	return all
+}
+
+// describeTried says what some trials had.
+func describeTried(operations, leaderChanges int, faults []string) string {
+	return fmt.Sprintf("%d operations were checked. Faults: %s. Changes of leader seen: %d.", operations, cmp.Or(strings.Join(faults, ", "), "none"), leaderChanges)
+}
+
+// printWeakness says whether the trials could hardly have shown a violation. If a scenario declares programs, only their
+// trials count.
+func printWeakness(out io.Writer, m *runner.Measurement) {
+	cells := slices.DeleteFunc(slices.Clone(m.Cells), func(c runner.Cell) bool { return c.Spec.Settings.Declared == nil })
+	hasProgram := len(cells) > 0
+	if !hasProgram {
+		cells = m.Cells
+	}
+	if lacks := new(coverageOf(cells)).lacks(); len(lacks) > 1 {
+		printWrapped(out, "These trials could hardly have shown a violation: they had "+strings.Join(lacks, ", ")+".")
+	} else if lacks != nil {
+		printWrapped(out, "These trials can miss a violation: they had "+lacks[0]+".")
+	}
+	if hasProgram {
+		fmt.Fprintf(out, "to try to break your program: %s swarm %s --allow-commands\n", registry.Command(), escape.ShellPath(m.Scenario.Path))
 	}
 }

@@ -201,7 +201,7 @@ var columnNotes = map[string]string{
 	"no leader": "trials without a leader before the fault, so no election was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",
 	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
-	"failed":    "trials that failed because of this machine or its servers; they are not included in n",
+	"failed":    "trials that ended with an error, such as the exit of a server; they are not included in n",
 }
 
 // print writes the table and the notes that explain it. If verbose is true, it writes all columns and their

@@ -98,7 +98,7 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	spared := []results.Trial{newRow(results.OK, false, none, none, none)} // no fault hit the leader
 	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median time to a new leader (ms)  share with more than one round", "raft  2  2  1  100  0",
 		"violated: trials in which an invariant was violated; they are included in n if they were measured",
-		"failed: trials that failed because of this machine or its servers; they are not included in n")
+		"failed: trials that ended with an error, such as the exit of a server; they are not included in n")
 	wantLines(t, table(failed), "system  failed", "raft  1")
 }
 

@@ -1,37 +1,42 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
-	"runtime"
+	"io"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"raftzab/bench/run"
 	"raftzab/bench/swarm"
-	"raftzab/internal/escape"
 	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/registry"
 )
 
+// A swarmer holds the flags and the output of the swarm command.
+type swarmer struct {
+	number, seed uint64
+	systems      []string
+	jobs         int
+	keepGoing    bool
+	folder       string
+
+	shrink  bool // without a file
+	options swarm.Options
+
+	time                      time.Duration // with a file
+	allowCommands, noRestarts bool
+
+	cmd      *cobra.Command
+	out      io.Writer // receives the text
+	document swarmDocument
+}
+
 func swarmCommand() *cobra.Command {
-	var n, seed uint64
-	var systems []string
-	var jobs int
-	var keepGoing, shrink bool
-	var out string
-	var options swarm.Options
+	var s swarmer
+	var asJSON *bool
 	cmd := &cobra.Command{
-		Use:   "swarm",
-		Short: "Test the protocols with random faults until an invariant is violated",
+		Use:   "swarm [FILE]",
+		Short: "Try to break the protocols, or your own program, with random faults",
 		Long: `Run random simulations, one per seed. Number of servers, delays and timeouts are random. Clients write, and faults of
 all kinds occur. All invariants are checked during the run. While a majority of the servers is connected, it must keep a
 leader and acknowledge writes. Then all faults end, and a new write must reach every node within 10 s of simulated time
@@ -39,41 +44,47 @@ leader and acknowledge writes. Then all faults end, and a new write must reach e
 
 The command stops at the first violation and prints how to replay it. It also shrinks this run: it removes faults, servers
 and requests as long as the same invariant is still violated. The result is written to swarm-SYSTEM-SEED.toml, which
-raftzab replay can show.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if n == 0 {
-				return tooSmallError("number", 0)
-			}
-			if err := checkJobs(cmd, jobs); err != nil {
+raftzab replay can show.
+
+With a scenario FILE, the command tests the program in its [[system]] section instead, with real processes. It takes the
+number of servers and the timeouts from the file. Clients read and write at every server, while faults aim at voting,
+commits, reads and durability. The folder swarm-SYSTEM-SEED gets the evidence of a failed trial, and a scenario with its
+faults. raftzab manual own-system says what this can and cannot find.
+
+  raftzab swarm my.toml --allow-commands --time 10m`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, files []string) (err error) {
+			s.cmd, s.out = cmd, cmd.OutOrStdout()
+			if err := s.checkFlags(len(files) > 0); err != nil {
 				return err
 			}
-			for _, s := range systems {
-				if !slices.Contains(swarm.Systems, s) {
-					return exit.Errorf(exit.Usage, "swarm: unknown system %q; write one of %v", s, swarm.Systems)
-				}
+			if *asJSON {
+				s.out = cmd.ErrOrStderr()
 			}
-			for _, s := range systems {
-				total, err := runSwarm(cmd, options, s, seed, n, jobs, keepGoing)
-				if total.Broken > 0 && shrink {
-					shrinkFirst(cmd, total, out)
-				}
-				if err != nil {
-					return err
-				}
+			if len(files) > 0 {
+				err = s.testPrograms(files[0])
+			} else {
+				err = s.testProtocols()
 			}
-			return nil
+			if *asJSON && s.document.Systems != nil {
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), s.document))
+			}
+			return err
 		},
 	}
 	f := cmd.Flags()
-	f.Uint64VarP(&n, "number", "n", 1000, "number of seeds")
-	f.Uint64Var(&seed, "seed", 1, "first seed")
-	f.StringSliceVar(&systems, "system", defaultSwarmSystems(), "protocols to test")
-	f.IntVar(&jobs, "jobs", 0, "number of runs in parallel (default: the number of cores)")
-	f.BoolVar(&options.Early, "early", false, "switch on raft.disconnect_timeout and zab.finalize_early, and also reset connections")
-	f.BoolVar(&keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
-	f.BoolVar(&shrink, "shrink", true, "shrink the first violation to a small run")
-	f.StringVar(&out, "out", ".", "`folder` for the file with the small run")
+	f.Uint64VarP(&s.number, "number", "n", 1000, "number of seeds; with a file, the default has no limit")
+	f.Uint64Var(&s.seed, "seed", 1, "first seed")
+	f.StringSliceVar(&s.systems, "system", defaultSwarmSystems(), "protocols to test; with a file, the default is each of its programs")
+	f.IntVar(&s.jobs, "jobs", 0, "number of runs in parallel (default: the number of cores; with a file 1)")
+	f.BoolVar(&s.options.Early, "early", false, "switch on raft.disconnect_timeout and zab.finalize_early, and also reset connections")
+	f.BoolVar(&s.keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
+	f.BoolVar(&s.shrink, "shrink", true, "shrink the first violation to a small run")
+	f.StringVar(&s.folder, "out", ".", "`folder` for the small run or the evidence")
+	f.DurationVar(&s.time, "time", 2*time.Minute, "with a file: begin no trial of a program after this time")
+	f.BoolVar(&s.allowCommands, "allow-commands", false, "with a file: start its programs, which run with your rights")
+	f.BoolVar(&s.noRestarts, "no-restarts", false, "with a file: crash no server, for a program that has no disk")
+	asJSON = jsonFlag(cmd)
 	registerCompletion(cmd, "system", completeSystems(swarm.Systems))
 	return cmd
 }
@@ -86,84 +97,18 @@ func defaultSwarmSystems() []string {
 	return swarm.Systems
 }
 
-func runSwarm(cmd *cobra.Command, options swarm.Options, system string, first, n uint64, jobs int, keepGoing bool) (*swarm.Tally, error) {
-	if jobs < 1 {
-		jobs = runtime.GOMAXPROCS(0)
+func (s *swarmer) checkFlags(hasFile bool) error {
+	wrong, advice := []string{"time", "allow-commands", "no-restarts"}, "needs a scenario file with a program, as in: raftzab swarm my.toml"
+	if hasFile {
+		wrong, advice = []string{"early", "shrink"}, "is only for simulated protocols; remove the flag, or the file"
 	}
-	start := time.Now()
-	var next atomic.Uint64
-	var mu sync.Mutex
-	var total swarm.Tally
-	var wg sync.WaitGroup
-	for range jobs {
-		wg.Go(func() {
-			for cmd.Context().Err() == nil {
-				i := next.Add(1) - 1
-				if i >= n {
-					return
-				}
-				r := options.Run(system, first+i, nil)
-				mu.Lock()
-				total.Add(r)
-				if r.Violation != "" && !keepGoing {
-					next.Store(n)
-				}
-				if total.Runs%5000 == 0 {
-					fmt.Fprintf(cmd.ErrOrStderr(), "%s: %d of %d seeds in %v\n", system, total.Runs, n, time.Since(start).Round(time.Second))
-				}
-				mu.Unlock()
-			}
-		})
+	switch i := slices.IndexFunc(wrong, s.cmd.Flags().Changed); {
+	case i >= 0:
+		return exit.Errorf(exit.Usage, "--%s %s", wrong[i], advice)
+	case s.number == 0:
+		return tooSmallError("number", 0)
+	case s.time <= 0:
+		return exit.Errorf(exit.Usage, "--time: %v is too short; write for instance 2m", s.time)
 	}
-	wg.Wait()
-	fmt.Fprintf(cmd.OutOrStdout(), "%s, seeds %d to %d, in %v: %v\n", system, first, first+n-1, time.Since(start).Round(100*time.Millisecond), &total)
-	for _, r := range total.Violations {
-		fmt.Fprintf(cmd.OutOrStdout(), "seed %d: %s\nto replay it: %s\n", r.Seed, r.Violation, r.Replay())
-	}
-	switch {
-	case total.Broken > 0:
-		return &total, exit.Errorf(exit.Violated, "swarm: %d of %d runs violated an invariant", total.Broken, total.Runs)
-	case cmd.Context().Err() != nil:
-		return &total, run.ErrInterrupted
-	}
-	return &total, nil
-}
-
-// shrinkFirst takes the violating run with the lowest seed and shrinks it. It writes the shrunk run to a file
-// in dir.
-func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
-	first := slices.MinFunc(total.Violations, func(a, b *swarm.Report) int { return cmp.Compare(a.Seed, b.Seed) })
-	story, _ := first.Options.Record(first.System, first.Seed)
-	x := swarm.Shrink(story, swarm.DefaultWork, func(done string, size swarm.Size, runs int) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "shrinking, %s: %v, after %d runs\n", done, size, runs)
-	})
-	if x == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "seed %d does not repeat its violation, so %s is not deterministic; its code must not share variables between servers, read a clock, iterate over a map, or use other random numbers than the server's\n", first.Seed, first.System)
-		return
-	}
-	replay, err := writeStory(dir, fmt.Sprintf("swarm-%s-%d", first.System, first.Seed), func(replay string) []byte {
-		return x.Story.Encode(x.Comment(first.Seed, replay))
-	})
-	if err != nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "cannot write the small run: %v\n", err)
-		return
-	}
-	fmt.Fprintf(cmd.OutOrStdout(), "shrunk %v\nto replay the small run: %s\n", x, replay)
-}
-
-// writeStory writes a swarm run to NAME.toml. If that file exists, it tries NAME-2.toml and so on. It returns
-// the command that replays the run.
-func writeStory(dir, name string, encode func(replay string) []byte) (replay string, err error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
-	}
-	file := filepath.Join(dir, name+".toml")
-	for n := 2; ; n++ {
-		replay = registry.Command() + " replay " + escape.ShellPath(file)
-		err = owned.WriteFile(file, encode(replay), func([]byte) bool { return false })
-		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
-			return replay, err
-		}
-		file = filepath.Join(dir, fmt.Sprintf("%s-%d.toml", name, n))
-	}
+	return checkJobs(s.cmd, s.jobs)
 }

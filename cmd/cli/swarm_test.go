@@ -81,7 +81,7 @@ func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
 	program := buildWithBug(t)
 	t.Chdir(t.TempDir())
 	said, err := exec.CommandContext(t.Context(), program, "swarm", "--system", "raft", "-n", "100").CombinedOutput()
-	m := regexp.MustCompile(`(?m)^shrunk from (\d+) faults, (\d+) nodes, .* to (\d+) faults, (\d+) nodes, .*\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
+	m := regexp.MustCompile(`(?m)^shrunk from (\d+) faults, (\d+) nodes, .* to (\d+) faults, (\d+) nodes, (?s:.*VIOLATION.*)\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
 	if err == nil || m == nil {
 		t.Fatalf("%v\n%s", err, said)
 	}

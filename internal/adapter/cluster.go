@@ -36,6 +36,9 @@ type Cluster struct {
 	epochs []uint64 // for each server, the epoch of its last leadership
 	claim  uint64   // time of the newest report of a leader
 
+	// Startup is the time from Start until the first server answered. Ready sets it.
+	Startup, began protocols.Time
+
 	served bool // writes were acknowledged once
 	ready  bool // nothing has happened since Ready succeeded
 
@@ -64,6 +67,7 @@ func Start(cfg Config) (c *Cluster, err error) {
 			}
 		}
 	}
+	c.began = cfg.Ensemble.Clock.Now()
 	c.Ensemble, err = live.Start(cfg.Ensemble)
 	return c, err
 }

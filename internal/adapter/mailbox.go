@@ -49,6 +49,19 @@ func (m *mailbox) take() (lines []byte) {
 	return lines
 }
 
+func (m *mailbox) size() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.lines)
+}
+
+// drop removes the lines that the mailbox had when it had the given size.
+func (m *mailbox) drop(size int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.lines = m.lines[size:]
+}
+
 // writeTo writes the lines as they arrive. It returns when a write fails, or when the channel stop is closed.
 func (m *mailbox) writeTo(w io.Writer, stop <-chan struct{}) {
 	for {
@@ -73,10 +86,11 @@ const (
 // the greeting. Lines are lost while the other server is down.
 func (m *mailbox) sendTo(at netip.AddrPort, greeting string) {
 	for start := time.Now(); ; time.Sleep(redialDelay) {
+		waiting := m.size() // a failed attempt says nothing about later lines, because this server may have paused during it
 		conn, err := net.DialTimeout("tcp", at.String(), dialTimeout)
 		if err != nil {
 			if time.Since(start) > startGrace {
-				m.take()
+				m.drop(waiting)
 			}
 			continue
 		}
@@ -89,6 +103,7 @@ func (m *mailbox) sendTo(at netip.AddrPort, greeting string) {
 			m.writeTo(conn, closed)
 		}
 		conn.Close()
+		m.take() // these lines were waiting for the broken connection
 	}
 }
 

@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -53,7 +54,7 @@ func (c *Cluster) Ready(ctx context.Context, timeout time.Duration) error {
 			break
 		}
 		if c.Now() > deadline {
-			return fmt.Errorf("after %v, %s; the log of server %d ends\n%s", timeout, problem, at, c.LogTail(at))
+			return fmt.Errorf("after %v, %s; the log of %s ends\n%s", timeout, problem, serverName(c.cfg.Declared.Client, at), c.LogTail(at))
 		}
 	}
 	clear(c.open)
@@ -68,9 +69,10 @@ type readyWriter struct {
 	firstAck protocols.Time
 }
 
-func (w *readyWriter) Wake(protocols.Time) protocols.Time {
+func (w *readyWriter) Wake(now protocols.Time) protocols.Time {
 	for _, id := range w.running() {
 		if _, answers := w.Status(id); answers {
+			w.Startup = cmp.Or(w.Startup, now-w.began)
 			w.readySeq++
 			r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: readySession, Seq: w.readySeq}, Op: kv.Put, Key: readyKey, Size: 8, Value: 1}}
 			w.Submit(id, r)

@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -81,7 +82,7 @@ func Serve(n Node, commands, events *os.File) error {
 	if err == nil || errors.Is(err, guest.ErrParent) {
 		return nil
 	}
-	s.voice.Say(wire.TypeFailed, err.Error())
+	s.voice.Say(wire.TypeFailed, serverName(s.Client, s.ID)+": "+err.Error())
 	return s.voice.Flush(events)
 }
 
@@ -92,7 +93,7 @@ func (s *server) run(commands, events *os.File) (err error) {
 	// The kernel sends SIGHUP to a paused process group whose parent has ended.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGHUP, syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	log := &logWriter{file: os.Stderr}
+	log := &logWriter{file: os.Stderr, clock: s.clock}
 	cmd := exec.Command(s.Args[0], s.Args[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = s.Dir, log, log, logDelay
 	cmd.Env = append(cmd.Environ(), s.Env...)
@@ -141,25 +142,33 @@ func (s *server) checkPortIsFree() error {
 // A log file that has grown to maxLog bytes is reduced to its last keptLog bytes.
 const (
 	maxLog  = 1 << 20
-	keptLog = 16 << 10
+	keptLog = 256 << 10
 )
 
-// A logWriter writes the program's output to the node's log, and keeps only its end.
+// A logWriter writes the program's output to the node's log, with the time of each line. It keeps only its end.
 type logWriter struct {
-	file *os.File // opened for appending
-	size int
-	tail []byte
-	also io.Writer // receives a copy; can be nil
+	file   *os.File // opened for appending
+	clock  clock.Clock
+	inLine bool // the last line is not complete
+	size   int
+	tail   []byte
+	also   io.Writer // receives a copy; can be nil
 }
 
 func (w *logWriter) Write(b []byte) (int, error) {
 	if w.also != nil {
 		w.also.Write(b)
 	}
-	w.tail = append(w.tail, b...)
+	var text []byte
+	for line := range bytes.Lines(b) {
+		if !w.inLine {
+			text = proctree.AppendStamp(text, int64(w.clock.Now()))
+		}
+		text, w.inLine = append(text, line...), !bytes.HasSuffix(line, []byte("\n"))
+	}
+	w.tail = append(w.tail, text...)
 	w.tail = w.tail[max(0, len(w.tail)-keptLog):]
-	w.size += len(b)
-	text := b
+	w.size += len(text)
 	if w.size > maxLog && w.file.Truncate(0) == nil {
 		text, w.size = w.tail, len(w.tail)
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrNotAllowed is the error for a program whose commands the user has not allowed.
-var ErrNotAllowed = errors.New("only raftzab run --allow-commands starts the commands of a scenario")
+var ErrNotAllowed = errors.New("only --allow-commands starts the commands of a scenario")
 
 // Allow permits the program's commands. It checks that the program exists, and runs the command for its
 // version. Call Allow only if the user has asked for it.

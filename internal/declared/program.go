@@ -35,11 +35,12 @@ type Program struct {
 	Port         int      `toml:"port" json:",omitzero" least:"1" most:"65535" doc:"port for clients at the server's address; default: 2379 for etcd, 2181 for zookeeper, 8500 for consul"`
 	Version      []string `toml:"version" json:",omitzero" example:"[\"etcd\", \"--version\"]" doc:"command that prints the program's version; default: the results have only a checksum of its files"`
 	Watch        []string `toml:"watch" json:",omitzero" example:"[\"lib\"]" doc:"further files and folders of the program; a change in them outdates stored trials"`
+	Folder       string   `toml:"folder" json:",omitzero" example:"\"..\"" doc:"folder at which the relative paths of the program and {{scenario_dir}} start; default: that of the scenario file"`
 	LeaderLog    string   `toml:"leader_log" json:",omitzero" example:"\"Became leader\"" doc:"for maelstrom: regular expression for the line that a node writes to standard error when it becomes the leader; default: the leader is inferred from the messages"`
 	Linearizable *bool    `toml:"linearizable" json:",omitzero" doc:"false: no read mode promises linearizability, so stale reads are measured and are no violation; default: true"`
 	Files        []File   `toml:"file" json:",omitzero" doc:"a configuration file in the folder of each server, written before its first start"`
 
-	dir     string // absolute path of the scenario's folder; empty if the scenario comes from a manifest
+	dir     string // absolute path at which relative paths start; empty if the scenario comes from a manifest
 	allowed bool   // the user has allowed the commands
 	version string // what the command Version printed
 	sum     string // cached result of checksum
@@ -54,10 +55,20 @@ type File struct {
 // lines returns the text with the line ends of Linux, also if the scenario was saved on Windows.
 func (f File) lines() string { return strings.ReplaceAll(f.Text, "\r\n", "\n") }
 
-// SetFolder records the folder of the scenario file. Relative paths of the program start there.
+// SetFolder records the folder of the scenario file. The field Folder is relative to it.
 func (p *Program) SetFolder(dir string) (err error) {
 	p.dir, err = filepath.Abs(dir)
+	p.dir = p.absolute(p.Folder)
 	return err
+}
+
+// FolderFrom returns the value of Folder with which a scenario in another folder finds the program.
+func (p *Program) FolderFrom(dir string) string {
+	dir, _ = filepath.Abs(dir)
+	if relative, err := filepath.Rel(dir, p.dir); err == nil {
+		return relative
+	}
+	return p.dir
 }
 
 // A client holds the defaults that go with a value of Program.Client.
@@ -168,6 +179,9 @@ func (p *Program) Show() (lines []string) {
 	add("command", p.Command...)
 	add("version", p.Version...)
 	add("env", p.Env...)
+	if p.Folder != "" {
+		add("folder", p.Folder)
+	}
 	if p.Peer != "" {
 		add("peer", p.Peer)
 	}

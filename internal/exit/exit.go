@@ -35,6 +35,9 @@ func Errorf(code int, format string, args ...any) error {
 	return &codedError{code, fmt.Errorf(format, args...)}
 }
 
+// Silent returns an error without a text, for a command whose output already ends with the reason.
+func Silent(code int) error { return &codedError{code, errors.New("")} }
+
 // Code returns the exit code for an error. Errors without a known cause, such as a file that cannot be
 // read, count as errors of the environment.
 func Code(err error) int {

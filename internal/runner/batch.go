@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/disturbance"
 	"raftzab/internal/limit"
+	"raftzab/internal/safety"
 	"raftzab/results"
 )
 
@@ -66,6 +67,7 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		runs, cells = append(runs, c), append(cells, c.cell)
 		total, finished = total+c.total, finished+len(c.finished.trials)
 		options = append(options, run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
+			Recorded: func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
 			Ended: func(i int, result *run.TrialResult) {
 				checkWrite(sr.recordTrial(c, i, result))
 				if sr.journal != nil && !trialFailed(result) {

@@ -13,9 +13,12 @@ import (
 	"raftzab/results"
 )
 
+const otherSystems = ". To run only the other systems, use --systems"
+
 // allowCommands permits the programs that the scenarios declare, and asks for their versions. It is the only
-// caller of declared.Program.Allow. Without Config.AllowCommands it returns an error that shows the commands.
-func (j *job) allowCommands(scenarios []*scenario.Scenario) error {
+// caller of declared.Program.Allow. Without Config.AllowCommands it returns an error that shows the commands, and
+// ends with the hint.
+func (j *job) allowCommands(scenarios []*scenario.Scenario, hint string) error {
 	var shown strings.Builder
 	for _, s := range scenarios {
 		if flags := ActingJVMFlags(s); flags != nil && !j.AllowCommands {
@@ -35,7 +38,7 @@ func (j *job) allowCommands(scenarios []*scenario.Scenario) error {
 		}
 	}
 	if shown.Len() > 0 {
-		return exit.Errorf(exit.Usage, "%sNothing was started. Commands run with your rights: if you trust them, add --allow-commands. To run only the other systems, use --systems", &shown)
+		return exit.Errorf(exit.Usage, "%sNothing was started. Commands run with your rights: if you trust them, add --allow-commands%s", &shown, hint)
 	}
 	return nil
 }

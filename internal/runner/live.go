@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"errors"
 	"os"
 	"slices"
@@ -110,4 +111,19 @@ func ServeNode(settings string) error {
 		return exit.Errorf(live.ExitDisk, "%w", err)
 	}
 	return err
+}
+
+// Prepare makes the live cells of a scenario ready for a caller that runs them itself. It can start the program again, so
+// the caller must print nothing before. The function done removes the temporary files.
+func Prepare(ctx context.Context, s *scenario.Scenario, allowCommands bool) (done func() error, err error) {
+	all := []*scenario.Scenario{s}
+	if err := newJob(ctx, Config{AllowCommands: allowCommands}).allowCommands(all, ""); err != nil {
+		return nil, err
+	}
+	for i := range s.Cells {
+		if why := unavailableReason(&s.Cells[i]); why != "" {
+			return nil, exit.Errorf(exit.Environment, "%s cannot run here: %s", s.Cells[i].System, why)
+		}
+	}
+	return prepareLive(all)
 }

@@ -118,7 +118,7 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 }
 
 func (j *job) run(scenarios []*scenario.Scenario) error {
-	if err := j.allowCommands(scenarios); err != nil {
+	if err := j.allowCommands(scenarios, otherSystems); err != nil {
 		return err
 	}
 	if err := j.checkSystems(scenarios); err != nil {

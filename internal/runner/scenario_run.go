@@ -43,8 +43,9 @@ type scenarioRun struct {
 	data         verdict.Data
 	rowBytes     float64 // memory that all rows need when they are loaded for the figures
 	violations   []*run.Violation
-	trialErr     error // failures of the machine or its servers, and interruptions
-	unresumable  bool  // the journal has trials of a system that cannot run here
+	evidence     map[string][]string // pages of the failed live trials, by system
+	trialErr     error               // failures of the machine or its servers, and interruptions
+	unresumable  bool                // the journal has trials of a system that cannot run here
 }
 
 // newScenarioRun returns a scenarioRun that writes to folder.
@@ -54,7 +55,7 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.origin = results.Origin{Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
-	sr.scenarioFS = texts.Beside(s.Path)
+	sr.scenarioFS, sr.evidence = texts.Beside(s.Path), map[string][]string{}
 	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {
 		sr.runInfo.File = path
 	}
@@ -162,7 +163,15 @@ func (sr *scenarioRun) reportOutcome() error {
 	if sr.trialErr != nil {
 		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
 	}
-	return errors.Join(violated, failed)
+	err := errors.Join(violated, failed)
+	switch {
+	case len(sr.evidence) == 0:
+	case err == nil: // only the last reads had no answer
+		fmt.Fprintln(sr.Log, sr.describeEvidence())
+	default:
+		err = fmt.Errorf("%w\n%s", err, sr.describeEvidence())
+	}
+	return err
 }
 
 // explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.

@@ -34,7 +34,7 @@ type Split struct {
 func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Config) (splits []*Split, err error) {
 	j := newJob(ctx, c)
 	if !c.AllowCommands { // otherwise the shards start the programs, and this machine need not have them
-		if err := j.allowCommands(scenarios); err != nil {
+		if err := j.allowCommands(scenarios, otherSystems); err != nil {
 			return nil, err
 		}
 	}

@@ -22,7 +22,7 @@ type Result struct {
 // Check reports a violation only once. After a violation it keeps only the state that the last reads saw.
 func (h *History) Check() (result Result) {
 	byKey := map[uint32][]*Op{}
-	for op := range h.all() {
+	for op := range h.Ops() {
 		if op.Outcome == bench.OK {
 			result.Ops++
 		}

@@ -113,7 +113,9 @@ func TestFormatShowsTheProof(t *testing.T) {
   c2      1       2.000       3.000     write      1    2      ok, version 2
   c3      1       6.000       7.000     last read  1    1      ok, version 1
   The value 2 had replaced the value 1 before the final read began, but that read returned the old value.`
-	if got := r.Violation.Format(1e6, func(session uint32) string { return fmt.Sprint("c", session) }); got != want || r.Ops != 3 || r.LostKeys != 1 {
+	names := Numbers()
+	names.Client = func(session uint32) string { return fmt.Sprint("c", session) }
+	if got := r.Violation.Format(1e6, names); got != want || r.Ops != 3 || r.LostKeys != 1 {
 		t.Errorf("%d operations, %d lost keys:\n%s", r.Ops, r.LostKeys, got)
 	}
 }

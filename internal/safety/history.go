@@ -35,6 +35,10 @@ const (
 	LastRead      // a read after the end of a trial, which shows the writes that remain
 )
 
+func (k Kind) String() string {
+	return [...]string{Write: "write", Read: "read", LastRead: "last read"}[k]
+}
+
 // An Op is one attempt at a read or a write.
 type Op struct {
 	Start, End   Time   // End is never if the outcome is Unknown
@@ -163,10 +167,11 @@ func (h *History) Reply(now Time, r *bench.Reply) {
 	}
 }
 
-// all returns the operations since the last call of Check.
-func (h *History) all() iter.Seq[*Op] {
+// Ops returns the operations since the last call of Check. They stay valid until the first request after its next call.
+func (h *History) Ops() iter.Seq[*Op] {
+	count := h.count
 	return func(yield func(*Op) bool) {
-		for i := range h.count {
+		for i := range count {
 			if !yield(&h.blocks[i/blockSize][i%blockSize]) {
 				return
 			}
@@ -181,7 +186,7 @@ const earlierKeys = 100
 // KeysToRead returns the keys that need a last read, in ascending order. These are all keys with an
 // acknowledged write since the last call of Check, and some keys of earlier trials. The latter take turns.
 func (h *History) KeysToRead() (keys []uint32) {
-	for op := range h.all() {
+	for op := range h.Ops() {
 		if op.Kind == Write && op.Outcome == bench.OK {
 			keys = append(keys, op.Key)
 		}

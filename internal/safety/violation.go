@@ -11,18 +11,20 @@ import (
 
 // A Violation is a set of operations on one key that no correct service can answer in this way.
 type Violation struct {
-	Lost bool   // a write that was acknowledged or read has disappeared; otherwise only a read was wrong
-	Ops  []Op   // the operations that prove the violation, in the order of their start
-	Why  string // one sentence that says why the replies are impossible
-	at   Time   // when the violation became visible
+	Lost bool // a write that was acknowledged or read has disappeared; otherwise only a read was wrong
+	Ops  []Op // the operations that prove the violation, in the order of their start
+	at   Time // when the violation became visible
+
+	why    string // one sentence that says why the replies are impossible, with a place for each of the values
+	values []uint64
 }
 
 // LostTitle is the first line of a formatted violation whose field Lost is true.
 const LostTitle = "a write is lost"
 
 // newViolation returns a violation that the reply to the operation wrong has revealed.
-func newViolation(wrong *Op, others []*Op, format string, args ...any) *Violation {
-	return &Violation{Ops: copies(append(others, wrong)), Why: fmt.Sprintf(format, args...), at: wrong.End}
+func newViolation(wrong *Op, others []*Op, why string, values ...uint64) *Violation {
+	return &Violation{Ops: copies(append(others, wrong)), why: why, values: values, at: wrong.End}
 }
 
 // preferred returns the violation that is better to show. Either argument may be nil. A loss is preferred,
@@ -35,11 +37,11 @@ func preferred(a, b *Violation) *Violation {
 }
 
 func readTooEarly(read, write *Op) *Violation {
-	return newViolation(read, []*Op{write}, "The read returned the value %d before any client had sent it.", read.Value)
+	return newViolation(read, []*Op{write}, "The read returned the value %s before any client had sent it.", read.Value)
 }
 
 func readOfRefused(read, write *Op) *Violation {
-	return newViolation(read, []*Op{write}, "The read returned the value %d, but the write of this value was refused, which promises that it has no effect.", read.Value)
+	return newViolation(read, []*Op{write}, "The read returned the value %s, but the write of this value was refused, which promises that it has no effect.", read.Value)
 }
 
 // explainUnknownValue returns the violation of a read whose value has no stored write. If the key was used in
@@ -48,7 +50,7 @@ func (r *register) explainUnknownValue(read *Op, usedEarlier bool) *Violation {
 	if before := r.otherValue(beginning, read); usedEarlier && before != nil {
 		return readWithoutWrite(read, before)
 	}
-	return newViolation(read, nil, "The read returned the value %d, which no client has written to this key.", read.Value)
+	return newViolation(read, nil, "The read returned the value %s, which no client has written to this key.", read.Value)
 }
 
 func versionTooLow(op, before *Op) *Violation {
@@ -56,7 +58,7 @@ func versionTooLow(op, before *Op) *Violation {
 	if op.Kind == Write {
 		why = "The key had version %d before the later write began, so that write cannot create version %d."
 	}
-	v := newViolation(op, []*Op{before}, why, before.Version, op.Version)
+	v := newViolation(op, []*Op{before}, fmt.Sprintf(why, before.Version, op.Version))
 	v.Lost = op.Kind != Read
 	return v
 }
@@ -64,9 +66,9 @@ func versionTooLow(op, before *Op) *Violation {
 // readWithoutWrite returns the violation of a read whose value no write can have restored. The argument
 // before shows that the key had another value.
 func readWithoutWrite(read, before *Op) *Violation {
-	v := newViolation(read, []*Op{before}, "The key had the value %d, and no write can have changed it to the value %d that the read returned.", before.Value, read.Value)
+	v := newViolation(read, []*Op{before}, "The key had the value %s, and no write can have changed it to the value %s that the read returned.", before.Value, read.Value)
 	if read.Value == 0 {
-		v.Why = fmt.Sprintf("The key had the value %d, but the read found the key empty.", before.Value)
+		v.why, v.values = "The key had the value %s, but the read found the key empty.", v.values[:1]
 	}
 	v.Lost = read.Kind == LastRead
 	return v
@@ -86,9 +88,9 @@ func (r *register) explainConflict(a, b *cluster) (v *Violation) {
 	case a.write == nil:
 		return readWithoutWrite(read, cmp.Or(between, b.first))
 	case between != nil:
-		v = newViolation(read, []*Op{a.write, a.first, between}, "The value %d had replaced the value %d before the final read began, but that read returned the old value.", between.Value, read.Value)
+		v = newViolation(read, []*Op{a.write, a.first, between}, "The value %s had replaced the value %s before the final read began, but that read returned the old value.", between.Value, read.Value)
 	default:
-		v = newViolation(read, []*Op{a.write, a.first, b.first, b.last}, "Each of the values %d and %d was there after the other one had taken effect, but each was written only once.", read.Value, b.first.Value)
+		v = newViolation(read, []*Op{a.write, a.first, b.first, b.last}, "Each of the values %s and %s was there after the other one had taken effect, but each was written only once.", read.Value, b.first.Value)
 	}
 	v.Lost = a.last.Kind == LastRead
 	return v
@@ -110,8 +112,8 @@ func (r *register) otherValue(from Time, read *Op) (best *Op) {
 }
 
 // Format returns a title, a table of the operations, and the reason. The table shows the times since the
-// time base. The function client returns the name of the client that uses a session.
-func (v *Violation) Format(base Time, client func(session uint32) string) string {
+// time base.
+func (v *Violation) Format(base Time, names Names) string {
 	var text strings.Builder
 	if v.Lost {
 		text.WriteString(LostTitle + "\n")
@@ -119,24 +121,14 @@ func (v *Violation) Format(base Time, client func(session uint32) string) string
 		text.WriteString("the replies are not linearizable\n")
 	}
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  client\tserver\tstart (ms)\tend (ms)\toperation\tkey\tvalue\treply")
-	ms := func(t Time) string { return fmt.Sprintf("%.3f", float64(t-base)/1e6) }
+	fmt.Fprintln(table, "  "+strings.Join(Columns, "\t"))
 	for _, op := range v.Ops {
-		end, value, reply := ms(op.End), fmt.Sprint(op.Value), "ok"
-		switch {
-		case op.Outcome == bench.Unknown:
-			end, reply = "-", "unknown"
-		case op.Outcome == bench.Refused:
-			reply = "refused"
-		case op.Version != 0:
-			reply = fmt.Sprint("ok, version ", op.Version)
-		}
-		if op.Value == 0 {
-			value = "empty"
-		}
-		kind := [...]string{Write: "write", Read: "read", LastRead: "last read"}[op.Kind]
-		fmt.Fprintf(table, "  %s\t%d\t%s\t%s\t%s\t%d\t%s\t%s\n", client(op.Session), op.Node, ms(op.Start), end, kind, op.Key, value, reply)
+		fmt.Fprintln(table, "  "+strings.Join(names.Row(&op, base), "\t"))
 	}
 	_ = table.Flush() // writing to a strings.Builder cannot fail
-	return text.String() + "  " + v.Why
+	var values []any
+	for _, value := range v.values {
+		values = append(values, names.Value(value))
+	}
+	return text.String() + "  " + fmt.Sprintf(v.why, values...)
 }

@@ -112,6 +112,9 @@ func (v *validator) checkHeals(plan []scheduledFault) {
 
 // checkAllStarted checks that all absent servers start before a fault that needs the whole cluster.
 func (v *validator) checkAllStarted(plan []scheduledFault) {
+	if c := &v.s.Cluster; c.LeaderFirst && len(c.Absent)+len(c.Regions) > 0 {
+		v.fail("cluster.leader_first", "cannot be combined with absent or regions, which name particular servers; remove one of them")
+	}
 	for _, x := range plan {
 		if !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
 			continue

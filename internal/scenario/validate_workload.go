@@ -37,6 +37,8 @@ func (v *validator) checkWorkload() {
 	}
 	for _, key := range [][2]string{{"workload.attach", w.Attach}, {"readers.attach", s.Readers.Attach}, {"writers.attach", s.Writers.Attach}} {
 		switch path, place := key[0], key[1]; {
+		case w.Stay && place != "" && place != "any":
+			v.fail(path, "cannot be combined with workload.stay, which uses all servers; remove one of them")
 		case w.OfLeader() && path != "writers.attach" && place != "" && place != "leader":
 			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
 		case place == "observers" && s.Cluster.Observers == 0 && v.d.isValid("cluster"):

@@ -41,7 +41,7 @@ func (l *lan) resetConnections(f fault.Fault) error {
 		defer unix.Close(int(diag))
 		sockets, err := diag.connectionsTo(peers[id])
 		if err != nil {
-			return fmt.Errorf("lan: a reset needs a kernel with CONFIG_INET_DIAG: %w", err)
+			return fmt.Errorf("lan: a reset needs a kernel with CONFIG_INET_DIAG: %w (%w)", errors.ErrUnsupported, err)
 		}
 		for _, s := range sockets {
 			destroy = append(destroy, func() error { return diag.destroy(s) })
@@ -49,7 +49,7 @@ func (l *lan) resetConnections(f fault.Fault) error {
 	}
 	for _, do := range destroy {
 		if err := do(); err != nil {
-			return fmt.Errorf("lan: a reset needs a kernel with CONFIG_INET_DIAG_DESTROY: %w", err)
+			return fmt.Errorf("lan: a reset needs a kernel with CONFIG_INET_DIAG_DESTROY: %w (%w)", errors.ErrUnsupported, err)
 		}
 	}
 	return nil
