@@ -39,7 +39,7 @@ type (
 	Problems = scenario.Problems
 
 	// A Claim is a statement about Raft and Zab that scenarios test.
-	Claim = scenario.Claim
+	Claim = outline.Claim
 )
 
 // Values of Options.Tier.
@@ -158,17 +158,17 @@ func LoadText(path string, text []byte, o Options) (*Scenario, error) {
 func Rules(path string, text []byte) ([]*verdict.Rule, error) { return scenario.Rules(path, text) }
 
 // Alike reports whether two scenario texts have the same runs and rules.
-func Alike(a, b []byte) bool { return scenario.Alike(a, b) }
+func Alike(a, b []byte) bool { return outline.Alike(a, b) }
 
 // Reword updates the scenario text and the wording of the verdicts in d. The old and the new text must have
 // the same runs and rules; see Alike.
-func Reword(d *results.Data, text []byte) error { return scenario.Reword(d, text) }
+func Reword(d *results.Data, text []byte) error { return outline.Reword(d, text) }
 
 // Claims lists all claims.
-var Claims = scenario.Claims
+var Claims = outline.Claims
 
 // ClaimOf returns the claim with an ID, or nil.
-func ClaimOf(id string) *Claim { return scenario.ClaimOf(id) }
+func ClaimOf(id string) *Claim { return outline.ClaimOf(id) }
 
 // Keys lists the keys that Options.Set accepts.
 func Keys() []string { return scenario.Keys() }

@@ -280,7 +280,7 @@ func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 		e.receive(1, 3, Message{Type: RequestVoteResponse, Term: e.at(1).currentTerm, VoteGranted: true})
 	}
 	e.persist(1)
-	for _, p := range e.at(1).members {
+	for _, p := range e.at(1).progress {
 		if p.id != 1 && p.matchIndex != 0 {
 			t.Errorf("a new leader counts on what was so in an older term: %+v", p)
 		}

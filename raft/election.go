@@ -166,7 +166,7 @@ func (r *Replica) tallyVotes(now protocols.Time, out *Output) {
 		}
 	}
 	switch {
-	case votes < r.quorumSize():
+	case votes < r.members.Majority():
 	case r.preCandidate:
 		r.campaign(now, false, out)
 	default:
@@ -182,9 +182,9 @@ func (r *Replica) becomeLeader(now protocols.Time, out *Output) {
 	r.heartbeatAt = now + r.cfg.Heartbeat
 	out.Emit(protocols.Event{Kind: protocols.Elected, Epoch: r.currentTerm})
 	last := r.log.Last().Index
-	for i := range r.members {
-		r.members[i].reset(last)
-		r.members[i].heardAt = now
+	for i := range r.progress {
+		r.progress[i].reset(last)
+		r.progress[i].heardAt = now
 	}
 	r.self.heardAt = maxTime
 	r.firstIndex = last + 1

@@ -1,10 +1,6 @@
 package raft
 
-import (
-	"slices"
-
-	"raftzab/protocols"
-)
+import "raftzab/protocols"
 
 // A progress is this server's view of one member, which may be the server itself. A candidate uses it to
 // count votes. A leader uses it for the "volatile state on leaders" of figure 2.
@@ -141,24 +137,19 @@ func (p *progress) isInstalling() bool { return p.installing.At.Index != 0 }
 
 // progressOf returns the progress of the server id, or nil if id is not a member.
 func (r *Replica) progressOf(id protocols.NodeID) *progress {
-	if i := uint(id) - 1; i < uint(len(r.members)) && r.members[i].id == id { // fast path for IDs 1, 2, 3, …
-		return &r.members[i]
+	if i := uint(id) - 1; i < uint(len(r.progress)) && r.progress[i].id == id { // fast path for IDs 1, 2, 3, …
+		return &r.progress[i]
 	}
-	for i := range r.members {
-		if r.members[i].id == id {
-			return &r.members[i]
+	for i := range r.progress {
+		if r.progress[i].id == id {
+			return &r.progress[i]
 		}
 	}
 	return nil
 }
 
 // voterProgress returns the progress of each voter. Only voters count for a majority.
-func (r *Replica) voterProgress() []progress { return r.members[:len(r.cfg.Voters)] }
-
-func (r *Replica) isVoter(id protocols.NodeID) bool { return slices.Contains(r.cfg.Voters, id) }
-
-// quorumSize returns the smallest number of voters that is a majority.
-func (r *Replica) quorumSize() int { return len(r.cfg.Voters)/2 + 1 }
+func (r *Replica) voterProgress() []progress { return r.progress[:len(r.members.Voters)] }
 
 // quorumValue returns the greatest value that a majority of the voters has reached. It calls the argument
 // valueOf to get the value of each voter.
@@ -171,5 +162,5 @@ func (r *Replica) quorumValue(valueOf func(*progress) uint64) uint64 {
 		}
 		r.scratch[i] = x
 	}
-	return r.scratch[r.quorumSize()-1]
+	return r.scratch[r.members.Majority()-1]
 }

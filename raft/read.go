@@ -89,7 +89,7 @@ func (r *Replica) quorumAcked(round uint64) bool {
 			n++
 		}
 	}
-	return n >= r.quorumSize()
+	return n >= r.members.Majority()
 }
 
 // maxTime is the greatest possible time. It stands for "never".

@@ -36,9 +36,10 @@ type Replica struct {
 	role        protocols.Role
 	leader      protocols.NodeID // leader of the current term; None if unknown
 	commitIndex uint64
-	delivered   uint64     // index of the last entry passed to the state machine
-	members     []progress // voters in the order of Config.Voters, then learners
-	self        *progress  // this server's own element of members
+	delivered   uint64 // index of the last entry passed to the state machine
+	members     protocols.Members
+	progress    []progress // of the voters, then of the learners
+	self        *progress  // this server's own element of progress
 	canVote     bool       // this server is a voter
 	scratch     []uint64   // buffer for quorumValue
 	round       uint64     // number of the latest round of PreVotes or heartbeats
@@ -107,9 +108,10 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 		panic(err)
 	}
 	r := &Replica{
-		cfg:     cfg,
-		members: make([]progress, len(cfg.Voters)+len(cfg.Learners)),
-		scratch: make([]uint64, len(cfg.Voters)),
+		cfg:      cfg,
+		members:  protocols.Members{Voters: cfg.Voters, Observers: cfg.Learners},
+		progress: make([]progress, len(cfg.Voters)+len(cfg.Learners)),
+		scratch:  make([]uint64, len(cfg.Voters)),
 	}
 	r.Reset(recovered, rng)
 	return r
@@ -119,7 +121,7 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 // before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
-		members: r.members, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
+		members: r.members, progress: r.progress, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
 	r.held.Clear()
 	clear(r.scratch)
 	r.log.Reset(recovered)
@@ -127,14 +129,14 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.votedFor = protocols.NodeID(recovered.Registers[1])
 	r.snapshot = recovered.Snapshot
 	r.commitIndex, r.delivered = r.snapshot.At.Index, r.snapshot.At.Index
-	for i := range r.members {
-		p := &r.members[i]
+	for i := range r.progress {
+		p := &r.progress[i]
 		window := p.inflight[:0]
 		*p = progress{}
 		p.id, p.inflight = r.cfg.memberID(i), window
 	}
 	r.self = r.progressOf(r.cfg.ID)
-	r.canVote = r.isVoter(r.cfg.ID)
+	r.canVote = r.members.IsVoter(r.cfg.ID)
 	r.role = r.passiveRole()
 }
 
@@ -370,8 +372,8 @@ func (r *Replica) stepDown(now protocols.Time, out *Output) {
 	out.Abandoned = true
 	r.pendingWrites, r.reads = r.pendingWrites[:0], r.reads[:0]
 	r.transferee, r.timeoutNowSent = protocols.None, false
-	for i := range r.members {
-		r.members[i].installing = protocols.Snapshot{}
+	for i := range r.progress {
+		r.progress[i].installing = protocols.Snapshot{}
 	}
 	r.compact(now)
 	r.resetElectionTimer(now)

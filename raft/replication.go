@@ -31,8 +31,8 @@ func (r *Replica) propose(commands []protocols.Command, out *Output) {
 	}
 	r.write(before, r.entriesAfter(before.Index), out)
 	r.pendingWrites = append(r.pendingWrites, pendingWrite{r.seq, r.log.Last().Index})
-	for i := range r.members {
-		r.replicate(&r.members[i], out)
+	for i := range r.progress {
+		r.replicate(&r.progress[i], out)
 	}
 }
 
@@ -75,8 +75,8 @@ func (r *Replica) broadcastHeartbeat(now protocols.Time, out *Output) {
 	r.heartbeatAt = now + r.cfg.Heartbeat
 	r.compact(now)
 	r.startRound(now)
-	for i := range r.members {
-		if p := &r.members[i]; p != r.self {
+	for i := range r.progress {
+		if p := &r.progress[i]; p != r.self {
 			r.sendAppendEntries(p, nil, out)
 			if p.isInstalling() && p.checkRound == 0 {
 				p.checkRound, p.checkOffset = r.round, p.offset
@@ -165,8 +165,8 @@ func (r *Replica) sendCommitNotices(out *Output) {
 	if r.cfg.CommitNotice != NoticeEager || r.role != protocols.Leader {
 		return
 	}
-	for i := range r.members {
-		if p := &r.members[i]; p != r.self && !p.probing && !p.isInstalling() && p.sentCommit < r.commitIndex {
+	for i := range r.progress {
+		if p := &r.progress[i]; p != r.self && !p.probing && !p.isInstalling() && p.sentCommit < r.commitIndex {
 			r.sendAppendEntries(p, nil, out)
 		}
 	}

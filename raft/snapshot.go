@@ -24,8 +24,8 @@ func (r *Replica) Compact(now protocols.Time, s protocols.Snapshot, out *Output)
 // needed. It does nothing while a follower is receiving the current snapshot.
 func (r *Replica) compact(now protocols.Time) {
 	if r.role == protocols.Leader {
-		for i := range r.members {
-			p := &r.members[i]
+		for i := range r.progress {
+			p := &r.progress[i]
 			if p.isInstalling() && r.isSilent(p, now) {
 				p.becomeProbe()
 			}
@@ -54,8 +54,8 @@ func (r *Replica) compactionLimit(now protocols.Time, index uint64) uint64 {
 		return index
 	}
 	least := index - min(index, maxRetainedEntries)
-	for i := range r.members {
-		if p := &r.members[i]; p != r.self && !r.isSilent(p, now) {
+	for i := range r.progress {
+		if p := &r.progress[i]; p != r.self && !r.isSilent(p, now) {
 			has := p.matchIndex
 			if has == 0 { // the follower has not acknowledged any entry yet
 				has = p.nextIndex - 1

@@ -12,7 +12,7 @@ var _ protocols.Transferrer[Message] = (*Replica)(nil)
 // itself only cancels the pending transfer.
 func (r *Replica) Transfer(now protocols.Time, to protocols.NodeID, out *Output) {
 	switch {
-	case r.role != protocols.Leader || !r.isVoter(to) || to == r.transferee:
+	case r.role != protocols.Leader || !r.members.IsVoter(to) || to == r.transferee:
 	case to == r.cfg.ID:
 		r.transferee = protocols.None
 	default:

@@ -109,13 +109,29 @@ func rowOf(s *registry.System) catalog.System {
 		}
 		return all
 	}
-	simFaults := catalog.Of("zab").Sim.Faults // all kinds except Transfer
 	row := catalog.System{Name: s.Name, Title: s.Description.Title, Protocol: base.Protocol, Defaults: base.Defaults, Forwards: s.Description.Forwards,
-		Sim: &catalog.Simulated{Reads: s.Reads, Faults: faults(simFaults)}}
+		Sim: &catalog.Simulated{Reads: s.Reads, Faults: faults(catalog.SimulatedFaults)}, Lacks: lacksOf(s, base)}
 	if s.Parse != nil {
 		row.Live = &catalog.Live{Reads: s.Reads, Faults: faults(base.Live.Faults)}
 	}
 	return row
+}
+
+// lacksOf returns the features that the system lacks.
+func lacksOf(s *registry.System, base *catalog.System) map[string]string {
+	lacks := map[string]string{}
+	maps.Copy(lacks, base.Lacks)
+	if !s.Observers {
+		lacks["cluster.observers"] = "it is registered without Observers"
+	}
+	if !s.Snapshots {
+		lacks["cluster.snapshot_entries"] = "it is registered without Snapshots"
+	}
+	delete(lacks, "network.channel")
+	if !s.Datagrams {
+		lacks["network.channel"] = catalog.NoDatagrams
+	}
+	return lacks
 }
 
 // A Look is how figures draw a system: its Color, Dashes and Marker. Each field that is not set gets a value

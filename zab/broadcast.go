@@ -32,7 +32,7 @@ func (r *Replica) propose(now Time, commands []Command, out *Output) int {
 		ls.lastProposed.Index++
 		ls.entries = append(ls.entries, Entry{ID: ls.lastProposed, Command: commands[i]})
 		out.Emit(Event{Kind: protocols.Proposed, At: ls.lastProposed, ID: commands[i].ID})
-		for _, id := range r.cfg.Voters {
+		for _, id := range r.members.Voters {
 			if l := &ls.learners[id]; l.stage >= syncing && id != r.cfg.ID {
 				r.sendProposal(id, &ls.entries[i], out)
 				l.check.recordProposal(ls.lastProposed, now)
@@ -80,15 +80,15 @@ func (r *Replica) tryToCommit(out *Output) {
 		return
 	}
 	ls := &r.leaderState
-	ls.acks = slices.Grow(ls.acks[:0], len(r.cfg.Voters))
-	for _, id := range r.cfg.Voters { // insertion sort, in descending order
+	ls.acks = slices.Grow(ls.acks[:0], len(r.members.Voters))
+	for _, id := range r.members.Voters { // insertion sort, in descending order
 		i := len(ls.acks)
 		ls.acks = append(ls.acks, ls.learners[id].acked)
 		for ; i > 0 && ls.acks[i-1].Less(ls.acks[i]); i-- {
 			ls.acks[i-1], ls.acks[i] = ls.acks[i], ls.acks[i-1]
 		}
 	}
-	z := ls.acks[len(r.cfg.Voters)/2]
+	z := ls.acks[r.members.Majority()-1]
 	if !r.committed.Less(z) {
 		return // z is already committed, as is every zxid of an earlier epoch
 	}

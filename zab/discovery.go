@@ -265,25 +265,16 @@ func (r *Replica) raiseEpoch(accepted uint64) {
 
 // quorumReached reports whether a quorum of voters, including the leader, has reached the stage s.
 func (r *Replica) quorumReached(s stage) bool {
-	count := 0
-	for _, id := range r.cfg.Voters {
-		if l := &r.leaderState.learners[id]; l.stage >= s && (s != ackedEpoch || l.counted) {
-			count++
-		}
-	}
-	return r.isQuorum(count) && r.leaderState.learners[r.cfg.ID].stage >= s
+	learners := r.leaderState.learners
+	reached := func(id NodeID) bool { return learners[id].stage >= s && (s != ackedEpoch || learners[id].counted) }
+	return r.isQuorum(reached) && learners[r.cfg.ID].stage >= s
 }
 
 // epochQuorumPossible reports whether enough connected voters can acknowledge the new epoch to form a quorum.
 // Voters that have already acknowledged the epoch count too.
 func (r *Replica) epochQuorumPossible() bool {
-	count := 0
-	for _, id := range r.cfg.Voters {
-		if l := &r.leaderState.learners[id]; l.stage >= connected && !l.acceptedBefore {
-			count++
-		}
-	}
-	return r.isQuorum(count)
+	learners := r.leaderState.learners
+	return r.isQuorum(func(id NodeID) bool { return learners[id].stage >= connected && !learners[id].acceptedBefore })
 }
 
 // isOutvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. It

@@ -71,7 +71,7 @@ func (r *Replica) castVote(now Time, v Vote, out *Output) {
 // broadcastVote sends the proposed vote to all voters.
 func (r *Replica) broadcastVote(now Time, out *Output) {
 	r.voteSentAt = now
-	for _, id := range r.cfg.Voters {
+	for _, id := range r.members.Voters {
 		r.channels[id].reconnected = false
 		r.sendVote(id, out)
 	}
@@ -141,7 +141,7 @@ func (r *Replica) sendPendingNotifications(out *Output) {
 		return
 	}
 	r.notificationSeq = 0
-	for _, id := range r.cfg.Voters {
+	for _, id := range r.members.Voters {
 		if c := &r.channels[id]; c.pending {
 			r.sendNotification(id, c.last, out)
 		}
@@ -269,7 +269,7 @@ func (r *Replica) maybeFinalizeEarly(now Time, from NodeID, n ballot, out *Outpu
 		return
 	}
 	r.recvset[from] = n
-	for _, id := range r.cfg.Voters {
+	for _, id := range r.members.Voters {
 		if b := &r.recvset[id]; id != r.currentVote.Leader && (!b.present || b.vote != r.proposedVote) {
 			return
 		}
@@ -296,13 +296,7 @@ func (r *Replica) handleResult(now Time, from NodeID, n ballot, out *Output) {
 
 // hasQuorum reports whether set contains a quorum of votes that equal n.
 func (r *Replica) hasQuorum(set []ballot, n ballot) bool {
-	count := 0
-	for _, id := range r.cfg.Voters {
-		if b := &set[id]; b.present && b.isSameVote(&n) {
-			count++
-		}
-	}
-	return r.isQuorum(count)
+	return r.isQuorum(func(id NodeID) bool { return set[id].present && set[id].isSameVote(&n) })
 }
 
 // checkLeader reports whether this server may accept the leader that n names. If that leader is another

@@ -39,13 +39,10 @@ func (r *Replica) pingLearners(now Time, out *Output) {
 	ls.halfTick = !ls.halfTick
 	if !ls.halfTick {
 		ls.tick++
-		count := 1
-		for _, id := range r.cfg.Voters {
-			if l := &ls.learners[id]; l.stage != absent && ls.tick <= l.ackTick && id != r.cfg.ID {
-				count++
-			}
+		isSynced := func(id NodeID) bool {
+			return id == r.cfg.ID || ls.learners[id].stage != absent && ls.tick <= ls.learners[id].ackTick
 		}
-		if !r.isQuorum(count) {
+		if !r.isQuorum(isSynced) {
 			r.returnToElection(now, out)
 			return
 		}

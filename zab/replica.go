@@ -37,10 +37,10 @@ var _ protocols.Replica[Message] = (*Replica)(nil)
 //     connection. Only a leader has a time to ping.
 //  5. A server serves clients exactly when it is in the broadcast phase.
 type Replica struct {
-	cfg   Config
-	rng   *rand.Rand
-	peers []NodeID // all other servers, voters first
-	voter []bool   // indexed by NodeID
+	cfg     Config
+	rng     *rand.Rand
+	peers   []NodeID // all other servers, voters first
+	members protocols.Members
 
 	// Persistent state. On disk, the two registers hold acceptedEpoch and currentEpoch.
 	acceptedEpoch uint64 // latest epoch promised in discovery; the paper's f.p
@@ -99,14 +99,11 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := cfg.Validate(); err != nil {
 		panic(fmt.Sprintf("server %d: %v", cfg.ID, err))
 	}
-	members := slices.Concat(cfg.Voters, cfg.Observers)
-	n := slices.Max(members) + 1
-	r := &Replica{cfg: cfg, voter: make([]bool, n), recvset: make([]ballot, n), outofelection: make([]ballot, n), channels: make([]channel, n)}
+	members := protocols.Members{Voters: cfg.Voters, Observers: cfg.Observers}
+	n := slices.Max(members.All()) + 1
+	r := &Replica{cfg: cfg, members: members, recvset: make([]ballot, n), outofelection: make([]ballot, n), channels: make([]channel, n)}
 	r.leaderState.learners = make([]learnerHandler, n)
-	for _, id := range cfg.Voters {
-		r.voter[id] = true
-	}
-	r.peers = slices.DeleteFunc(members, func(id NodeID) bool { return id == cfg.ID })
+	r.peers = slices.DeleteFunc(members.All(), func(id NodeID) bool { return id == cfg.ID })
 	r.Reset(recovered, rng)
 	return r
 }
@@ -115,7 +112,7 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 // before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.leaderState.reset()
-	*r = Replica{cfg: r.cfg, rng: rng, peers: r.peers, voter: r.voter, history: r.history, pendingWrites: r.pendingWrites[:0], held: r.held,
+	*r = Replica{cfg: r.cfg, rng: rng, peers: r.peers, members: r.members, history: r.history, pendingWrites: r.pendingWrites[:0], held: r.held,
 		recvset: r.recvset, outofelection: r.outofelection, channels: r.channels,
 		link: link{notLogged: r.link.notLogged[:0]}, syncs: r.syncs[:0], leaderState: r.leaderState}
 	clear(r.recvset)
@@ -132,20 +129,20 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	}
 }
 
-func (r *Replica) isVoter(id NodeID) bool { return int(id) < len(r.voter) && r.voter[id] }
+func (r *Replica) isVoter(id NodeID) bool { return r.members.IsVoter(id) }
 
 // isPeer reports whether id is another server of the configuration.
 func (r *Replica) isPeer(id NodeID) bool { return slices.Contains(r.peers, id) }
 
-func (r *Replica) isObserver() bool { return !r.voter[r.cfg.ID] }
+func (r *Replica) isObserver() bool { return !r.isVoter(r.cfg.ID) }
 
 // isLearner reports whether this server follows or observes a leader.
 func (r *Replica) isLearner() bool {
 	return r.role == protocols.Follower || r.role == protocols.Observer
 }
 
-// isQuorum reports whether count voters are a majority, like ZooKeeper's QuorumMaj.
-func (r *Replica) isQuorum(count int) bool { return count > len(r.cfg.Voters)/2 }
+// isQuorum reports whether a condition holds for a quorum of the voters, like ZooKeeper's QuorumMaj.
+func (r *Replica) isQuorum(holds func(NodeID) bool) bool { return r.members.HasMajority(holds) }
 
 func (r *Replica) ticks(n int) Time { return Time(n) * r.cfg.Tick }
 

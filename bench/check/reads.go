@@ -106,6 +106,8 @@ func (r *Reads) Visibility() metric.Curve {
 // StaleShare returns the fraction of stale reads among the completed reads of all trials, with two confidence
 // intervals. The Wilson interval assumes that reads are independent. The clustered interval comes from a
 // bootstrap that resamples whole trials.
+//
+// Deprecated: no result of raftzab uses it.
 func StaleShare(trials []Reads, level float64, seed uint64) (share float64, wilson, clustered metric.Interval) {
 	stale, of := make([]int, len(trials)), make([]int, len(trials))
 	k, n := 0, 0

@@ -1,73 +1,14 @@
 // Package fault describes faults, but does not inject them. A Fault has known targets and is ready for a
-// driver to apply. A Plan is one [[fault]] section of a scenario, and a Schedule turns plans into faults.
+// driver to apply. A Plan is one [[fault]] section of a scenario. Package run decides when its faults begin and end.
 package fault
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"raftzab/bench/random"
 	"raftzab/protocols"
 )
-
-// A Kind is a type of failure or repair.
-type Kind uint8
-
-const (
-	Crash     Kind = iota // the process stops; peers see its connections break
-	PowerOff              // the machine stops; peers get no notification
-	Restart               // the process starts again from its disk
-	Pause                 // the process is suspended (SIGSTOP); its kernel keeps running
-	Resume                // a paused process continues
-	Partition             // blocks traffic between nodes that are in no common group
-	Isolate               // blocks all traffic between each of the Nodes and any other node
-	Cut                   // blocks traffic from the nodes in From to the nodes in To
-	Heal                  // ends the cuts between From and To, or all cuts if From is empty
-	Link                  // changes the links from the nodes in From to the nodes in To
-	Disk                  // changes the Fsync latency of the Nodes, or fails their next fsync
-	Clock                 // makes the clocks of the Nodes jump by Skew, and sets their Drift
-	Transfer              // the leader transfers leadership to Nodes[0]
-	Kinds                 // number of basic kinds
-)
-
-// These kinds occur only in plans. They are translated into the basic kinds above before they are injected
-// into a system.
-const (
-	Chaotic   = Kinds + iota // a period of random faults from a Chaos
-	Start                    // first start of an absent server; becomes a Restart
-	Flapping                 // a period in which an Isolate or a Cut repeatedly begins and ends
-	Stalling                 // a period in which servers repeatedly Pause and Resume
-	PlanKinds                // number of kinds up to here
-)
-
-// Systems support Reset like a basic kind, but a Chaos never draws it. It comes last because the values of
-// the other constants must not change.
-const (
-	Reset    = PlanKinds + iota // closes the connections between the nodes in From and the nodes in To
-	AllKinds                    // number of all kinds
-)
-
-// IsInjectable reports whether a system may be asked to inject a fault of this kind.
-func (k Kind) IsInjectable() bool { return k < Kinds || k == Reset }
-
-var names = [AllKinds]string{"crash", "power-off", "restart", "pause", "resume", "partition", "isolate", "cut", "heal", "link", "disk", "clock", "transfer", "chaos", "start", "flap", "stall", "reset"}
-
-func (k Kind) String() string { return names[k] }
-
-// MarshalText returns the same text as String.
-func (k Kind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
-
-// UnmarshalText parses the output of String.
-func (k *Kind) UnmarshalText(text []byte) error {
-	for i, name := range names {
-		if name == string(text) {
-			*k = Kind(i)
-			return nil
-		}
-	}
-	return fmt.Errorf("unknown kind of fault %q; write one of %s", text, strings.Join(names[:], ", "))
-}
 
 // A Fault is one failure or repair with known targets. Partition, Isolate and Cut affect only the links
 // between nodes, not the links to clients.
@@ -185,6 +126,9 @@ func (f Fault) String() string {
 		return fmt.Sprintf("clock %v skew %v drift %g", f.Nodes, time.Duration(f.Skew), f.Drift)
 	case Transfer:
 		return fmt.Sprintf("transfer to %v", f.Nodes)
+	}
+	if len(f.From) > 0 {
+		return fmt.Sprintf("%v %v->%v", f.Kind, f.From, f.To)
 	}
 	if f.Empty {
 		return fmt.Sprintf("%v %v, disk emptied", f.Kind, f.Nodes)

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/bench/random"
 	"raftzab/protocols"
 )
 
@@ -122,28 +121,30 @@ func (t Target) Resolve(n int, v View, rng *rand.Rand) []protocols.NodeID {
 // rule Random may select an observer. The rules Leader, Follower, Best, Minority and Majority select only
 // voters.
 func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.NodeID {
+	return t.In(new(protocols.NumberedMembers(n, observers)), v, rng)
+}
+
+// In is like Among, for members with any numbers.
+func (t Target) In(m *protocols.Members, v View, rng *rand.Rand) []protocols.NodeID {
+	leader := LeaderOf(m, v)
 	if t.Who == Leader {
-		return asList(Leading(n, v))
+		return asList(leader)
 	}
-	up := make([]protocols.NodeID, 0, n+observers)
-	var observing []protocols.NodeID
-	var leader, best protocols.NodeID
-	var leading, bestStatus protocols.Status
-	for id := protocols.NodeID(1); int(id) <= n; id++ {
+	var up, observing []protocols.NodeID
+	var best protocols.NodeID
+	var bestStatus protocols.Status
+	for _, id := range m.Voters {
 		s, ok := v.Status(id)
 		if !ok {
 			continue
 		}
 		up = append(up, id)
-		if outranks(&s, leader, leading.Epoch) {
-			leader, leading = id, s
-		}
 		if best == 0 || !s.Last.Less(bestStatus.Last) {
 			best, bestStatus = id, s
 		}
 	}
 	running := up
-	for id := protocols.NodeID(n + 1); int(id) <= n+observers; id++ {
+	for _, id := range m.Observers {
 		if s, ok := v.Status(id); ok {
 			running = append(running, id)
 			if s.Role == protocols.Observer {
@@ -170,31 +171,31 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 	case Follower:
 		return followers[:min(1, len(followers))]
 	case Minority:
-		ids := append([]protocols.NodeID{leader}, followers[:min(max(0, (n-1)/2-1), len(followers))]...)
+		ids := append([]protocols.NodeID{leader}, followers[:min(max(0, m.Minority()-1), len(followers))]...)
 		slices.Sort(ids)
 		return ids
 	case Majority:
-		ids := followers[:min(n/2+1, len(followers))]
+		ids := followers[:min(m.Majority(), len(followers))]
 		slices.Sort(ids)
 		return ids
 	}
 	return nil
 }
 
-// Leading returns the active leader with the highest epoch among the voters 1 to n, or None.
+// Leading is LeaderOf for the voters 1 to n.
 func Leading(n int, v View) (leader protocols.NodeID) {
+	return LeaderOf(new(protocols.NumberedMembers(n, 0)), v)
+}
+
+// LeaderOf returns the active leader with the highest epoch, or None.
+func LeaderOf(m *protocols.Members, v View) (leader protocols.NodeID) {
 	var epoch uint64
-	for id := protocols.NodeID(1); int(id) <= n; id++ {
-		if s, ok := v.Status(id); ok && outranks(&s, leader, epoch) {
+	for _, id := range m.Voters {
+		if s, ok := v.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
 			leader, epoch = id, s.Epoch
 		}
 	}
 	return leader
-}
-
-// outranks reports whether s is an active leader with a higher epoch than the leader found so far.
-func outranks(s *protocols.Status, found protocols.NodeID, epoch uint64) bool {
-	return s.Role == protocols.Leader && s.Active && (found == protocols.None || epoch < s.Epoch)
 }
 
 func pickOne(of []protocols.NodeID, rng *rand.Rand) []protocols.NodeID {
@@ -220,175 +221,4 @@ type Plan struct {
 	From, To Target         // rules for Fault.From and Fault.To; To defaults to all other nodes
 	Both     bool           // the fault also affects the reverse direction
 	Ready    bool           // the fault waits until all servers are active
-}
-
-// A Schedule turns plans into faults in order of time. A plan waits until its target matches some node. If
-// Plan.Ready is set, the plan also waits until all servers are active.
-type Schedule struct {
-	plans     []Plan
-	voters    int
-	observers int
-	rng       *rand.Rand
-	generator random.Generator // storage for rng
-	undo      []pendingUndo
-	ends      []Fault // faults that end an earlier fault and are due now
-	active    []activeFault
-	injected  int
-	next      int
-	retryAt   protocols.Time // time of the next attempt, if the next plan is waiting
-}
-
-type pendingUndo struct {
-	at     protocols.Time
-	f      Fault
-	number int // number of the fault that f ends
-}
-
-// retryInterval is the time between two attempts to resolve a waiting plan.
-const retryInterval = protocols.Time(1_000_000)
-
-// NewSchedule returns a schedule of the given plans for the voters 1 to n.
-func NewSchedule(plans []Plan, n int, seed uint64, trial int) *Schedule {
-	s := new(Schedule)
-	s.Reset(plans, n, seed, trial)
-	return s
-}
-
-// Reset is like NewSchedule, but reuses the memory of s.
-func (s *Schedule) Reset(plans []Plan, n int, seed uint64, trial int) {
-	*s = Schedule{plans: append(s.plans[:0], plans...), voters: n, generator: s.generator, undo: s.undo[:0], active: s.active[:0]}
-	s.rng = s.generator.Start(seed, trial, random.Schedule, 1)
-	slices.SortStableFunc(s.plans, func(a, b Plan) int { return int(a.At - b.At) })
-}
-
-// Observers sets the number of observers, which are numbered after the voters. It returns s.
-func (s *Schedule) Observers(m int) *Schedule {
-	s.observers = m
-	return s
-}
-
-// Next returns the time at which the caller should next call Due, or zero if the schedule is finished.
-func (s *Schedule) Next() protocols.Time {
-	plan, isPlan := s.nextPlan()
-	undo, isUndo := s.earliestUndo()
-	switch {
-	case isPlan && (!isUndo || plan < s.undo[undo].at):
-		return max(plan, 1)
-	case isUndo:
-		return s.undo[undo].at
-	}
-	return 0
-}
-
-// nextPlan returns when the next plan is due, and false if no plan is left.
-func (s *Schedule) nextPlan() (protocols.Time, bool) {
-	if s.next == len(s.plans) {
-		return 0, false
-	}
-	return max(s.plans[s.next].At, s.retryAt), true
-}
-
-// earliestUndo returns the index of the earliest element of s.undo, and false if there is none.
-func (s *Schedule) earliestUndo() (first int, ok bool) {
-	for i, u := range s.undo {
-		if u.at < s.undo[first].at {
-			first = i
-		}
-	}
-	return first, len(s.undo) > 0
-}
-
-// Due returns the next fault whose time has come. Call Due repeatedly until it returns false.
-func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
-	plan, isPlan := s.nextPlan()
-	for len(s.ends) == 0 {
-		i, ok := s.earliestUndo()
-		if !ok || s.undo[i].at > now || isPlan && s.undo[i].at > plan {
-			break
-		}
-		s.ends = s.endFault(s.undo[i].number, s.undo[i].f)
-		s.undo = slices.Delete(s.undo, i, i+1)
-	}
-	if len(s.ends) > 0 {
-		f := s.ends[0]
-		s.ends = s.ends[1:]
-		return f, true
-	}
-	if !isPlan || plan > now {
-		return Fault{}, false
-	}
-	p := &s.plans[s.next]
-	if p.Ready && !s.allActive(v) {
-		s.retryAt = now + retryInterval
-		return Fault{}, false
-	}
-	f := p.Fault
-	if p.Target.Who != Nobody {
-		f.Nodes = p.Target.Among(s.voters, s.observers, v, s.rng)
-	}
-	if p.From.Who != Nobody {
-		f.From = p.From.Among(s.voters, s.observers, v, s.rng)
-		f.To = s.others(f.From)
-		if p.To.Who != Nobody {
-			f.To = p.To.Among(s.voters, s.observers, v, s.rng)
-		}
-	}
-	if p.Target.Who != Nobody && len(f.Nodes) == 0 || p.From.Who != Nobody && (len(f.From) == 0 || len(f.To) == 0) {
-		s.retryAt = now + retryInterval
-		return Fault{}, false
-	}
-	s.next++
-	if p.Both {
-		back := Plan{At: p.At, For: p.For, Fault: f}
-		back.Fault.From, back.Fault.To = f.To, f.From
-		s.plans = slices.Insert(s.plans, s.next, back)
-		p = &s.plans[s.next-1]
-	}
-	number := s.recordFault(f)
-	if undo, ok := f.Undo(); ok && p.For > 0 {
-		s.undo = append(s.undo, pendingUndo{now + p.For, undo, number})
-	}
-	return f, true
-}
-
-// allActive reports whether all servers are running and active.
-func (s *Schedule) allActive(v View) bool {
-	for id := protocols.NodeID(1); int(id) <= s.voters+s.observers; id++ {
-		if status, up := v.Status(id); !up || !status.Active {
-			return false
-		}
-	}
-	return true
-}
-
-func (s *Schedule) others(of []protocols.NodeID) (ids []protocols.NodeID) {
-	for id := protocols.NodeID(1); int(id) <= s.voters+s.observers; id++ {
-		if !slices.Contains(of, id) {
-			ids = append(ids, id)
-		}
-	}
-	return ids
-}
-
-// Undo returns the fault that reverts f. It returns false if f cannot be reverted.
-func (f Fault) Undo() (Fault, bool) {
-	switch f.Kind {
-	case Crash, PowerOff:
-		return Fault{Kind: Restart, Nodes: f.Nodes, Empty: f.Empty}, true
-	case Pause:
-		return Fault{Kind: Resume, Nodes: f.Nodes}, true
-	case Partition, Isolate:
-		return Fault{Kind: Heal}, true
-	case Cut:
-		return Fault{Kind: Heal, From: f.From, To: f.To}, true
-	case Link:
-		return Fault{Kind: Link, From: f.From, To: f.To, Back: true}, true
-	case Disk:
-		if !f.Fail { // a failed fsync is a single event and cannot be undone
-			return Fault{Kind: Disk, Nodes: f.Nodes, Back: true}, true
-		}
-	case Clock:
-		return Fault{Kind: Clock, Nodes: f.Nodes, Back: true}, true
-	}
-	return Fault{}, false
 }

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 
@@ -57,7 +58,7 @@ func Default() Config {
 	return Config{
 		Clock:  clock.At(clock.Monotonic()),
 		Port:   2181,
-		Faults: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset},
+		Faults: slices.Concat(catalog.ProcessFaults, catalog.NetworkFaults),
 		Reads:  []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader},
 		Hold:   2 * time.Millisecond,
 		Dial:   250 * time.Millisecond,
@@ -81,16 +82,7 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// needsNetwork reports whether a kind of fault needs support from the network.
-func needsNetwork(k fault.Kind) bool {
-	switch k {
-	case fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset:
-		return true
-	}
-	return false
-}
-
 // supportsFault reports whether an ensemble with this configuration supports a kind of fault.
 func (c *Config) supportsFault(k fault.Kind) bool {
-	return slices.Contains(c.Faults, k) && (!needsNetwork(k) || c.Network.Supports(k))
+	return slices.Contains(c.Faults, k) && (!slices.Contains(catalog.NetworkFaults, k) || c.Network.Supports(k))
 }

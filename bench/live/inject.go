@@ -3,7 +3,6 @@ package live
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/live/wire"
@@ -19,23 +18,21 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 	if !e.Supports(f.Kind) {
 		return fmt.Errorf("live: %v: no such fault here", f)
 	}
-	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
-		if id < 1 || int(id) > len(e.nodes) {
-			return fmt.Errorf("live: fault %v: there is no node %d", f, id)
-		}
+	if err := f.CheckNodes(len(e.nodes)); err != nil {
+		return fmt.Errorf("live: %w", err)
 	}
-	switch f.Kind {
-	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset:
+	switch {
+	case f.Kind.Has(fault.OnLinks):
 		if err := e.cfg.Network.Inject(f); err != nil {
 			return fmt.Errorf("live: %v: %w", f, err)
 		}
 		return nil
-	case fault.Transfer:
+	case f.Kind == fault.Transfer:
 		if len(f.Nodes) == 0 {
 			return nil
 		}
 		return e.transferLeadership(f.Nodes[0])
-	case fault.Clock:
+	case f.Kind == fault.Clock:
 		if f.Drift <= -1 {
 			return fmt.Errorf("live: fault %v: a clock does not run backwards", f)
 		}

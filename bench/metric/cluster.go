@@ -9,6 +9,8 @@ import "math/rand/v2"
 // The measurements of one trial are correlated, so Wilson's interval of the pooled counts is too narrow.
 // ClusterShare therefore draws whole clusters with replacement (Davison, Hinkley 1997, section 3.8). The
 // proportion of a resample is its sum of hits divided by its sum of totals.
+//
+// Deprecated: no result of raftzab uses it.
 func ClusterShare(hits, totals []int, level float64, seed uint64) Interval {
 	values := make([]float64, 0, Resamples)
 	Clusters(len(totals), seed, func(counts []int) {

@@ -34,6 +34,8 @@ func KSCritical(alpha float64, n, m int) float64 {
 //
 // The result is exact. The function counts the differences in the sorted samples without listing them, so two
 // samples of 10,000 take milliseconds.
+//
+// Deprecated: no result of raftzab uses it.
 func HodgesLehmann(a, b Sample) float64 {
 	pairs := len(a) * len(b)
 	if pairs == 0 {

@@ -110,8 +110,7 @@ func (w *liveWorker) reboot() (err error) {
 			err = errors.Join(err, w.close())
 		}
 	}()
-	s := &w.cell.Settings
-	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: func(uint8) bool { return false }}}
+	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, isElectionMessage: func(uint8) bool { return false }}}
 	w.handler.safety = newSafetyMeter(w.cell)
 	w.network, err = newLiveNetwork(w.cell)
 	if err != nil {
@@ -308,7 +307,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	if _, err := w.readBack("after the trial"); err != nil {
 		return row, err
 	}
-	if err := w.inject(h.active.repairFaults(&w.cell.Settings)); err != nil {
+	if err := w.inject(h.scheduler.state.Repairs()); err != nil {
 		return row, err
 	}
 	row = h.resultRow()

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
 	"raftzab/internal/adapter"
+	"raftzab/internal/catalog"
 	"raftzab/internal/declared"
 	"raftzab/results"
 )
@@ -61,7 +62,7 @@ func bootDeclared(ctx context.Context, system *System, cell *Cell) (worker, erro
 			StartTimeout: minStartTimeout + 10*time.Duration(s.Raft.ElectionTimeout.Max)}
 		e, facts := &cfg.Ensemble, system.facts()
 		e.Network, e.Nodes, e.Absent = w.network, s.memberCount(), s.Cluster.Absent
-		e.Faults, e.Reads = slices.Concat(facts.Live.Faults, networkFaults), facts.Live.Reads
+		e.Faults, e.Reads = slices.Concat(facts.Live.Faults, catalog.NetworkFaults), facts.Live.Reads
 		e.Program = func(id NodeID, life uint64, dir string) *exec.Cmd {
 			return w.command(adapter.Node{ID: id, Life: life, Dir: dir, Start: e.Clock.Start()})
 		}

@@ -91,7 +91,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		return cfg, err
 	}
 	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.memberCount(), cell.Settings.Cluster.Absent, clientPort
-	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, networkFaults), readModesOf(system.facts(), Live)
+	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, catalog.NetworkFaults), readModesOf(system.facts(), Live)
 	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
 			w.handler.onSent(from, to, kind, size)

@@ -36,10 +36,10 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		if emit == nil { // a traced trial cannot be repeated, so its checks forget nothing
 			w.checks.Margins = s.checkMargins()
 		}
-		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
+		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, isElectionMessage: isElectionMessage}}
+		w.handler.timers.supported = leaderTerm != nil
 		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.memberCount())
-		w.handler.timers.reset(s)
-		if w.handler.timers.enabled {
+		if w.handler.timers.reset(&w.handler) {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
 		if s.Staged() {

@@ -125,7 +125,7 @@ func (s *System) chaosOptions(c *Cell) fault.Options {
 		}
 	}
 	o.Transfer, o.Partial = s.Supports(w, fault.Transfer), s.Supports(w, fault.Partition)
-	o.FailDisk = s.Supports(w, fault.Disk) && s.lacks["fault.fail"] == ""
+	o.FailDisk = s.Supports(w, fault.Disk) && s.facts().Lacks["fault.fail"] == ""
 	o.Datagram = w.Mode == Live || networkConfig(x).Channel == network.Datagram // live faults act on packets, below TCP
 	return o
 }

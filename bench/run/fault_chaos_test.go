@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -102,9 +103,10 @@ func TestChaosInjectsFaultsOnlyBetweenItsStartAndEnd(t *testing.T) {
 				t.Errorf("trial %d: a gap of %v", trial, gap)
 			}
 		}
-		var active activeFaults
+		var active faultstate.State
+		active.Reset(new(cell.Settings.members()), cell.Settings.memberCount(), 1)
 		for i, f := range fs {
-			active.record(f)
+			active.Apply(&faultstate.Event{Fault: f}, &epochSystem{})
 			if f.Kind == fault.Link {
 				if f.Back {
 					repaired++
@@ -116,7 +118,7 @@ func TestChaosInjectsFaultsOnlyBetweenItsStartAndEnd(t *testing.T) {
 				}
 			}
 		}
-		if len(active.down)+len(active.paused) > 0 {
+		if active.Repairs() != nil {
 			t.Errorf("trial %d leaves %+v", trial, active)
 		}
 		if _, again := drain(trial, 0); !slices.EqualFunc(fs, again, func(a, b fault.Fault) bool { return a.String() == b.String() }) {
@@ -204,14 +206,15 @@ func TestChaosDrawsExactlyTheSupportedFaults(t *testing.T) {
 // A fault that was injected many times is repaired only once. Repeated repairs could overflow the limited
 // queue in which commands wait for a paused process.
 func TestARepeatedFaultIsRepairedOnce(t *testing.T) {
-	var w activeFaults
+	var w faultstate.State
+	w.Reset(nil, 3, 1)
 	for i := range 100 {
 		node := []NodeID{NodeID(1 + i%3)}
-		w.record(fault.Fault{Kind: fault.Disk, Nodes: node, Fsync: random.Always(Time(i))})
-		w.record(fault.Fault{Kind: fault.Clock, Nodes: node, Drift: 0.1, Skew: Time(i)})
-		w.record(fault.Fault{Kind: fault.Link, From: node, To: []NodeID{1, 2, 3}, Loss: 0.1})
+		w.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Disk, Nodes: node, Fsync: random.Always(Time(i))}}, nil)
+		w.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Clock, Nodes: node, Drift: 0.1, Skew: Time(i)}}, nil)
+		w.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Link, From: node, To: []NodeID{1, 2, 3}, Loss: 0.1}}, nil)
 	}
-	if got := w.repairFaults(&Settings{}); len(got) != 9 {
+	if got := w.Repairs(); len(got) != 9 {
 		t.Errorf("%d faults: %v", len(got), got)
 	}
 }

@@ -106,7 +106,7 @@ func (f *figure16Setup) onSent(now Time, from NodeID) {
 		f.sender, f.sendingAt, f.receivers = from, now, 0
 	}
 	f.receivers++
-	if f.receivers == f.failover.voters-1 {
+	if f.receivers == len(f.failover.members.Voters)-1 {
 		f.broadcastAt, f.broadcaster = now, from
 	}
 }

@@ -17,46 +17,19 @@ func (h *trialHandler) injectDue(now Time) {
 		if !ok {
 			return
 		}
-		h.beginObserving(now)
-		leader, before := h.leaderInOffice(), h.viewLeader()
-		reached := leader != protocols.None && h.scheduler.state.ReachesMajority(leader, h.faultsBeside(e.Owner))
+		before := h.cause.beforeFault(e.Owner)
 		faults := h.scheduler.state.Apply(&e, h.sys)
-		threat := indirect
-		if leader != protocols.None {
-			threat = h.threatOf(&e, leader, reached)
+		effect := h.cause.effectOf(&e, before)
+		for _, m := range h.inUse {
+			m.onFault(now, &faultReport{e.Fault, before.leader, effect > spares, !h.countsForRecovery(&e)})
 		}
-		h.reportFault(now, &e, leader, threat)
-		chosen := h.scheduler.chosen
-		s := suspect{owner: e.Owner, threat: threat, since: now, quietSince: now}
-		s.major = e.Owner == chosen || threat > indirect && !h.scheduler.inBackground(e.Owner)
-		if leader != protocols.None && (chosen < 0 || chosen == e.Owner) {
-			h.cause.onFault(s, h.probed)
-			if h.replacesSuspect(s, &e, before) {
-				h.openSuspect(s, e.Fault)
-			}
-		}
+		h.cause.onFault(now, &e, effect, before)
 		for _, f := range faults {
 			h.inject(now, f)
 		}
-		if e.Fail && !e.Private && !h.probed && leader != protocols.None {
-			h.probes.write(now, h, leader) // a disk fails only when it is used
+		if e.Fail && !e.Private && !h.probed && before.leader != protocols.None {
+			h.probes.write(now, h, before.leader) // a disk fails only when it is used
 		}
-	}
-}
-
-// reportFault passes a fault or a repair to the meters.
-func (h *trialHandler) reportFault(now Time, e *faultstate.Event, leader NodeID, threat threat) {
-	h.timeline.onFault(e.Fault)
-	if h.load != nil {
-		h.load.onFault(now, e.Kind)
-	}
-	if !h.countsForRecovery(e) {
-		return
-	}
-	h.join.onFault(now, e.Fault)
-	h.recovery.onFault(now, e.Fault, leader, &h.probes)
-	if e.Kind == fault.Heal || threat > indirect {
-		h.splitBrain.onFault(now, e.Fault, leader, &h.probes)
 	}
 }
 
@@ -67,24 +40,11 @@ func (h *trialHandler) countsForRecovery(e *faultstate.Event) bool {
 	if chosen := h.scheduler.chosen; chosen >= 0 {
 		return e.Owner == chosen || e.IsRepair() && !e.Private
 	}
-	repeats := func(f *FaultSpec) bool {
-		return f.Kind == fault.Stalling || f.Kind == fault.Flapping || f.Kind == fault.Chaotic
+	isRepaired := func(f FaultSpec) bool {
+		return f.Kind.Has(fault.Repairs) || f.For > 0 && (f.Kind.Has(fault.Stops|fault.Cuts) || f.Kind == fault.Pause)
 	}
 	all := h.cell.Settings.Faults
-	if !repeats(&all[e.Owner]) {
-		return true
-	}
-	for i := range all {
-		switch f := &all[i]; f.Kind {
-		case fault.Heal, fault.Restart, fault.Resume, fault.Start:
-			return false
-		case fault.Crash, fault.PowerOff, fault.Pause, fault.Partition, fault.Isolate, fault.Cut:
-			if f.For > 0 {
-				return false
-			}
-		}
-	}
-	return true
+	return !all[e.Owner].Kind.Has(fault.Repeats) || !slices.ContainsFunc(all, isRepaired)
 }
 
 // inject applies a fault to the system.
@@ -93,18 +53,17 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 		h.checks.Emptied(f.Nodes)
 	}
 	if f.Kind == fault.Pause {
-		h.rememberStatuses(f.Nodes)
+		h.cause.rememberStatuses(f.Nodes)
 	}
 	if err := h.sys.Inject(f); err != nil {
 		h.err = err
 	}
-	h.active.record(f)
 	h.recordFault(now, f)
 	if h.safety != nil {
 		h.safety.retireKeys()
 	}
 	h.failover.onFault(f)
-	if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
+	if f.Kind.Has(fault.Stops) && slices.Contains(f.Nodes, h.failover.oldLeader) {
 		h.failover.onStepDown(now)
 	}
 }
@@ -117,17 +76,11 @@ func (h *trialHandler) recordFault(now Time, f fault.Fault) {
 
 // keepsMajority reports whether the leader's group in a partition has a majority of the voters. It always
 // returns false if a server of the leader's group is also in another group.
-func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
-	own, with := leaderSide(f, leader), 0
-	for _, id := range own {
-		if int(id) <= voters {
-			with++
-		}
-		if slices.ContainsFunc(f.Groups, func(g []NodeID) bool { return slices.Contains(g, id) && !slices.Equal(g, own) }) {
-			return false
-		}
-	}
-	return with > voters/2
+func keepsMajority(f fault.Fault, leader NodeID, members *protocols.Members) bool {
+	own := leaderSide(f, leader)
+	isOwn := func(id NodeID) bool { return slices.Contains(own, id) }
+	overlaps := func(g []NodeID) bool { return slices.ContainsFunc(g, isOwn) && !slices.Equal(g, own) }
+	return members.HasMajority(isOwn) && !slices.ContainsFunc(f.Groups, overlaps)
 }
 
 // separatedServers returns the servers that the fault f stops or cuts off. For a partition it returns the

@@ -34,7 +34,7 @@ func (fs *faultScheduler) drawPartition(e *faultstate.Event, now Time) {
 	e.Open = map[faultstate.Direction]bool{}
 	for a := NodeID(1); int(a) <= s.memberCount(); a++ {
 		for b := NodeID(1); b < a; b++ {
-			if slices.ContainsFunc(e.Groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) }) {
+			if !e.Covers(a, b) {
 				continue
 			}
 			spared, delay := rng.IntN(2), Time(rng.Float64()*float64(spec.Spread))

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/faultstate"
+	"raftzab/protocols"
 )
 
 // A planSource begins the faults of a scenario, and ends them when their duration is over.
@@ -147,9 +148,9 @@ func reversed(f fault.Fault) fault.Fault {
 
 // A targetPicker chooses the servers that a fault hits.
 type targetPicker struct {
-	voters, observers int
-	rng               *rand.Rand
-	state             *faultstate.State
+	members *protocols.Members
+	rng     *rand.Rand
+	state   *faultstate.State
 }
 
 // The constant maxDraws limits the attempts to find a random target on which a fault has an effect. The
@@ -169,17 +170,17 @@ func (t *targetPicker) pick(p *fault.Plan, v fault.View) (chosen fault.Fault, fo
 	for n := 0; n < draws && (found || n < maxEmptyDraws); n++ {
 		f := p.Fault
 		if p.Target.Who != fault.Nobody {
-			f.Nodes = p.Target.Among(t.voters, t.observers, v, t.rng)
+			f.Nodes = p.Target.In(t.members, v, t.rng)
 		}
 		if p.From.Who != fault.Nobody {
-			f.From = p.From.Among(t.voters, t.observers, v, t.rng)
+			f.From = p.From.In(t.members, v, t.rng)
 			f.To = t.receivers(p.To, f.From, v)
 		}
 		switch {
 		case p.Target.Who != fault.Nobody && len(f.Nodes) == 0, p.From.Who != fault.Nobody && (len(f.From) == 0 || len(f.To) == 0):
 			return chosen, found
 		case len(f.From) == 1 && slices.Equal(f.From, f.To): // a server has no link to itself
-		case needsVoter && len(f.Nodes) > 0 && int(f.Nodes[0]) > t.voters:
+		case needsVoter && len(f.Nodes) > 0 && !t.members.IsVoter(f.Nodes[0]):
 		case t.hasEffect(f, p.Both, v):
 			return f, true
 		case !found:
@@ -192,7 +193,7 @@ func (t *targetPicker) pick(p *fault.Plan, v fault.View) (chosen fault.Fault, fo
 // hasEffect reports whether a fault would change something now. The argument both adds the opposite direction.
 func (t *targetPicker) hasEffect(f fault.Fault, both bool, v fault.View) bool {
 	if f.Kind == fault.Transfer {
-		return f.Nodes[0] != fault.Leading(t.voters, v)
+		return f.Nodes[0] != fault.LeaderOf(t.members, v)
 	}
 	back := reversed(f)
 	return t.state.WouldChange(&f) || both && t.state.WouldChange(&back)
@@ -205,19 +206,14 @@ func isRandom(t fault.Target) bool {
 // receivers resolves the key "to". Without the key, the receivers are all servers except the senders.
 func (t *targetPicker) receivers(to fault.Target, from []NodeID, v fault.View) (ids []NodeID) {
 	if to.Who != fault.Nobody {
-		return to.Among(t.voters, t.observers, v, t.rng)
+		return to.In(t.members, v, t.rng)
 	}
-	for id := NodeID(1); int(id) <= t.voters+t.observers; id++ {
-		if !slices.Contains(from, id) {
-			ids = append(ids, id)
-		}
-	}
-	return ids
+	return slices.DeleteFunc(t.members.All(), func(id NodeID) bool { return slices.Contains(from, id) })
 }
 
 // allServe reports whether all servers are running and active.
 func (t *targetPicker) allServe(v fault.View) bool {
-	for id := NodeID(1); int(id) <= t.voters+t.observers; id++ {
+	for _, id := range t.members.All() {
 		if status, up := v.Status(id); !up || !status.Active {
 			return false
 		}

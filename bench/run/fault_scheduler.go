@@ -8,10 +8,12 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/internal/faultstate"
+	"raftzab/protocols"
 )
 
 // A faultScheduler decides when the faults of a trial occur, and knows which of them are in force.
 type faultScheduler struct {
+	members   protocols.Members // the meters and the state refer to these
 	state     faultstate.State
 	plans     planSource
 	repeating []repeatingSource // stall, flap and chaos, once they have begun
@@ -50,9 +52,12 @@ type repeatingSource struct {
 // reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
 	s, rng := &c.Settings, fs.timeRand.Start(c.Seed, trial, random.Schedule, 2)
+	if fs.cell != c {
+		fs.members = s.members()
+	}
 	fs.cell, fs.trial, fs.roles, fs.renumber = c, trial, nil, s.Cluster.LeaderFirst
 	fs.resetState(s)
-	fs.targets = targetPicker{s.Cluster.Voters, s.Cluster.Observers, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
+	fs.targets = targetPicker{&fs.members, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
 	fs.plans = planSource{&fs.targets, s.Raft.Heartbeat.Time(), fs.plans.plans[:0], fs.plans.events[:0]}
 	fs.repeating, fs.spans = fs.repeating[:0], fs.spans[:0]
 	for i := range s.Faults {
@@ -75,7 +80,7 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 
 // resetState records what holds from the start of a trial. The drivers apply these settings themselves.
 func (fs *faultScheduler) resetState(s *Settings) {
-	fs.state.Reset(s.Cluster.Voters, s.Cluster.Observers, len(s.Faults))
+	fs.state.Reset(&fs.members, s.memberCount(), len(s.Faults))
 	for _, f := range s.clockFaults() {
 		fs.state.Apply(&faultstate.Event{Fault: f, Owner: faultstate.Initial}, nil)
 	}
@@ -162,7 +167,7 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, b
 	defer fs.updateNext()
 	if fs.renumber {
 		fs.renumber = false
-		fs.plans.renumber(swap(fault.Leading(fs.targets.voters, v)))
+		fs.plans.renumber(swap(fault.LeaderOf(&fs.members, v)))
 	}
 	for {
 		if e, ok := fs.plans.dueEvent(now); ok {

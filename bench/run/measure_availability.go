@@ -12,6 +12,7 @@ import (
 // It counts terms and leaders and measures the downtime. It also decides whether the cluster is stable at the
 // end. In contrast, a failoverMeter stops at the first new leader.
 type availabilityMeter struct {
+	baseMeter
 	length      Time // length of the window; 0 disables the meter
 	interval    Time // time between two writes of a probe; 0 without probes
 	begun       bool
@@ -64,14 +65,16 @@ const catchUpTime = Time(1_000_000_000)
 // rounds and no write succeeds. The threshold is above 1, because a single election may happen by chance.
 const livelockThreshold = 2
 
-func (m *availabilityMeter) reset(s *Settings) {
-	*m = availabilityMeter{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), countLevel: slices.Contains(s.Columns, "level"), outside: m.outside[:0]}
+func (m *availabilityMeter) reset(h *trialHandler) bool {
+	s := &h.cell.Settings
+	*m = availabilityMeter{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), outside: m.outside[:0]}
+	m.countLevel = s.hasColumn("level") && !h.hidesApplied
+	return m.length > 0
 }
 
-// begin opens the observation window, unless the window was opened before. The handler calls begin just
-// before each fault.
+// begin opens the observation window, unless the window was opened before.
 func (m *availabilityMeter) begin(now Time, servers int, v bench.System) {
-	if m.length == 0 || m.begun {
+	if m.begun {
 		return
 	}
 	m.begun, m.t0, m.end, m.ackedAt = true, now, now+m.length, now
@@ -147,10 +150,10 @@ func (m *availabilityMeter) lastThird() Time { return m.end - m.length/3 }
 // inLastThird reports whether the given time is in the last third of the window.
 func (m *availabilityMeter) inLastThird(now Time) bool { return now > m.lastThird() }
 
-func (m *availabilityMeter) observe(now Time, e *protocols.Event) {
+func (m *availabilityMeter) observe(now Time, node NodeID, e *protocols.Event) {
 	watched := m.begun && !m.ended
 	switch {
-	case e.Kind == protocols.RoundBegan && e.Epoch > m.round: // count a round once, even with several candidates
+	case e.Kind == protocols.RoundBegan && e.Epoch > m.round && m.trial.members().IsVoter(node): // count a round once, even with several candidates
 		m.round = e.Epoch
 		if watched && m.inLastThird(now) {
 			m.lateRounds++
@@ -166,8 +169,14 @@ func (m *availabilityMeter) observe(now Time, e *protocols.Event) {
 	}
 }
 
-// onReply records the reply to a probe. The argument due is the time of the write, or -1 if it is unknown.
-func (m *availabilityMeter) onReply(now Time, r *bench.Reply, due Time) {
+func (m *availabilityMeter) onReply(now Time, r *bench.Reply) {
+	if p := &m.trial.probes; p.owns(r.ID) {
+		m.onWrite(now, r, p.dueAt(r.ID))
+	}
+}
+
+// onWrite records the reply to a probe. The argument due is the time of the write, or -1 if it is unknown.
+func (m *availabilityMeter) onWrite(now Time, r *bench.Reply, due Time) {
 	if m.ended || r.Outcome != bench.OK {
 		return
 	}
@@ -232,25 +241,24 @@ func (m *availabilityMeter) report(row *results.Trial) {
 	}
 }
 
-// beginObserving opens the availability window. The workload ends when the window does.
-func (h *trialHandler) beginObserving(now Time) {
-	h.availability.begin(now, h.cell.Settings.memberCount(), h.sys)
-	if h.availability.begun && h.load != nil {
-		h.load.stopClientsAt(h.availability.end)
+// onFault opens the window. The workload ends when the window does.
+func (m *availabilityMeter) onFault(now Time, _ *faultReport) {
+	h := m.trial
+	m.begin(now, h.cell.Settings.memberCount(), h.sys)
+	if h.load != nil {
+		h.load.stopClientsAt(m.end)
 	}
 }
 
-// observeAfterWarmup opens the availability window of a trial without faults when the warm-up ends. It
-// returns the time of its next call, or 0 if no further call is needed.
-func (h *trialHandler) observeAfterWarmup(now Time) Time {
-	s := &h.cell.Settings
-	if len(s.Faults) > 0 || h.availability.begun {
+// wake opens the window of a trial without faults when the warm-up ends.
+func (m *availabilityMeter) wake(now Time) Time {
+	s := &m.trial.cell.Settings
+	if m.begun || len(s.Faults) > 0 {
 		return 0
 	}
-	at := h.base + s.Warmup.Time()
-	if now >= at {
-		h.beginObserving(now)
-		return 0
+	if at := m.trial.base + s.Warmup.Time(); now < at {
+		return at
 	}
-	return at
+	m.onFault(now, nil)
+	return 0
 }

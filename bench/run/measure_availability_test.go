@@ -28,8 +28,8 @@ const second = Time(1_000_000_000)
 // newWindowMeter returns a meter whose window of 30 s begins at 100 s. A probe writes every 100 ms.
 func newWindowMeter(sys *epochSystem) *availabilityMeter {
 	w := new(availabilityMeter)
-	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
-	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
+	useMeter(w, &Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}}, sys)
+	w.observe(90*second, 1, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
 	w.begin(100*second, 3, sys)
 	return w
 }
@@ -37,7 +37,7 @@ func newWindowMeter(sys *epochSystem) *availabilityMeter {
 // acknowledgeWrites acknowledges a write every 100 ms between two times.
 func (w *availabilityMeter) acknowledgeWrites(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
-		w.onReply(t, &bench.Reply{Outcome: bench.OK}, -1)
+		w.onWrite(t, &bench.Reply{Outcome: bench.OK}, -1)
 	}
 }
 
@@ -52,8 +52,8 @@ func TestDowntimeIsTheSumOfGapsLongerThanTwoIntervals(t *testing.T) {
 	w := newWindowMeter(sys)
 	w.acknowledgeWrites(100*second+second/10, 105*second)
 	w.acknowledgeWrites(107*second, 120*second) // a gap of 2 s
-	w.onReply(120*second+second/5, &bench.Reply{Outcome: bench.OK}, -1)
-	w.onReply(121*second, &bench.Reply{Outcome: bench.Refused}, -1)
+	w.onWrite(120*second+second/5, &bench.Reply{Outcome: bench.OK}, -1)
+	w.onWrite(121*second, &bench.Reply{Outcome: bench.Refused}, -1)
 	w.acknowledgeWrites(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
 	w.poll(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
@@ -65,11 +65,11 @@ func TestTermsAndLeadersAreCountedOnlyInTheWindow(t *testing.T) {
 	sys := &epochSystem{epochs: []uint64{3, 7, 3}}
 	w := newWindowMeter(sys)
 	for i, e := range []uint64{8, 9, 9, 5, 11} { // repeated and older epochs do not count
-		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
+		w.observe(101*second+Time(i)*second, 1, &protocols.Event{Kind: protocols.Activated, Epoch: e})
 	}
 	sys.epochs = []uint64{11, 7, 20}
 	w.poll(130*second, 3, sys)
-	w.observe(131*second, &protocols.Event{Kind: protocols.Activated, Epoch: 30})
+	w.observe(131*second, 1, &protocols.Event{Kind: protocols.Activated, Epoch: 30})
 	if r := w.row(); r.Terms != 13 || r.LeaderChanges != 3 {
 		t.Errorf("%v terms, %v leaders", r.Terms, r.LeaderChanges)
 	}
@@ -81,12 +81,12 @@ func TestTheLastThirdDeterminesTheSettledColumn(t *testing.T) {
 	early, late := 105*second, 125*second
 	leader := func(w *availabilityMeter, at Time, n int) {
 		for range n {
-			w.observe(at, &protocols.Event{Kind: protocols.Activated, Epoch: w.leaderEpoch + 1})
+			w.observe(at, 1, &protocols.Event{Kind: protocols.Activated, Epoch: w.leaderEpoch + 1})
 		}
 	}
 	rounds := func(w *availabilityMeter, at Time, n int) {
 		for range n {
-			w.observe(at, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
+			w.observe(at, 1, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
 		}
 	}
 	for _, c := range []struct {
@@ -106,7 +106,7 @@ func TestTheLastThirdDeterminesTheSettledColumn(t *testing.T) {
 		}},
 		{"one round of several servers", results.Deadlock, func(w *availabilityMeter) {
 			rounds(w, late, 1)
-			w.observe(late, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
+			w.observe(late, 1, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
 		}},
 		{"nothing", results.Deadlock, func(*availabilityMeter) {}},
 	} {

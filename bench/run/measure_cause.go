@@ -5,22 +5,27 @@ import (
 	"math"
 	"slices"
 
+	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
-// A causeTracker decides from which fault a failover is measured. docs/reference/faults.md has the rules.
+// A causeTracker decides from which fault a failover is measured. The rule is the function countsInstead.
 //
 // When a fault begins, it is unknown whether the leader will survive it. So the fault becomes the suspect,
 // and the failoverMeter starts. Then one of three things happens:
 //
 //  1. A new leader becomes active. The suspect was the cause.
 //  2. A later fault finds the leader healthy, and replaces the suspect. The meter starts again.
-//  3. The leader stays healthy for the time settle after the suspect has ended. The meter stops.
+//  3. The leader stays healthy for two timeouts after the suspect has ended. The meter stops.
 type causeTracker struct {
-	settle  Time // twice the longest timeout
+	trial    *trialHandler
+	failover *failoverMeter
+	faults   *faultScheduler
+
+	timeout Time // the longest timeout of any server
 	suspect suspect
 	open    bool // whether there is a suspect
 
@@ -30,16 +35,16 @@ type causeTracker struct {
 
 	beforePause []protocols.Status // for each voter, its status before its last pause
 
-	// The field fallback holds the columns of a failover that a minor suspect has caused. The trial reports
-	// them if no major suspect causes a failover.
-	fallback      results.Trial
-	hasFallback   bool
-	fallbackSince Time // when that suspect began
+	// These fields hold the failover that a background fault has caused. The trial reports it if no other fault
+	// causes one.
+	backgroundRow    results.Trial
+	hasBackgroundRow bool
+	backgroundSince  Time // when that suspect began
 
 	outage outageMeter // counts from the suspect
 
 	// These fields measure the outages after the faults that hit the leader, in case the leader stays.
-	majorHits, minorHits longestOutage
+	foregroundHits, backgroundHits longestOutage
 
 	// The field leads is true if there was no suspect at the last poll, and a leader reached a majority. Some
 	// systems are closed before the trial's row is made, so they cannot be asked then.
@@ -48,81 +53,90 @@ type causeTracker struct {
 	atLimit bool // whether the trial has reached its time limit, or has ended
 }
 
-// A suspect is a fault that may end the leadership.
-type suspect struct {
-	owner  int // number of the fault in the scenario
-	threat threat
-
-	// A major suspect hits the leader and is not in the background, or the scenario has chosen it. The
-	// first failover that a major suspect causes is final.
-	major bool
-
-	// The field quick is true for the stop or restart of another server. Such a fault is harmless as soon as
-	// all servers follow the leader.
-	quick bool
-
-	since      Time // when the fault began
-	quietSince Time // when the fault was last seen in force
-}
-
-// A threat says how directly a fault affects the leader.
-type threat uint8
-
-const (
-	indirect  threat = iota // the fault hits only other servers, or it is a repair
-	disturbs                // the leader still reaches a majority
-	disabling               // the leader is stopped, paused, or cut off from the majority
-)
-
-func (c *causeTracker) reset(s *Settings, protocol string) {
+func (c *causeTracker) reset(trial *trialHandler) {
+	c.trial, c.failover, c.faults = trial, &trial.failover, &trial.scheduler
+	s := &trial.cell.Settings
 	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
-	if protocol != "zab" {
+	if c.failover.protocol != "zab" {
 		timeout = s.Raft.ElectionTimeout.Max.Time()
 		for i := range s.Nodes {
 			timeout = max(timeout, s.Nodes[i].Timeout.Max.Time())
 		}
 	}
-	c.settle, c.open, c.hasFallback, c.leads, c.atLimit = 2*timeout, false, false, false, false
+	c.timeout, c.open, c.hasBackgroundRow, c.leads, c.atLimit = timeout, false, false, false, false
 	c.leader, c.epoch, c.firstEpoch = protocols.None, 0, 0
-	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.Cluster.Voters+1)...)
+	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.memberCount()+1)...)
 	c.outage.stop()
-	c.majorHits.reset()
-	c.minorHits.reset()
+	c.foregroundHits.reset()
+	c.backgroundHits.reset()
 }
 
-// onFault records a fault or repair that finds a leader and may count.
-func (c *causeTracker) onFault(s suspect, probed bool) {
+// beforeFault returns the situation just before an event of the given fault.
+func (c *causeTracker) beforeFault(owner int) situation {
+	s := situation{leader: c.leaderInOffice(), timeout: c.timeout, endedInBackground: c.hasBackgroundRow}
+	s.reachesMajority = s.leader != protocols.None && c.faults.state.ReachesMajority(s.leader, c.faultsBeside(owner))
+	switch {
+	case !c.open:
+	case c.failover.activeAt == 0:
+		s.leaderHealthy, s.inForce = c.leaderIsHealthy(), c.suspectInForce()
+	case c.suspect.background:
+		s.endedInBackground = true
+	default:
+		s.ended = true
+	}
+	return s
+}
+
+// onFault handles a fault or repair, just before it is injected.
+func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, before situation) {
+	chosen := c.faults.chosen
+	if before.leader == protocols.None || chosen >= 0 && chosen != e.Owner {
+		return
+	}
+	s := suspect{owner: e.Owner, kind: e.Kind, isRepair: e.IsRepair(), effect: effect, since: now, quietSince: now,
+		background: e.Owner != chosen && (effect == spares || c.faults.inBackground(e.Owner))}
 	c.firstEpoch = cmp.Or(c.firstEpoch, c.epoch)
 	switch {
-	case !probed || s.threat == indirect:
-	case s.major:
-		c.majorHits.begin(s.since)
+	case !c.trial.probed || effect == spares:
+	case s.background:
+		c.backgroundHits.begin(now)
 	default:
-		c.minorHits.begin(s.since)
+		c.foregroundHits.begin(now)
+	}
+	earlier := &c.suspect
+	if !c.open {
+		earlier = nil
+	}
+	if countsInstead(earlier, &s, before) {
+		c.openSuspect(s, e.Fault)
 	}
 }
 
-// onWrite records the acknowledgement of a probe's write that was due at the given time.
-func (c *causeTracker) onWrite(now, due Time) {
-	c.majorHits.onWrite(now, due)
-	c.minorHits.onWrite(now, due)
-	if c.hasFallback && due >= c.fallbackSince && math.IsNaN(float64(c.fallback.OutageMS)) {
-		c.fallback.OutageMS = milliseconds(now - c.fallbackSince)
+func (c *causeTracker) onProbeReply(now Time, r *bench.Reply) {
+	c.outage.onReply(now, r)
+	if !c.trial.probed || c.firstEpoch == 0 || r.Outcome != bench.OK {
+		return
+	}
+	due := c.trial.probes.dueAt(r.ID)
+	c.foregroundHits.onWrite(now, due)
+	c.backgroundHits.onWrite(now, due)
+	if c.hasBackgroundRow && due >= c.backgroundSince && math.IsNaN(float64(c.backgroundRow.OutageMS)) {
+		c.backgroundRow.OutageMS = milliseconds(now - c.backgroundSince)
 	}
 }
 
 // hits returns the outages that count if the leader stays.
 func (c *causeTracker) hits() *longestOutage {
-	if c.majorHits.begun {
-		return &c.majorHits
+	if c.foregroundHits.begun {
+		return &c.foregroundHits
 	}
-	return &c.minorHits
+	return &c.backgroundHits
 }
 
 // awaitsWrite reports whether the outage is still unknown that counts if there is no further failover.
 func (c *causeTracker) awaitsWrite() bool {
-	if c.hasFallback {
-		return math.IsNaN(float64(c.fallback.OutageMS))
+	if c.hasBackgroundRow {
+		return math.IsNaN(float64(c.backgroundRow.OutageMS))
 	}
 	return len(c.hits().open) > 0
 }
@@ -136,189 +150,156 @@ func (c *causeTracker) observe(node NodeID, e *protocols.Event) {
 
 // faultsBeside returns the faults that count when the leader's state is judged for one owner. For a fault
 // in the foreground, a short pause in the background must not make the leader look disabled.
-func (h *trialHandler) faultsBeside(owner int) faultstate.Filter {
-	if h.scheduler.inBackground(owner) {
+func (c *causeTracker) faultsBeside(owner int) faultstate.Filter {
+	if c.faults.inBackground(owner) {
 		return nil
 	}
-	return h.scheduler.foreground
+	return c.faults.foreground
 }
 
-// threatOf judges an event that the fault state has just recorded. The argument reached says whether the
-// leader reached a majority before the event.
-func (h *trialHandler) threatOf(e *faultstate.Event, leader NodeID, reached bool) threat {
-	hit := slices.Contains(e.Nodes, leader)
+// effectOf judges an event that the fault state has just recorded.
+func (c *causeTracker) effectOf(e *faultstate.Event, before situation) effect {
+	leader := before.leader
+	hit, onlySlows := slices.Contains(e.Nodes, leader), e.Kind == fault.Clock || e.Kind == fault.Disk && !e.Fail
 	switch {
-	case e.IsRepair():
-		return indirect
+	case leader == protocols.None, e.IsRepair():
+		return spares
 	case e.Kind == fault.Transfer:
 		hit = !hit
-	case !h.scheduler.state.ReachesMajority(leader, h.faultsBeside(e.Owner)) && (reached || hit && e.Kind != fault.Clock && (e.Kind != fault.Disk || e.Fail)):
-		return disabling
+	case (before.reachesMajority || hit && !onlySlows) && !c.faults.state.ReachesMajority(leader, c.faultsBeside(e.Owner)):
+		return disables
 	case e.Kind == fault.Partition:
-		hit = !keepsMajority(e.Fault, leader, h.failover.voters)
+		hit = !keepsMajority(e.Fault, leader, c.failover.members)
 	case e.Kind == fault.Clock: // a follower with a fast clock starts an election
-		hit = slices.ContainsFunc(e.Nodes, func(id NodeID) bool { return int(id) <= h.failover.voters })
+		hit = slices.ContainsFunc(e.Nodes, c.failover.members.IsVoter)
 	}
 	if hit || slices.Contains(e.From, leader) || slices.Contains(e.To, leader) {
 		return disturbs
 	}
-	return indirect
+	return spares
 }
 
 // suspectInForce reports whether the suspect still disturbs or disables the leader.
-func (h *trialHandler) suspectInForce() bool {
-	s, state := &h.cause.suspect, &h.scheduler.state
-	if s.threat == disabling {
-		return !state.ReachesMajority(h.failover.oldLeader, h.faultsBeside(s.owner))
+func (c *causeTracker) suspectInForce() bool {
+	s, state := &c.suspect, &c.faults.state
+	if s.effect == disables {
+		return !state.ReachesMajority(c.failover.oldLeader, c.faultsBeside(s.owner))
 	}
-	return s.threat == disturbs && state.InForce(s.owner)
+	return s.effect == disturbs && state.InForce(s.owner)
 }
 
-// A leaderView describes the running measurement just before a fault.
-type leaderView struct{ healthy, suspectInForce bool }
-
-func (h *trialHandler) viewLeader() leaderView {
-	if !h.cause.open || h.failover.activeAt != 0 {
-		return leaderView{}
-	}
-	return leaderView{h.leaderIsHealthy(), h.suspectInForce()}
-}
-
-// replacesSuspect reports whether the measurement starts again for the fault next.
-func (h *trialHandler) replacesSuspect(next suspect, e *faultstate.Event, before leaderView) bool {
-	c, old := &h.cause, &h.cause.suspect
-	survived := next.since-old.since > c.settle
-	switch failedOver := c.open && h.failover.activeAt != 0; {
-	case failedOver && old.major:
-		return false
-	case (failedOver || c.hasFallback) && !next.major:
-		return false
-	case !c.open, next.major && (!old.major || next.since == old.since && next.threat > old.threat):
-		return true
-	case !before.healthy:
-		return false
-	case e.Kind == fault.Transfer && next.threat > indirect, !before.suspectInForce && next.since-old.quietSince > c.settle/2:
-		return true
-	case old.major && !next.major:
-		return next.threat == disabling && (survived || !before.suspectInForce) || e.IsRepair() && next.owner == old.owner && survived
-	}
-	return survived || old.threat == indirect || next.threat > old.threat || next.threat > indirect && !before.suspectInForce
-}
-
-// openSuspect starts the measurement of a failover. The handler calls it just before it injects the fault f.
-func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
-	h.closeSuspect()
-	c := &h.cause
-	s.quick = s.threat == indirect && (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Kind == fault.Restart)
+// openSuspect starts the measurement of a failover.
+func (c *causeTracker) openSuspect(s suspect, f fault.Fault) {
+	c.closeSuspect()
 	c.suspect, c.open = s, true
-	h.failover.oldLeader, h.failover.oldEpoch = c.leader, c.epoch
-	h.failover.begin(s.since, f, h.sys)
-	c.outage.begin(s.since, &h.probes)
-	if s.threat == indirect {
+	c.failover.oldLeader, c.failover.oldEpoch = c.leader, c.epoch
+	c.failover.begin(s.since, f, c.trial.sys)
+	c.outage.begin(s.since, &c.trial.probes)
+	if s.effect == spares {
 		return
 	}
-	if h.figure16 != nil && (s.major || !h.scheduler.hasForegroundLeft()) {
-		h.figure16.stopWithholding()
+	if c.trial.figure16 != nil && (!s.background || !c.faults.hasForegroundLeft()) {
+		c.trial.figure16.stopWithholding()
 	}
-	if h.load != nil {
-		h.load.onLeaderFault(s.since)
+	if c.trial.load != nil {
+		c.trial.load.onLeaderFault(s.since)
 	}
 }
 
 // closeSuspect stops the measurement, and keeps what the trial may still have to report.
-func (h *trialHandler) closeSuspect() {
-	c := &h.cause
+func (c *causeTracker) closeSuspect() {
 	if !c.open {
 		return
 	}
-	if h.failover.activeAt != 0 {
-		c.fallback, c.hasFallback, c.fallbackSince = results.NewTrial(), true, c.suspect.since
-		h.reportFailover(&c.fallback)
+	if c.failover.activeAt != 0 {
+		c.backgroundRow, c.hasBackgroundRow, c.backgroundSince = results.NewTrial(), true, c.suspect.since
+		c.reportFailover(&c.backgroundRow)
 	}
 	c.open = false
-	h.failover.stop()
+	c.failover.stop()
 	c.outage.stop()
 }
 
-// pollCause updates the causeTracker after the system has run up to the given time.
-func (h *trialHandler) pollCause(now Time) {
-	h.scheduler.state.NoticeFailedDisks(h.sys)
-	h.pollSuspect(now)
-	h.cause.leads = !h.failover.begun && h.leaderHasMajority()
+// poll updates the causeTracker after the system has run up to the given time.
+func (c *causeTracker) poll(now Time) {
+	c.faults.state.NoticeFailedDisks(c.trial.sys)
+	c.pollSuspect(now)
+	c.leads = !c.failover.begun && c.leaderHasMajority()
 }
 
 // pollSuspect closes the suspect if the leader has survived it.
-func (h *trialHandler) pollSuspect(now Time) {
-	c, s := &h.cause, &h.cause.suspect
-	if !c.open || h.failover.activeAt != 0 {
+func (c *causeTracker) pollSuspect(now Time) {
+	s := &c.suspect
+	if !c.open || c.failover.activeAt != 0 {
 		return
 	}
-	inForce := h.suspectInForce()
+	inForce := c.suspectInForce()
 	if inForce {
 		s.quietSince = now
 	}
-	settled := (s.quick || now-s.quietSince >= c.settle) && h.allFollowOldLeader()
+	ofFollower := s.effect == spares && (s.kind.Has(fault.Stops) || s.kind == fault.Restart) // it is harmless as soon as all servers follow
+	settled := (ofFollower || now-s.quietSince >= 2*c.timeout) && c.allFollowOldLeader()
 	if c.atLimit { // a lasting fault needs some time to show its effect
-		settled = !inForce || now-s.since >= c.settle
+		settled = !inForce || now-s.since >= 2*c.timeout
 	}
-	if settled && h.leaderIsHealthy() {
-		h.closeSuspect()
+	if settled && c.leaderIsHealthy() {
+		c.closeSuspect()
 	}
 }
 
-// failoverIsDone reports whether the trial has measured its failover, or will have none.
-func (h *trialHandler) failoverIsDone() bool {
-	c, m := &h.cause, &h.failover
+// isDone reports whether the trial has measured its failover, or will have none.
+func (c *causeTracker) isDone() bool {
+	m := c.failover
 	switch {
 	case m.begun:
-		measured := m.activeAt != 0 && (h.figure16 == nil || m.allHeard()) && (!h.probed || c.outage.ended) && (!h.awaitStepDown || m.steppedDownAt != 0)
-		return measured && !h.awaitsMajorFault()
-	case h.probed && c.awaitsWrite():
+		measured := m.activeAt != 0 && (c.trial.figure16 == nil || m.allHeard()) && (!c.trial.probed || c.outage.ended) && (!c.trial.awaitStepDown || m.steppedDownAt != 0)
+		return measured && !c.awaitsForeground()
+	case c.trial.probed && c.awaitsWrite():
 		return false
 	case c.atLimit:
-		return c.hasFallback || !h.scheduler.waitsForReady() && c.leads
-	case c.hasFallback:
-		return !h.scheduler.hasForegroundLeft()
+		return c.hasBackgroundRow || !c.faults.waitsForReady() && c.leads
+	case c.hasBackgroundRow:
+		return !c.faults.hasForegroundLeft()
 	}
-	return h.scheduler.Next() == 0 && c.leads
+	return c.faults.Next() == 0 && c.leads
 }
 
 // leaderHasSurvived reports whether the faults that could end the leadership are over, and have not ended it.
-func (h *trialHandler) leaderHasSurvived() bool {
-	if h.scheduler.hasForegroundLeft() || h.probed && h.cause.awaitsWrite() {
+func (c *causeTracker) leaderHasSurvived() bool {
+	if c.faults.hasForegroundLeft() || c.trial.probed && c.awaitsWrite() {
 		return false
 	}
-	return h.cause.leads || h.failover.inProgress() && !h.suspectInForce() && h.leaderIsHealthy()
+	return c.leads || c.failover.inProgress() && !c.suspectInForce() && c.leaderIsHealthy()
 }
 
-// awaitsMajorFault reports whether a later fault may replace the failover that was measured.
-func (h *trialHandler) awaitsMajorFault() bool {
-	return h.cause.open && !h.cause.suspect.major && !h.cause.atLimit && h.scheduler.hasForegroundLeft()
+// awaitsForeground reports whether a later fault may replace the failover that was measured.
+func (c *causeTracker) awaitsForeground() bool {
+	return c.open && c.suspect.background && !c.atLimit && c.faults.hasForegroundLeft()
 }
 
 // reportFailover fills the columns of the running measurement.
-func (h *trialHandler) reportFailover(row *results.Trial) {
-	h.failover.report(row, !h.hidesMessages)
-	if h.probed && h.cause.outage.ended {
-		row.OutageMS = milliseconds(h.cause.outage.length)
+func (c *causeTracker) reportFailover(row *results.Trial) {
+	c.failover.report(row, !c.trial.hidesMessages)
+	if c.trial.probed && c.outage.ended {
+		row.OutageMS = milliseconds(c.outage.length)
 	}
-	if h.cause.open && h.failover.activeAt != 0 {
-		row.Cause = results.Number(h.cause.suspect.owner)
+	if c.open && c.failover.activeAt != 0 {
+		row.Cause = results.Number(c.suspect.owner)
 	}
 }
 
-// failoverRow returns a row with the columns of the failover that counts, and no others.
-func (h *trialHandler) failoverRow() results.Trial {
-	c, m := &h.cause, &h.failover
-	if c.hasFallback && !m.begun {
-		c.fallback.LeaderStayed = 0
-		return c.fallback
+// row returns a row with the columns of the failover that counts, and no others.
+func (c *causeTracker) row() results.Trial {
+	m := c.failover
+	if c.hasBackgroundRow && !m.begun {
+		c.backgroundRow.LeaderStayed = 0
+		return c.backgroundRow
 	}
 	row := results.NewTrial()
 	if m.begun {
-		h.reportFailover(&row)
+		c.reportFailover(&row)
 	} else {
-		row.OutageMS = c.hits().longest(h.now)
+		row.OutageMS = c.hits().longest(c.trial.now)
 	}
 	switch {
 	case c.firstEpoch == 0:

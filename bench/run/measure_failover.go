@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
 	"raftzab/internal/ballot"
+	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -19,9 +20,8 @@ type failoverMeter struct {
 	// counted only for "raft" and "zab".
 	protocol string
 
-	voters    int
-	observers int
-	begun     bool
+	members *protocols.Members
+	begun   bool
 
 	// The field termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
 	// term minus 1.
@@ -77,8 +77,8 @@ type nodeState struct {
 var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused,
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
-func (m *failoverMeter) reset() {
-	m.nodes = append(m.nodes[:0], make([]nodeState, m.voters+m.observers+1)...)
+func (m *failoverMeter) reset(members *protocols.Members, servers int) {
+	m.members, m.nodes = members, append(m.nodes[:0], make([]nodeState, servers+1)...)
 	m.stop()
 }
 
@@ -88,14 +88,14 @@ func (m *failoverMeter) stop() {
 	for i, n := range nodes {
 		nodes[i] = nodeState{term: n.term, votes: n.votes}
 	}
-	m.retries.reset(m.voters)
-	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
+	m.retries.reset(len(nodes) - 1)
+	*m = failoverMeter{protocol: m.protocol, members: m.members, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
 }
 
 // begin starts the measurement and records t0. The handler calls begin just before it injects the fault f.
 func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 	m.begun, m.t0 = true, now
-	for id := NodeID(1); int(id) <= m.voters; id++ {
+	for _, id := range m.members.Voters {
 		s, ok := v.Status(id)
 		m.nodes[id].status, m.nodes[id].known = s, ok
 		if ok && s.Role == protocols.Leader && s.Active && (m.oldLeader == 0 || s.Epoch > m.oldEpoch) {
@@ -105,7 +105,7 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 			m.detectedAt = now // the server was already a candidate before the fault
 		}
 	}
-	m.oldCrashed = (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Fail) && slices.Contains(f.Nodes, m.oldLeader)
+	m.oldCrashed = (f.Kind.Has(fault.Stops) || f.Fail) && slices.Contains(f.Nodes, m.oldLeader)
 	for _, id := range separatedServers(f, m.oldLeader) {
 		m.nodes[id].separated = true
 	}
@@ -149,7 +149,7 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v be
 		m.votes++
 		r := m.findOrAddRound(ev.Epoch)
 		r.voters |= 1 << node
-		if int(node) <= m.voters {
+		if m.members.IsVoter(node) {
 			r.votes.Cast(node, ev.Peer)
 		}
 		s.status, s.known = v.Status(node)
@@ -194,7 +194,7 @@ func (m *failoverMeter) onStepDown(now Time) {
 // onLeaderMessage records that a node received a message from the leader of an epoch. The column paper_ms
 // measures the time until all other voters have heard from the same new leader.
 func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
-	if !m.begun || m.allHeardAt != 0 || int(node) > m.voters || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
+	if !m.begun || m.allHeardAt != 0 || !m.members.IsVoter(node) || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
 		return
 	}
 	m.nodes[node].heardEpoch = epoch
@@ -210,15 +210,15 @@ func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
 }
 
 // otherVoters returns the number of voters besides the old and the new leader.
-func (m *failoverMeter) otherVoters() int { return m.voters - 2 }
+func (m *failoverMeter) otherVoters() int { return len(m.members.Voters) - 2 }
 
 // allHeard reports whether all other voters have heard from the new leader.
 func (m *failoverMeter) allHeard() bool { return m.allHeardAt != 0 || m.otherVoters() < 1 }
 
 // onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
 // down, onSent also ignores messages to it. A real server would have no connection for these messages.
-func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int, down []NodeID) {
-	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && slices.Contains(down, to)) {
+func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int, faults *faultstate.State) {
+	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && faults.IsDown(to)) {
 		m.messages++
 		m.bytes += size
 	}
@@ -240,7 +240,7 @@ func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
 	for i := range m.rounds {
 		r := &m.rounds[i]
-		if r.number >= last || !r.hadCandidate || m.protocol == "zab" && bits.OnesCount32(r.voters) <= m.voters/2 {
+		if r.number >= last || !r.hadCandidate || m.protocol == "zab" && bits.OnesCount32(r.voters) < m.members.Majority() {
 			continue
 		}
 		row.Rounds++
@@ -328,9 +328,9 @@ func (m *failoverMeter) bestWon() results.Number {
 	if !w.known {
 		return results.None
 	}
-	for id := 1; id <= m.voters; id++ {
+	for _, id := range m.members.Voters {
 		s := &m.nodes[id]
-		if NodeID(id) != m.winner && NodeID(id) != m.oldLeader && !s.separated && s.known && m.better(s.status, NodeID(id), w.status) {
+		if id != m.winner && id != m.oldLeader && !s.separated && s.known && m.better(s.status, id, w.status) {
 			return 0
 		}
 	}

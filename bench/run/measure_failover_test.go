@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -31,8 +32,8 @@ func TestRoundsAreCountedAcrossAllVoters(t *testing.T) {
 		{"nobody won before", append(slices.Clone(second), step{1, began, 3}, step{1, voted, 3}, step{4, voted, 3}, step{4, won, 3}), 2, 1},
 		{"a server starts", append(slices.Clone(second), step{5, began, 1}, step{5, voted, 1}, step{5, voted, 2}, step{4, won, 2}), 1, 0},
 	} {
-		e := failoverMeter{protocol: "zab", voters: 5}
-		e.reset()
+		e := failoverMeter{protocol: "zab"}
+		e.reset(new(protocols.NumberedMembers(5, 0)), 5)
 		e.begun, e.t0, e.oldLeader, e.oldEpoch = true, 1, 5, 1
 		view := &epochSystem{epochs: make([]uint64, 5)}
 		for i, s := range c.steps {
@@ -60,8 +61,8 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 			t.Errorf("trial %d: %v won, and is not the best", r.Trial, r.Leader)
 		}
 	}
-	e := failoverMeter{protocol: "zab", voters: 5}
-	e.reset()
+	e := failoverMeter{protocol: "zab"}
+	e.reset(new(protocols.NumberedMembers(5, 0)), 5)
 	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &epochSystem{epochs: make([]uint64, 5)})
 	e.winner, e.activeAt = 3, 2
 	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
@@ -77,13 +78,16 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 
 // Messages to the old leader count only while the old leader is running.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
-	e := failoverMeter{protocol: "raft", voters: 3, isElectionMessage: func(uint8) bool { return true }}
-	e.reset()
+	e := failoverMeter{protocol: "raft", isElectionMessage: func(uint8) bool { return true }}
+	e.reset(new(protocols.NumberedMembers(3, 0)), 3)
 	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
-	e.onSent(1, 3, 0, 10, []NodeID{3})
-	e.onSent(1, 2, 0, 10, []NodeID{3})
-	e.onSent(1, 3, 0, 10, nil) // the old leader has restarted
-	e.onSent(3, 1, 0, 10, nil)
+	var down, up faultstate.State
+	down.Reset(e.members, 3, 1)
+	down.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{3}}}, nil)
+	e.onSent(1, 3, 0, 10, &down)
+	e.onSent(1, 2, 0, 10, &down)
+	e.onSent(1, 3, 0, 10, &up) // the old leader has restarted
+	e.onSent(3, 1, 0, 10, &up)
 	if e.messages != 2 || e.bytes != 20 {
 		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
 	}
@@ -102,7 +106,7 @@ func TestNoElectionIfTheLeaderKeepsItsMajority(t *testing.T) {
 		{[][]NodeID{{2, 3, 4, 5}}, true},
 		{[][]NodeID{{1, 2, 4, 5}, {2, 3, 4, 5}}, true},
 	} {
-		if got := !keepsMajority(fault.Fault{Kind: fault.Partition, Groups: c.groups}, 1, 5); got != c.want {
+		if got := !keepsMajority(fault.Fault{Kind: fault.Partition, Groups: c.groups}, 1, new(protocols.NumberedMembers(5, 0))); got != c.want {
 			t.Errorf("%v strikes leader 1: %t", c.groups, got)
 		}
 	}

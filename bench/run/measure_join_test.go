@@ -85,18 +85,18 @@ func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 	view := statusView{{Role: protocols.Leader, Active: true, Epoch: 3}, {Role: protocols.Leader, Active: true, Epoch: 4}, {Role: protocols.Follower, Active: true, Epoch: 4}}
 	s := &Settings{Columns: []string{"join_ms"}}
 	var j joinMeter
-	j.reset(s, true)
+	useMeter(&j, s, viewSystem{view: view})
 	begin := fault.Fault{Kind: fault.Restart, Nodes: []NodeID{1, 3}}
 	took := func(at Time, node NodeID, kind protocols.EventKind, epoch uint64) bool {
-		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, view)
+		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4})
 		return j.isDone(true)
 	}
 	took(1, 3, protocols.Applied, 4)
 	if !j.isDone(true) || j.isDone(false) {
 		t.Error("nobody is started; but somebody may be")
 	}
-	j.onFault(10, begin)
-	j.onFault(20, fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}) // only the first restart counts
+	j.onFault(10, &faultReport{Fault: begin})
+	j.onFault(20, &faultReport{Fault: fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}}) // only the first restart counts
 	for i, x := range []bool{
 		took(30, 3, protocols.Applied, 3),
 		took(31, 3, protocols.CommitAdvanced, 4),
@@ -117,12 +117,8 @@ func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 		t.Errorf("join_ms %v", row.JoinMS)
 	}
 	for _, silent := range []bool{false, true} {
-		j.unsupported = silent
-		j.reset(s, silent)
-		j.onFault(10, begin)
-		if !j.isDone(false) {
-			t.Errorf("silent %t: it waits for what cannot be seen", silent)
-		}
+		if j.reset(&trialHandler{cell: &Cell{Settings: *s}, probed: true, hidesApplied: true}) {
+		t.Error("the meter waits for events that the system does not report")
 	}
 }
 

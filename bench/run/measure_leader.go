@@ -6,64 +6,59 @@ import "raftzab/protocols"
 
 // rememberStatuses records the status of servers that are about to pause, because a paused server does not
 // answer.
-func (h *trialHandler) rememberStatuses(ids []NodeID) {
+func (c *causeTracker) rememberStatuses(ids []NodeID) {
 	for _, id := range ids {
-		if s, ok := h.sys.Status(id); ok && int(id) <= h.failover.voters {
-			h.cause.beforePause[id] = s
+		if s, ok := c.trial.sys.Status(id); ok {
+			c.beforePause[id] = s
 		}
 	}
 }
 
 // statusOf returns the status of a voter, even if it is paused. The status is zero if the voter is down.
-func (h *trialHandler) statusOf(id NodeID) protocols.Status {
-	if s, ok := h.sys.Status(id); ok {
+func (c *causeTracker) statusOf(id NodeID) protocols.Status {
+	if s, ok := c.trial.sys.Status(id); ok {
 		return s
 	}
-	if h.scheduler.state.IsPaused(id) {
-		return h.cause.beforePause[id]
+	if c.faults.state.IsPaused(id) {
+		return c.beforePause[id]
 	}
 	return protocols.Status{}
 }
 
 // leaderInOffice returns the newest leader, or None if it has stopped or stepped down. A paused leader counts.
-func (h *trialHandler) leaderInOffice() NodeID {
-	c := &h.cause
-	if answering := h.currentLeader(); answering != protocols.None {
-		if s := h.statusOf(answering); s.Epoch >= c.epoch {
+func (c *causeTracker) leaderInOffice() NodeID {
+	if answering := c.trial.currentLeader(); answering != protocols.None {
+		if s := c.statusOf(answering); s.Epoch >= c.epoch {
 			c.leader, c.epoch = answering, s.Epoch
 		}
 	}
 	if c.leader == protocols.None {
 		return protocols.None
 	}
-	if s := h.statusOf(c.leader); s.Role != protocols.Leader || !s.Active {
+	if s := c.statusOf(c.leader); s.Role != protocols.Leader || !s.Active {
 		return protocols.None
 	}
 	return c.leader
 }
 
 // leaderIsHealthy reports whether the leader of the running measurement reaches a majority that follows it.
-func (h *trialHandler) leaderIsHealthy() bool {
-	m, following := &h.failover, 0
-	for id := NodeID(1); int(id) <= m.voters; id++ {
-		if s := h.statusOf(id); h.followsOldLeader(&s) && h.scheduler.state.Connected(m.oldLeader, id, h.faultsBeside(h.cause.suspect.owner)) {
-			following++
-		} else if id == m.oldLeader {
-			return false
-		}
+func (c *causeTracker) leaderIsHealthy() bool {
+	follows := func(id NodeID) bool {
+		s := c.statusOf(id)
+		return c.followsOldLeader(&s) && c.faults.state.Connected(c.failover.oldLeader, id, c.faultsBeside(c.suspect.owner))
 	}
-	return following > m.voters/2
+	return follows(c.failover.oldLeader) && c.failover.members.HasMajority(follows)
 }
 
-func (h *trialHandler) followsOldLeader(s *protocols.Status) bool {
-	return s.Active && s.Leader == h.failover.oldLeader && s.Epoch == h.failover.oldEpoch
+func (c *causeTracker) followsOldLeader(s *protocols.Status) bool {
+	return s.Active && s.Leader == c.failover.oldLeader && s.Epoch == c.failover.oldEpoch
 }
 
 // allFollowOldLeader reports whether all voters that the leader can reach follow it. A voter that returns
 // late can still depose the leader.
-func (h *trialHandler) allFollowOldLeader() bool {
-	for id := NodeID(1); int(id) <= h.failover.voters; id++ {
-		if s, ok := h.sys.Status(id); !(ok && h.followsOldLeader(&s)) && h.scheduler.state.Connected(h.failover.oldLeader, id, nil) {
+func (c *causeTracker) allFollowOldLeader() bool {
+	for _, id := range c.failover.members.Voters {
+		if s, ok := c.trial.sys.Status(id); !(ok && c.followsOldLeader(&s)) && c.faults.state.Connected(c.failover.oldLeader, id, nil) {
 			return false
 		}
 	}
@@ -71,7 +66,7 @@ func (h *trialHandler) allFollowOldLeader() bool {
 }
 
 // leaderHasMajority reports whether there is a leader that reaches a majority, apart from background faults.
-func (h *trialHandler) leaderHasMajority() bool {
-	leader := h.leaderInOffice()
-	return leader != protocols.None && h.scheduler.state.ReachesMajority(leader, h.scheduler.foreground)
+func (c *causeTracker) leaderHasMajority() bool {
+	leader := c.leaderInOffice()
+	return leader != protocols.None && c.faults.state.ReachesMajority(leader, c.faults.foreground)
 }

@@ -18,6 +18,7 @@ import (
 
 // A loadMeter owns the clients of a scenario's workload and measures their operations.
 type loadMeter struct {
+	baseMeter
 	clients     *workload.Population
 	system      bench.System
 	stale       *check.Staleness
@@ -97,9 +98,11 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	return m
 }
 
-// reset prepares the meter for a trial. The argument start is the time at which the clients begin. The
-// argument from is the beginning of the measured period.
-func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
+func (m *loadMeter) reset(h *trialHandler) bool {
+	if m == nil {
+		return false
+	}
+	from := h.base + h.cell.Settings.Warmup.Time()
 	m.from, m.to, m.acked, m.windows = from, 0, 0, m.windows[:0]
 	m.ended, m.t0 = [2]int{}, 0
 	clear(m.resumed)
@@ -113,7 +116,24 @@ func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 	if m.visible != nil {
 		m.visible.Reset()
 	}
-	m.clients.Reset(seed, trial, start)
+	m.clients.Reset(h.cell.Seed, h.trial, max(h.base, from-connectTime))
+	return true
+}
+
+func (m *loadMeter) wake(now Time) Time               { return m.clients.Wake(now) }
+func (m *loadMeter) onReply(now Time, r *bench.Reply) { m.clients.Reply(now, *r) }
+
+func (m *loadMeter) listen() protocols.EventSet {
+	if m.visible == nil {
+		return 0
+	}
+	return m.visible.Listen()
+}
+
+func (m *loadMeter) observe(now Time, node NodeID, e *protocols.Event) {
+	if m.visible != nil {
+		m.visible.Observe(now, node, *e)
+	}
 }
 
 // stopClientsAt sets the time at which the clients stop sending. The measured period ends at the same time.
@@ -189,9 +209,9 @@ type messageCounter interface {
 }
 
 // onFault records a fault in the time series.
-func (m *loadMeter) onFault(now Time, k fault.Kind) {
+func (m *loadMeter) onFault(now Time, f *faultReport) {
 	if w := m.windowAt(now); w != nil {
-		w.faults = append(w.faults, k)
+		w.faults = append(w.faults, f.Kind)
 	}
 }
 
@@ -252,7 +272,8 @@ func (s *operationStats) quantile(p float64) results.Number {
 }
 
 // report fills the meter's columns at the end of a trial. The argument mode is the read mode of the workload.
-func (m *loadMeter) report(row *results.Trial, now Time, mode protocols.ReadMode) {
+func (m *loadMeter) report(row *results.Trial) {
+	now, mode := m.trial.now, m.trial.cell.Settings.Workload.mode()
 	if m.visible != nil {
 		m.visible.End(now)
 	}

@@ -150,9 +150,9 @@ func TestLeaseReadsAreStrictOnlyWithinTheDriftBound(t *testing.T) {
 func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
 		cell := workloadCell(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
-		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: 5}}
-		c.load = newLoadMeter(c)
-		c.load.reset(1, 0, 0, 0)
+		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft"}}
+		cell.Settings.Warmup = 0
+		c.prepare(&epochSystem{}, 0, false, 0)
 		key := uint32(10)
 		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})

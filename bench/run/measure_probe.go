@@ -60,6 +60,8 @@ func (p *prober) write(now Time, h *trialHandler, server NodeID) {
 	h.post(now, server)
 }
 
+func (p *prober) owns(id protocols.RequestID) bool { return int(id.Session) <= p.servers }
+
 // nextID returns the ID of the next request of a server's probe.
 func (p *prober) nextID(server NodeID) protocols.RequestID {
 	p.seq[server]++

@@ -12,8 +12,8 @@ import (
 // A recoveryMeter measures how a cluster recovers after the first repair. A repair is a heal, a restart or a
 // resume. For this meter, t0 is the time of the first repair.
 type recoveryMeter struct {
+	baseMeter
 	enabled    bool
-	servers    int
 	separated  []NodeID // servers that were stopped or cut off before t0
 	t0         Time
 	firstSeq   []uint32 // for each probe, the sequence number of its first write after t0
@@ -26,39 +26,40 @@ type recoveryMeter struct {
 // recoveryColumns are the columns that a recoveryMeter fills.
 var recoveryColumns = []string{"follow_ms", "recover_ms", "follow_votes", "follow_messages"}
 
-// recoveryEvents are the events that a recoveryMeter needs.
-var recoveryEvents = protocols.Events(protocols.VoteCast)
-
 // recoveryPoll is the interval at which a recoveryMeter checks whether all servers follow one leader.
 const recoveryPoll = Time(1_000_000)
 
-func (m *recoveryMeter) reset(s *Settings) {
-	*m = recoveryMeter{enabled: s.hasColumn(recoveryColumns...), servers: s.memberCount(), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
+func (m *recoveryMeter) reset(h *trialHandler) bool {
+	*m = recoveryMeter{enabled: h.cell.Settings.hasColumn(recoveryColumns...), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
+	return m.enabled
 }
 
 // onFault records which servers a fault stops or cuts off. If the fault is the first repair, onFault starts
 // the measurement.
-func (m *recoveryMeter) onFault(now Time, f fault.Fault, leader NodeID, p *prober) {
-	if !m.enabled || m.t0 != 0 {
+func (m *recoveryMeter) onFault(now Time, f *faultReport) {
+	if f.incidental || m.t0 != 0 {
 		return
 	}
-	if f.Kind != fault.Heal && f.Kind != fault.Restart && f.Kind != fault.Resume {
-		m.separated = append(m.separated, separatedServers(f, leader)...)
+	if !f.Kind.Has(fault.Repairs) {
+		m.separated = append(m.separated, separatedServers(f.Fault, f.leader)...)
 		return
 	}
 	m.t0 = now
-	for _, seq := range p.seq {
+	for _, seq := range m.trial.probes.seq {
 		m.firstSeq = append(m.firstSeq, seq+1)
 	}
 }
 
 // wake checks whether all servers are active and have the same leader. If so, it returns 0. Otherwise it
 // returns the time of the next check.
-func (m *recoveryMeter) wake(now Time, v fault.View) Time {
+func (m *recoveryMeter) wake(now Time) Time {
+	if !m.inProgress() {
+		return 0
+	}
 	var leader NodeID
-	for id := NodeID(1); int(id) <= m.servers; id++ {
-		s, ok := v.Status(id)
-		if id == 1 {
+	for i, id := range m.trial.members().All() {
+		s, ok := m.trial.sys.Status(id)
+		if i == 0 {
 			leader = s.Leader
 		}
 		if !ok || !s.Active || s.Leader == protocols.None || s.Leader != leader {
@@ -70,16 +71,16 @@ func (m *recoveryMeter) wake(now Time, v fault.View) Time {
 }
 
 func (m *recoveryMeter) onReply(now Time, r *bench.Reply) {
-	if m.enabled && m.t0 != 0 && m.servedAt == 0 && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
+	if m.trial.probes.owns(r.ID) && m.t0 != 0 && m.servedAt == 0 && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
 		m.servedAt = now
 	}
 }
 
 // inProgress reports whether the recovery has begun and has not ended. The meter counts messages and votes
 // only during the recovery.
-func (m *recoveryMeter) inProgress() bool { return m.enabled && m.t0 != 0 && m.followedAt == 0 }
+func (m *recoveryMeter) inProgress() bool { return m.t0 != 0 && m.followedAt == 0 }
 
-func (m *recoveryMeter) observe(node NodeID, e *protocols.Event) {
+func (m *recoveryMeter) observe(_ Time, node NodeID, e *protocols.Event) {
 	if m.inProgress() && e.Kind == protocols.VoteCast && slices.Contains(m.separated, node) {
 		m.votes++
 	}
@@ -91,15 +92,15 @@ func (m *recoveryMeter) onSent(from, to NodeID) {
 	}
 }
 
-// isDone reports whether all servers follow one leader. In a trial with probes, a write must also have
+// hasRecovered reports whether all servers follow one leader. In a trial with probes, a write must also have
 // succeeded.
-func (m *recoveryMeter) isDone(probed bool) bool {
-	return m.followedAt != 0 && (m.servedAt != 0 || !probed)
+func (m *recoveryMeter) hasRecovered() bool {
+	return m.followedAt != 0 && (m.servedAt != 0 || !m.trial.probed)
 }
 
-// report fills the meter's columns. It omits votes and messages unless seesMessages is set.
-func (m *recoveryMeter) report(row *results.Trial, seesMessages bool) {
-	if !m.enabled || m.t0 == 0 {
+// report fills the meter's columns.
+func (m *recoveryMeter) report(row *results.Trial) {
+	if m.t0 == 0 {
 		return
 	}
 	if m.servedAt != 0 {
@@ -109,7 +110,7 @@ func (m *recoveryMeter) report(row *results.Trial, seesMessages bool) {
 		return
 	}
 	row.FollowMS = milliseconds(m.followedAt - m.t0)
-	if seesMessages && len(m.separated) > 0 {
+	if !m.trial.hidesMessages && len(m.separated) > 0 {
 		row.FollowVotes, row.FollowMessages = results.Number(m.votes), results.Number(m.messages)
 	}
 }

@@ -24,8 +24,8 @@ type retryReporter interface {
 	Retries() (connections int, votes []int) // the slice votes is indexed by voter
 }
 
-func (r *electionRetries) reset(voters int) {
-	r.unheard = append(r.unheard[:0], make([]int, voters+1)...)
+func (r *electionRetries) reset(servers int) {
+	r.unheard = append(r.unheard[:0], make([]int, servers+1)...)
 	r.refused, r.fromLogs = 0, false
 }
 
@@ -51,7 +51,7 @@ func (r *electionRetries) finish(v bench.System) {
 // retries. The first kind refuses a connection. The second kind is an answer to a vote, sent by a server that
 // still follows the old leader.
 func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
-	if m.protocol != "zab" || !m.inProgress() || from == m.oldLeader || int(from) > m.voters || int(to) > m.voters {
+	if m.protocol != "zab" || !m.inProgress() || from == m.oldLeader || !m.members.IsVoter(from) || !m.members.IsVoter(to) {
 		return
 	}
 	switch zab.MessageType(kind) {

@@ -45,8 +45,8 @@ func TestEarlyVotesAndRefusedConnectionsAreCounted(t *testing.T) {
 
 // A follower of the new leader also answers votes. The votes that it answers do not count as too early.
 func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
-	e := failoverMeter{protocol: "zab", voters: 3}
-	e.reset()
+	e := failoverMeter{protocol: "zab"}
+	e.reset(new(protocols.NumberedMembers(3, 0)), 3)
 	e.begun, e.oldLeader = true, 3
 	sys := &roleView{protocols.Follower, protocols.Follower}
 	e.countRetry(1, 2, uint8(zab.Notification), sys)

@@ -7,25 +7,21 @@ import (
 
 // A snapshotMeter counts the snapshots that servers receive from a leader and load.
 type snapshotMeter struct {
-	enabled   bool
+	baseMeter
 	installed int
 }
 
-// snapshotEvents are the events that a snapshotMeter needs.
-var snapshotEvents = protocols.Events(protocols.Restored)
+func (m *snapshotMeter) listen() protocols.EventSet { return protocols.Events(protocols.Restored) }
 
-func (m *snapshotMeter) reset(s *Settings) {
-	*m = snapshotMeter{enabled: s.Cluster.SnapshotEntries > 0 && s.hasColumn("snapshots_installed")}
+func (m *snapshotMeter) reset(h *trialHandler) bool {
+	m.installed = 0
+	return h.cell.Settings.Cluster.SnapshotEntries > 0 && h.cell.Settings.hasColumn("snapshots_installed")
 }
 
-func (m *snapshotMeter) observe(e *protocols.Event) {
+func (m *snapshotMeter) observe(_ Time, _ NodeID, e *protocols.Event) {
 	if e.Kind == protocols.Restored {
 		m.installed++
 	}
 }
 
-func (m *snapshotMeter) report(row *results.Trial) {
-	if m.enabled {
-		row.Installed = results.Number(m.installed)
-	}
-}
+func (m *snapshotMeter) report(row *results.Trial) { row.Installed = results.Number(m.installed) }

@@ -18,7 +18,7 @@ import (
 // to it. So the version shows whether the minority's write took effect, even if the write was never
 // acknowledged.
 type splitBrainMeter struct {
-	enabled  bool
+	baseMeter
 	voters   int
 	interval Time
 
@@ -66,27 +66,30 @@ const splitBrainKey = 0
 var splitBrainColumns = []string{"minority_write", "minority_write_ms", "majority_write_ms", "minority_kept", "level_ms",
 	"minority_acknowledged", "minority_refused", "minority_unknown", "minority_unanswered"}
 
-func (m *splitBrainMeter) reset(s *Settings, probed bool) {
+func (m *splitBrainMeter) reset(h *trialHandler) bool {
+	s := &h.cell.Settings
+	if !h.probed || !s.hasColumn(splitBrainColumns...) {
+		return false
+	}
 	n := s.Cluster.Voters
 	if len(m.seq) != n+1 {
 		m.seq = make([]uint32, n+1)
 	}
-	*m = splitBrainMeter{enabled: probed && s.hasColumn(splitBrainColumns...), voters: n, interval: s.Probe.Interval.Time(), seq: m.seq}
-	if m.enabled {
-		m.pendingRead, m.caughtUp, m.firstSeq, m.lastSeq = make([]uint32, n+1), make([]bool, n+1), make([]uint32, n+1), make([]uint32, n+1)
-	}
+	*m = splitBrainMeter{voters: n, interval: s.Probe.Interval.Time(), seq: m.seq}
+	m.pendingRead, m.caughtUp, m.firstSeq, m.lastSeq = make([]uint32, n+1), make([]bool, n+1), make([]uint32, n+1), make([]uint32, n+1)
+	return true
 }
 
 // resetSequences restarts the sequence numbers. Call it only for new servers.
 func (m *splitBrainMeter) resetSequences() { clear(m.seq) }
 
 // onFault records the first split and the heal that ends it.
-func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *prober) {
-	switch {
-	case !m.enabled:
-	case m.splitAt == 0 && (f.Kind == fault.Partition || f.Kind == fault.Isolate):
-		m.splitAt, m.minority.node = now, leader
-		for _, id := range leaderSide(f, leader) {
+func (m *splitBrainMeter) onFault(now Time, f *faultReport) {
+	switch p := &m.trial.probes; {
+	case f.incidental:
+	case m.splitAt == 0 && f.hitsLeader && (f.Kind == fault.Partition || f.Kind == fault.Isolate):
+		m.splitAt, m.minority.node = now, f.leader
+		for _, id := range leaderSide(f.Fault, f.leader) {
 			if int(id) <= m.voters { // observers have no probe
 				m.firstSeq[id] = p.seq[id] + 1
 			}
@@ -98,7 +101,7 @@ func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *pro
 }
 
 // wake submits the reads and writes that are due. It returns the time of its next call.
-func (m *splitBrainMeter) wake(now Time, h *trialHandler) Time {
+func (m *splitBrainMeter) wake(now Time) Time {
 	if m.caughtUpAt != 0 {
 		return 0
 	}
@@ -107,28 +110,28 @@ func (m *splitBrainMeter) wake(now Time, h *trialHandler) Time {
 	}
 	m.next = now + m.interval
 	if w := &m.minority; m.splitAt != 0 && w.sentAt == 0 && now >= m.splitAt+m.interval {
-		m.write(now, w, h)
+		m.write(now, w)
 	}
-	if w := &m.majority; h.failover.activeAt != 0 && m.splitAt != 0 && (w.sentAt == 0 || w.repliedAt != 0 && w.outcome == bench.Refused) {
-		w.node = h.failover.winner
-		m.write(now, w, h)
+	if w := &m.majority; m.trial.failover.activeAt != 0 && m.splitAt != 0 && (w.sentAt == 0 || w.repliedAt != 0 && w.outcome == bench.Refused) {
+		w.node = m.trial.failover.winner
+		m.write(now, w)
 	}
 	for id := NodeID(1); int(id) <= m.voters; id++ {
 		if m.pendingRead[id] == 0 {
-			m.pendingRead[id] = m.submit(now, id, kv.Get, h).Seq
+			m.pendingRead[id] = m.submit(now, id, kv.Get).Seq
 		}
 	}
 	return m.next
 }
 
-func (m *splitBrainMeter) write(now Time, w *competingWrite, h *trialHandler) {
-	w.id, w.sentAt, w.repliedAt = m.submit(now, w.node, kv.Put, h), now, 0
+func (m *splitBrainMeter) write(now Time, w *competingWrite) {
+	w.id, w.sentAt, w.repliedAt = m.submit(now, w.node, kv.Put), now, 0
 }
 
-func (m *splitBrainMeter) submit(now Time, id NodeID, op uint8, h *trialHandler) protocols.RequestID {
+func (m *splitBrainMeter) submit(now Time, id NodeID, op uint8) protocols.RequestID {
 	m.seq[id]++
 	q := protocols.RequestID{Session: uint32(m.voters) + uint32(id), Seq: m.seq[id]}
-	h.submit(now, id, bench.Request{Command: protocols.Command{ID: q, Key: splitBrainKey, Op: op, Size: 8, Value: valueOf(q)}})
+	m.trial.submit(now, id, bench.Request{Command: protocols.Command{ID: q, Key: splitBrainKey, Op: op, Size: 8, Value: valueOf(q)}})
 	return q
 }
 
@@ -171,12 +174,12 @@ func (m *splitBrainMeter) onRead(now Time, id NodeID, a *bench.Reply) {
 
 // isDone reports whether the measurement is complete or will never start.
 func (m *splitBrainMeter) isDone(noMoreFaults bool) bool {
-	return !m.enabled || m.caughtUpAt != 0 || m.splitAt == 0 && noMoreFaults
+	return m.caughtUpAt != 0 || m.splitAt == 0 && noMoreFaults
 }
 
 // report fills the meter's columns.
 func (m *splitBrainMeter) report(row *results.Trial) {
-	if !m.enabled || m.splitAt == 0 {
+	if m.splitAt == 0 {
 		return
 	}
 	row.MinorityWrite = results.Unanswered

@@ -73,7 +73,7 @@ func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
 		s := &Settings{Columns: splitBrainColumns}
 		s.Cluster.Voters, s.Probe.Interval = 3, 20*ms
 		var r splitBrainMeter
-		r.reset(s, true)
+		p := &useMeter(&r, s, nil).probes
 		id := func(server, seq uint32) protocols.RequestID {
 			return protocols.RequestID{Session: 3 + server, Seq: seq}
 		}
@@ -84,8 +84,8 @@ func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
 			}
 		}
 		read(50, 1, 0, 4) // versions from earlier trials
-		p := &prober{seq: []uint32{0, 7, 8, 9}}
-		r.onFault(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
+		p.seq = []uint32{0, 7, 8, 9}
+		r.onFault(100, &faultReport{Fault: fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, leader: 1, hitsLeader: true})
 		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before the split
 		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
 		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the majority's side
@@ -93,7 +93,7 @@ func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
 		r.majority.id, r.majority.sentAt = id(2, 2), 130
 		r.onReply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
 		p.seq[1] = 9
-		r.onFault(200, fault.Fault{Kind: fault.Heal}, 2, p)
+		r.onFault(200, &faultReport{Fault: fault.Fault{Kind: fault.Heal}, leader: 2, hitsLeader: true})
 		r.onReply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()

@@ -14,8 +14,8 @@ import (
 // server at the end of each window. It also counts the outcomes of the probe writes that began in each
 // window.
 type timeline struct {
+	baseMeter
 	width  Time // length of a window; 0 disables the timeline
-	from   Time // start of the first window, which is the end of the warm-up
 	at     Time // when the next window begins
 	ended  bool
 	faults []timelineFault
@@ -36,15 +36,16 @@ type serverView struct {
 	up       bool
 }
 
-func (t *timeline) reset(s *Settings, trial int, probed bool, from Time) {
+func (t *timeline) reset(h *trialHandler) bool {
 	*t = timeline{faults: t.faults[:0], views: t.views[:0]}
-	if trial == 0 && probed {
-		t.width, t.from, t.at = s.Probe.Timeline.Time(), from, from
+	if s := &h.cell.Settings; h.trial == 0 && h.probed {
+		t.width, t.at = s.Probe.Timeline.Time(), h.base+s.Warmup.Time()
 	}
+	return t.width != 0
 }
 
-// wake begins all windows that are due. It returns the end time of the current window.
-func (t *timeline) wake(now Time, p *prober, v fault.View) Time {
+// advance begins all windows that are due. It returns the end time of the current window.
+func (t *timeline) advance(now Time, p *prober, v fault.View) Time {
 	if t.ended {
 		return 0
 	}
@@ -83,14 +84,14 @@ func (t *timeline) recordStatus(v fault.View) {
 	}
 }
 
-func (t *timeline) onFault(f fault.Fault) {
+func (t *timeline) onFault(_ Time, f *faultReport) {
 	if len(t.views) > 0 {
 		t.faults = append(t.faults, timelineFault{len(t.views) - 1, f.String()})
 	}
 }
 
-func (t *timeline) onReply(r *bench.Reply) {
-	for i := len(t.views) - 1; i >= 0; i-- {
+func (t *timeline) onReply(_ Time, r *bench.Reply) {
+	for i := len(t.views) - 1; i >= 0 && t.trial.probes.owns(r.ID); i-- {
 		if w := &t.views[i][r.ID.Session]; r.ID.Seq >= w.firstSeq {
 			w.outcomes[r.Outcome]++
 			return

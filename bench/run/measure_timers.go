@@ -14,6 +14,7 @@ import (
 // grants a vote or becomes a candidate. It also resets the timer on AppendEntries or InstallSnapshot from the
 // current leader. The timer starts when the process starts and when a leader steps down.
 type timerMeter struct {
+	baseMeter
 	supported         bool // whether the meter can recognize the leader's messages
 	enabled           bool
 	since             []Time // time of each node's last timer reset; valid only while the timer runs
@@ -23,20 +24,19 @@ type timerMeter struct {
 	afterRefusal      Time   // shortest time from a refused vote to the end of the timeout; -1 before the first
 }
 
-// timerEvents are the events that a timerMeter needs.
-var timerEvents = protocols.Events(protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused, protocols.RoleChanged)
-
-func (m *timerMeter) reset(s *Settings) {
+func (m *timerMeter) reset(h *trialHandler) bool {
+	s := &h.cell.Settings
 	n := s.memberCount() + 1
 	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // the meter cannot measure with PreVote, which adds a round before the candidacy
 	m.enabled = m.supported && !prevote && s.hasColumn("timer_min_ms", "timer_max_ms", "timer_refusal_ms")
 	if !m.enabled {
-		return
+		return false
 	}
 	m.since, m.running = slices.Grow(m.since[:0], n)[:n], slices.Grow(m.running[:0], n)[:n]
 	m.refusedAt = slices.Grow(m.refusedAt[:0], n)[:n]
 	clear(m.running)
 	m.shortest, m.longest, m.afterRefusal = -1, -1, -1
+	return true
 }
 
 // start records that a server's timer was started or reset.
@@ -48,7 +48,6 @@ func (m *timerMeter) start(now Time, node NodeID) {
 
 func (m *timerMeter) observe(now Time, node NodeID, e *protocols.Event) {
 	switch {
-	case !m.enabled:
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Leader:
 		m.running[node] = false
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Follower && !m.running[node], e.Kind == protocols.VoteCast && e.Peer != node:
@@ -70,10 +69,10 @@ func (m *timerMeter) observe(now Time, node NodeID, e *protocols.Event) {
 }
 
 func (m *timerMeter) report(row *results.Trial) {
-	if m.enabled && m.longest >= 0 {
+	if m.longest >= 0 {
 		row.TimerLeast, row.TimerMost = milliseconds(m.shortest), milliseconds(m.longest)
 	}
-	if m.enabled && m.afterRefusal >= 0 {
+	if m.afterRefusal >= 0 {
 		row.TimerRefusal = milliseconds(m.afterRefusal)
 	}
 }

@@ -35,7 +35,7 @@ func TestWhichEventsResetATimer(t *testing.T) {
 		{"the leader's word", func(x *timerMeter) { x.start(100*Time(ms), 1) }, 200},
 	} {
 		x := timerMeter{supported: true}
-		x.reset(&Settings{Cluster: Cluster{Voters: 3}, Columns: []string{"timer_max_ms"}})
+		useMeter(&x, &Settings{Cluster: Cluster{Voters: 3}, Columns: []string{"timer_max_ms"}}, nil)
 		x.start(0, 1)
 		c.at100(&x)
 		x.observe(300*Time(ms), 1, &stands)

@@ -13,28 +13,32 @@ import (
 // A requestSender sends the single operations that a scenario lists as [[request]]. Each operation is sent
 // once and never retried. The sender uses one session for each server.
 type requestSender struct {
+	baseMeter
 	pending  []Request // requests not yet sent, sorted by time
 	reserved uint32    // upper bound of the sessions and keys that other clients use
 	seq      []uint32  // last sequence number that was sent to each server
 }
 
-func (q *requestSender) reset(s *Settings, protocol string, probed bool) {
+func (q *requestSender) reset(h *trialHandler) bool {
+	s := &h.cell.Settings
 	*q = requestSender{pending: slices.Clone(s.Requests)}
 	slices.SortStableFunc(q.pending, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
 	if len(q.pending) == 0 {
-		return
+		return false
 	}
 	q.seq = make([]uint32, s.memberCount()+1)
 	failsDisk := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
-	if probed || failsDisk || s.Staged() || s.Workload.Clients > 0 {
-		all := s.workloadConfig(protocol)
+	if h.probed || failsDisk || s.Staged() || s.Workload.Clients > 0 {
+		all := s.workloadConfig(h.failover.protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}
+	return true
 }
 
 // wake sends the requests that are due, and returns the time of its next call. A request for the leader waits
 // until there is a leader.
-func (q *requestSender) wake(now Time, h *trialHandler) (next Time) {
+func (q *requestSender) wake(now Time) (next Time) {
+	h := q.trial
 	for len(q.pending) > 0 {
 		r := &q.pending[0]
 		if at := h.base + r.At.Time(); at > now {

@@ -10,16 +10,13 @@ import (
 // memberCount returns the total number of voters and observers.
 func (s *Settings) memberCount() int { return s.Cluster.Voters + s.Cluster.Observers }
 
-// memberIDs returns the IDs of the voters and of the observers.
+// members returns the members with which each trial begins.
+func (s *Settings) members() protocols.Members {
+	return protocols.NumberedMembers(s.Cluster.Voters, s.Cluster.Observers)
+}
+
 func (s *Settings) memberIDs() (voters, observers []NodeID) {
-	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
-		if int(id) <= s.Cluster.Voters {
-			voters = append(voters, id)
-		} else {
-			observers = append(observers, id)
-		}
-	}
-	return voters, observers
+	return s.members().Voters, s.members().Observers
 }
 
 // forNode returns the settings for one Raft server. If a [[node]] section sets an election timeout for the
@@ -59,19 +56,6 @@ func (x *Settings) clockFaults() (faults []fault.Fault) {
 			continue
 		}
 		faults = append(faults, fault.Fault{Kind: fault.Clock, Nodes: n.ID, Skew: n.ClockSkew.Time(), Drift: n.ClockDrift})
-	}
-	return faults
-}
-
-// restoreDrift returns the faults that reset the clocks of the given servers to their configured drift. They
-// are injected when a clock fault ends.
-func (x *Settings) restoreDrift(ids []NodeID) (faults []fault.Fault) {
-	for _, n := range x.Nodes {
-		for _, id := range ids {
-			if n.ClockDrift != 0 && slices.Contains(n.ID, id) {
-				faults = append(faults, fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: n.ClockDrift})
-			}
-		}
 	}
 	return faults
 }

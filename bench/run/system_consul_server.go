@@ -2,27 +2,18 @@
 
 package run
 
-import (
-	"maps"
-	"time"
-)
+import "time"
 
 // consulServerSystem is a cluster of real Consul servers.
 var consulServerSystem = &System{
-	Notes: consulServerNotes,
-	lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
+	Notes:   consulServerNotes,
+	ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
 	liveSupport: liveSupport{product: consulServer, whyMissing: consulServer.whyMissing, programVersions: consulServer.programVersions, boot: bootNodes, wantSettings: consulWantSettings},
 }
 
 func init() { register("consul-server", consulServerSystem) }
 
 var consulServer = &product{"raftzab-consul-server", "github.com/hashicorp/consul", "consul"}
-
-var consulServerLacks = func() map[string]string {
-	all := maps.Clone(etcdServerLacks)
-	all["raft.max_entries"] = "it uses the product's own setting"
-	return all
-}()
 
 var consulServerNotes = []string{
 	"its clients reach it through a port of this project's nodes, and from there through its HTTP API on the same machine; it may take the requests of a session in any order",

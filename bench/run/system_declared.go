@@ -43,13 +43,6 @@ func Declare(p *declared.Program) *System {
 			return &results.OwnSystem{Protocol: p.Facts().Protocol, Forwards: true, OwnTimeouts: p.HasOwnTimeouts()}
 		},
 		check: func(_ Mode, x *Settings) []Unsupported { return checkDeclared(p, x) },
-		lacks: map[string]string{
-			"cluster.observers":        noObservers,
-			"cluster.snapshot_entries": "it uses the program's own settings for snapshots",
-			"node":                     noNodes,
-			"fault.fail":               "its disks do not fail here",
-			"workload.monotonic":       "its clients do not tell a server what they have seen",
-		},
 		complete: func(x *Settings) {
 			x.Columns = slices.DeleteFunc(slices.Clone(x.Columns), func(name string) bool { return !results.SeenFromOutside(name) })
 			if x.Workload.Clients > 0 {

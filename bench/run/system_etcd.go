@@ -15,9 +15,9 @@ import (
 
 // etcdSystem is the library go.etcd.io/raft in the simulator.
 var etcdSystem = &System{
-	lacks: etcdLacks, ignores: etcdIgnores,
-	notes: etcdNotes,
-	check: checkHeartbeat, complete: completeEtcd,
+	ignores: etcdIgnores,
+	notes:   etcdNotes,
+	check:   checkHeartbeat, complete: completeEtcd,
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
 			cfg := etcdConfig(s.forNode(id))
@@ -28,18 +28,6 @@ var etcdSystem = &System{
 }
 
 func init() { register("etcd", etcdSystem) }
-
-var etcdLacks = map[string]string{
-	"cluster.snapshot_entries": noSnapshots,
-	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
-	"raft.disconnect_timeout":  noWatching,
-	"raft.clock_drift":         "it has no lease reads here",
-	"raft.backtrack":           "it has its own method to find the end of a follower's log",
-	"raft.max_entries":         "it limits messages by their size in bytes",
-	"raft.chunk_size":          noSnapshots,
-	"raft.trailing":            noSnapshots,
-	"fault.empty_disk":         "its library panics when a server has lost its log",
-}
 
 var etcdIgnores = map[string]string{
 	"raft.commit_notice": "it always tells followers of a commit at once",

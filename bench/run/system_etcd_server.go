@@ -12,32 +12,14 @@ import (
 
 // etcdServerSystem is a cluster of real etcd servers.
 var etcdServerSystem = &System{
-	Notes: etcdServerNotes,
-	lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
+	Notes:   etcdServerNotes,
+	ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
 	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings},
 }
 
 func init() { register("etcd-server", etcdServerSystem) }
 
 var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "etcd"}
-
-var etcdServerLacks = map[string]string{
-	"cluster.observers":        noObservers,
-	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
-	"network.channel":          noDatagrams,
-	"node":                     noNodes,
-	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
-	"raft.check_quorum":        "its leaders always step down without a majority",
-	"raft.disconnect_timeout":  noWatching,
-	"raft.clock_drift":         "it has no lease reads here",
-	"raft.backtrack":           "it has its own method to find the end of a follower's log",
-	"raft.window":              "it uses the product's own setting",
-	"raft.max_entries":         "it limits messages by their size in bytes",
-	"raft.chunk_size":          "it uses the product's own setting",
-	"raft.trailing":            "it uses the product's own setting",
-	"fault.fail":               "its disks do not fail here",
-	"fault.empty_disk":         "its servers keep their disks here",
-}
 
 var etcdServerNotes = []string{
 	"its clients reach it through a port of this project's nodes, without gRPC; it may take the requests of a session in any order",

@@ -26,23 +26,10 @@ var hashicorpSystem = &System{
 	notes: hashicorpNotes,
 	liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings,
 		liveNotes: func(s *Settings) []string { return hashicorpNotesOn(s, hashicorpnode.Notes) }},
-	lacks: hashicorpLacks, ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
+	ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
 }
 
 func init() { register("hashicorp", hashicorpSystem) }
-
-var hashicorpLacks = map[string]string{
-	"cluster.observers":       noObservers,
-	"network.channel":         noDatagrams,
-	"node":                    noNodes,
-	"raft.check_quorum":       "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
-	"raft.disconnect_timeout": noWatching,
-	"raft.clock_drift":        "it has no lease reads here",
-	"raft.backtrack":          "it has its own method to find the end of a follower's log",
-	"raft.window":             "it has at most two AppendEntries in flight to a server",
-	"raft.chunk_size":         "it sends a snapshot as one stream",
-	"fault.fail":              "its disks do not fail here",
-}
 
 var hashicorpIgnores = map[string]string{
 	"raft.heartbeat":     "the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout",
@@ -138,7 +125,7 @@ func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (
 	w := &hashicorpWorker{guard: guard{ctx: ctx, cell: cell}, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
 	checks := check.New(cell.Settings.Cluster.Voters, check.Other)
 	w.cfg.Witness = checks
-	w.handler = trialHandler{cell: cell, checks: checks, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
+	w.handler = trialHandler{cell: cell, checks: checks, failover: failoverMeter{protocol: "raft", isElectionMessage: hashicorp.ElectionKind}}
 	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.onSent(from, to, kind, size) }
 	w.cfg.Check = func(now Time, steps uint64) error { return w.guard.check(now, steps*limit.EventsPerLibraryStep) }
 	return w, w.cfg.Validate()

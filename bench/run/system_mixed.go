@@ -5,7 +5,6 @@ package run
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -21,17 +20,11 @@ import (
 // highest IDs run this project's Zab. So one of those voters becomes the leader if all logs are equal.
 var mixedSystem = &System{
 	notes: mixedNotes,
-	lacks: mixedLacks, check: checkMixed, complete: completeMixed,
+	check: checkMixed, complete: completeMixed,
 	liveSupport: liveSupport{whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
 }
 
 func init() { register("mixed", mixedSystem) }
-
-var mixedLacks = func() map[string]string {
-	all := maps.Clone(zookeeperLacks)
-	delete(all, "zab.ours")
-	return all
-}()
 
 func mixedNotes(s *Settings) []string {
 	return append(zookeeperNotes(s), fmt.Sprintf("%d of its servers run this project's Zab, without a JVM", s.Zab.Ours))

@@ -29,30 +29,13 @@ func init() {
 		if r.Protocol == "zab" {
 			r.base = zabSystem
 		}
-		s := &System{notes: r.notes, lacks: r.lacks(), check: r.check, complete: r.base.complete, open: r.open, own: r.describe,
+		s := &System{notes: r.notes, check: r.check, complete: r.base.complete, open: r.open, own: r.describe,
 			liveSupport: liveSupport{boot: bootNodes, serve: r.serve, isElectionMessage: r.IsElection}}
 		if r.Protocol == registry.Other {
 			s.complete, s.otherProtocol = nil, true
 		}
 		register(r.Name, s)
 	})
-}
-
-// lacks returns the features that the system lacks.
-func (r registered) lacks() map[string]string {
-	lacks := map[string]string{}
-	maps.Copy(lacks, r.base.lacks)
-	if !r.Observers {
-		lacks["cluster.observers"] = "it is registered without Observers"
-	}
-	if !r.Snapshots {
-		lacks["cluster.snapshot_entries"] = "it is registered without Snapshots"
-	}
-	delete(lacks, "network.channel")
-	if !r.Datagrams {
-		lacks["network.channel"] = noDatagrams
-	}
-	return lacks
 }
 
 // server returns the settings of a server, without its disk and random source.

@@ -10,7 +10,7 @@ import (
 
 // zabSystem is this project's Zab.
 var zabSystem = &System{
-	lacks: zabLacks, complete: completeZab, Notes: []string{
+	complete: completeZab, Notes: []string{
 		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
 		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
 	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
@@ -25,14 +25,6 @@ var zabSystem = &System{
 }
 
 func init() { register("zab", zabSystem) }
-
-var zabLacks = map[string]string{
-	"zab.jvm":               "it does not run in a JVM",
-	"zab.jvm_warmup":        "it does not run in a JVM",
-	"zab.ours":              "all its servers are this project's",
-	"network.channel":       noDatagrams,
-	"node.election_timeout": "it has ticks instead of an election timeout",
-}
 
 // zabConfig returns the configuration of this project's Zab, without the members.
 func zabConfig(s *Settings) zab.Config {

@@ -18,24 +18,11 @@ import (
 // zookeeperSystem is an ensemble of real ZooKeeper servers. In mode "sim" it is a model of them.
 var zookeeperSystem = &System{
 	Notes: zookeeperModelNotes, open: openZooKeeperModel,
-	lacks: zookeeperLacks, check: checkZooKeeper,
+	check:       checkZooKeeper,
 	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
 }
 
 func init() { register("zookeeper", zookeeperSystem) }
-
-var zookeeperLacks = map[string]string{
-	"workload.monotonic":       "its clients have a separate connection to each server here",
-	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
-	"zab.committed_log":        "it uses the product's own setting for the committed log",
-	"zab.finalize_early":       "it always waits for the whole finalizeWait",
-	"zab.sync":                 "it has one kind of sync",
-	"zab.last_counter":         "it always counts to 2^32-2",
-	"node":                     noNodes,
-	"fault.fail":               "its disks do not fail here",
-	"fault.empty_disk":         "its servers keep their disks here",
-	"zab.ours":                 "it has only real servers; use the system mixed",
-}
 
 func zookeeperNotes(s *Settings) []string {
 	servers := "JVMs with small heaps and the quick compiler only"
@@ -149,7 +136,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 	w, cfg := &zookeeperWorker{inst: inst}, zookeeperConfig(&cell.Settings)
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, func() (liveCluster, string, error) {
-		cfg.Network, w.handler.join.unsupported = w.network, true
+		cfg.Network, w.handler.hidesApplied = w.network, true
 		var err error
 		if system.serve != nil {
 			cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion)

@@ -36,7 +36,7 @@ func checkZooKeeperModel(s *Settings) (unsupported []Unsupported) {
 		case "zab.jvm", "zab.jvm_warmup":
 			unsupported = append(unsupported, Unsupported{use.key, `the model of ZooKeeper runs no JVM; set the key only in a [[run]] with mode = "live"`})
 		case "network.channel":
-			unsupported = append(unsupported, Unsupported{use.key, noDatagrams + "; remove it, or remove zookeeper from systems"})
+			unsupported = append(unsupported, Unsupported{use.key, catalog.NoDatagrams + "; remove it, or remove zookeeper from systems"})
 		}
 	}
 	return unsupported

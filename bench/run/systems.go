@@ -31,8 +31,6 @@ type System struct {
 	// The function notes is used instead of the field Notes if the notes depend on the settings.
 	notes func(s *Settings) []string
 
-	lacks map[string]string // features that the system lacks, with reasons
-
 	// The field ignores maps keys of the protocol's section to the reason why they have no effect on the
 	// system.
 	ignores map[string]string
@@ -89,17 +87,13 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 	case k == fault.Stalling:
 		return s.Supports(w, fault.Pause)
 	case w.Mode == Sim:
-		return facts.Sim == nil || facts.Sim.Faults == nil || slices.Contains(facts.Sim.Faults, k)
-	case slices.Contains(networkFaults, k):
+		return facts.Sim == nil || slices.Contains(facts.Sim.Faults, k)
+	case slices.Contains(catalog.NetworkFaults, k):
 		return !w.Loopback
 	default:
 		return facts.Live != nil && slices.Contains(facts.Live.Faults, k)
 	}
 }
-
-// networkFaults are the faults that the private network of a live cell supports. The loopback interface
-// supports none of them.
-var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset}
 
 // Ignores returns why a key of the protocol's section has no effect on this system. It returns "" if the key
 // has an effect.

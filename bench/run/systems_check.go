@@ -9,7 +9,7 @@ import (
 	"raftzab/zab"
 )
 
-// If a scenario uses a setting that a system does not support, the result is an error (see System.lacks).
+// If a scenario uses a setting that a system does not support, the result is an error (see catalog.System.Lacks).
 // Settings that earlier versions accepted cause only a warning (see System.ignores). TestNoSettingIsIgnored
 // checks that each key either has an effect on a system or is reported.
 
@@ -28,7 +28,7 @@ func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 }
 
 // A featureUse is a scenario key whose value needs a feature that some systems lack. The field feature is a
-// key of System.lacks.
+// key of catalog.System.Lacks.
 type featureUse struct{ key, feature string }
 
 // features returns the optional features that the settings use, in the order of the sections.
@@ -88,7 +88,7 @@ func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported
 		}
 	}
 	for _, a := range x.features(mode) {
-		why, ok := s.lacks[a.feature]
+		why, ok := s.facts().Lacks[a.feature]
 		if mode == Live && a.feature == "fault.empty_disk" {
 			why, ok = "live servers keep their disks", true
 		}
@@ -98,15 +98,6 @@ func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported
 	}
 	return unsupported
 }
-
-// Several systems use these reasons in System.lacks.
-const (
-	noObservers = "it has no observers here"
-	noSnapshots = "it keeps its whole log here"
-	noDatagrams = "it needs channels that keep the order, and lose nothing while both ends live"
-	noNodes     = "its servers are all alike here"
-	noWatching  = "its followers ignore closed connections"
-)
 
 // checkSimulatorOnly checks the settings that need the simulator's control over the replicas, and returns the
 // unsupported ones. The simulated CPU does not work with hashicorp/raft. Initial terms and the figure16Setup

@@ -70,7 +70,7 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 	}
 }
 
-// Every feature in System.lacks must be a feature that some setting can ask for.
+// Every feature in catalog.System.Lacks must be a feature that some setting can ask for.
 func TestEveryLackedFeatureHasASetting(t *testing.T) {
 	x := Settings{Observe: 1, Workload: Workload{Clients: 1, Monotonic: new(true)}, Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: datagram}, Nodes: []Node{{Timeout: Range{1, 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
 		Zab:  Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true},
@@ -80,7 +80,7 @@ func TestEveryLackedFeatureHasASetting(t *testing.T) {
 		can[a.feature] = true
 	}
 	for _, s := range Systems {
-		for feature, why := range s.lacks {
+		for feature, why := range s.facts().Lacks {
 			if !can[feature] || why == "" {
 				t.Errorf("%s lacks %s, %q", s.Name, feature, why)
 			}

@@ -21,34 +21,28 @@ const connectTime = Time(300_000_000)
 // A trialHandler is the bench.Handler of a trial. It injects the faults, runs the clients, and passes events
 // and replies to the meters. The same code serves every system, in virtual and in real time.
 type trialHandler struct {
+	meters
 	cell          *Cell
 	sys           bench.System
-	poster        poster            // the system as a poster, or nil if it is not one
-	request       bench.Request     // the request that was sent last
+	poster        poster        // the system as a poster, or nil if it is not one
+	request       bench.Request // the request that was sent last
+	reply         bench.Reply   // these two are what the meters see now; local variables would move to the heap
+	event         protocols.Event
 	checks        *check.Invariants // nil in live trials
 	failover      failoverMeter
 	cause         causeTracker
 	probes        prober
-	load          *loadMeter     // nil without a workload
 	safety        *safetyMeter   // nil unless the trial is live and has probes or a workload
 	record        *safety.Record // nil unless the trial is live
-	requests      requestSender
 	scheduler     faultScheduler
 	figure16      *figure16Setup // nil unless Settings.Staged is true
-	availability  availabilityMeter
-	join          joinMeter
-	snapshots     snapshotMeter
-	timers        timerMeter
-	splitBrain    splitBrainMeter
-	recovery      recoveryMeter
-	timeline      timeline
 	trial         int
 	base          Time // start of the trial on the system's clock
 	now           Time // time up to which the system has run
 	probed        bool
 	awaitStepDown bool // whether the trial continues until the old leader steps down
 	hidesMessages bool // whether the driver cannot report the system's messages and internal waits
-	active        activeFaults
+	hidesApplied  bool // whether the system does not report applied entries
 	err           error
 
 	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // receives log changes; may be nil
@@ -63,21 +57,11 @@ type poster interface {
 func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
 	h.sys, h.base, h.trial, h.probed, h.err = sys, base, trial, probed, nil
 	h.poster, _ = sys.(poster)
-	h.active = activeFaults{down: h.active.down[:0]}
 	s := &h.cell.Settings
 	h.scheduler.reset(h.cell, trial)
 	h.awaitStepDown = slices.Contains(s.Columns, "overlap_ms")
-	h.failover.reset()
-	h.cause.reset(s, h.failover.protocol)
-	h.availability.reset(s)
-	h.availability.countLevel = h.availability.countLevel && !h.join.unsupported
-	h.join.reset(s, probed)
-	h.snapshots.reset(s)
-	h.timers.reset(s)
-	h.requests.reset(s, h.failover.protocol, probed)
-	h.splitBrain.reset(s, probed)
-	h.recovery.reset(s)
-	h.timeline.reset(s, trial, probed, base+s.Warmup.Time())
+	h.failover.reset(h.members(), s.memberCount())
+	h.cause.reset(h)
 	if h.figure16 != nil {
 		h.figure16.reset(s.Cluster.Voters, s.memberCount(), h.cell.Seed, trial)
 	}
@@ -97,10 +81,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	if h.load == nil {
 		h.load = newLoadMeter(h)
 	}
-	if h.load != nil {
-		from := base + s.Warmup.Time()
-		h.load.reset(h.cell.Seed, trial, max(base, from-connectTime), from)
-	}
+	h.resetMeters(h)
 	if h.checks != nil {
 		h.checks.Reset()
 	}
@@ -133,7 +114,7 @@ func (h *trialHandler) run(ctx context.Context) error {
 		}
 		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
 		h.now, h.cause.atLimit = t, t == limit || h.availability.ended
-		h.pollCause(t)
+		h.cause.poll(t)
 		if h.availability.ended {
 			h.timeline.finish(t, &h.probes, h.sys)
 		}
@@ -142,7 +123,7 @@ func (h *trialHandler) run(ctx context.Context) error {
 		}
 	}
 	h.cause.atLimit = true
-	h.pollCause(h.now)
+	h.cause.poll(h.now)
 	h.timeline.finish(h.now, &h.probes, h.sys)
 	return nil
 }
@@ -155,13 +136,13 @@ func (h *trialHandler) isDone() bool {
 		return h.availability.ended && (h.load == nil || h.load.clients.Idle())
 	}
 	noMoreFaults := h.scheduler.Next() == 0
-	if !h.join.isDone(noMoreFaults) || !h.splitBrain.isDone(noMoreFaults) {
+	if slices.ContainsFunc(h.inUse, func(m meter) bool { return !m.isDone(noMoreFaults) }) {
 		return false
 	}
 	if r := &h.recovery; r.enabled && !(r.t0 == 0 && noMoreFaults) {
-		return r.isDone(h.probed) && (h.failoverIsDone() || h.leaderHasSurvived())
+		return r.hasRecovered() && (h.cause.isDone() || h.cause.leaderHasSurvived())
 	}
-	return h.failoverIsDone()
+	return h.cause.isDone()
 }
 
 // Wake runs the faults, clients and meters that are due. Wake must be fast, because it is called for every
@@ -171,7 +152,7 @@ func (h *trialHandler) Wake(now Time) (next Time) {
 		return h.figure16.wake(now, h)
 	}
 	if h.timeline.width != 0 {
-		next = h.timeline.wake(now, &h.probes, h.sys) // comes first, so that faults and writes at this instant count in the new window
+		next = h.timeline.advance(now, &h.probes, h.sys) // comes first, so that faults and writes at this instant count in the new window
 	}
 	if due := h.scheduler.Next(); due != 0 && due <= max(now-h.base, 1) {
 		h.injectDue(now)
@@ -179,31 +160,19 @@ func (h *trialHandler) Wake(now Time) (next Time) {
 	if due := h.scheduler.Next(); due != 0 {
 		next = earlierTime(next, h.base+due)
 	}
-	if h.availability.length != 0 {
-		next = earlierTime(next, h.observeAfterWarmup(now))
-	}
 	if h.probed {
 		next = earlierTime(next, h.probes.wake(now, h))
 	}
-	if h.load != nil {
-		next = earlierTime(next, h.load.clients.Wake(now))
-	}
-	if len(h.requests.pending) > 0 {
-		next = earlierTime(next, h.requests.wake(now, h))
-	}
-	if h.splitBrain.enabled {
-		next = earlierTime(next, h.splitBrain.wake(now, h))
-	}
-	if h.recovery.inProgress() {
-		next = earlierTime(next, h.recovery.wake(now, h.sys))
+	for _, m := range h.inUse {
+		next = earlierTime(next, m.wake(now))
 	}
 	return next
 }
 
 // currentLeader returns the current leader, or None.
-func (h *trialHandler) currentLeader() NodeID {
-	return fault.Leading(h.cell.Settings.Cluster.Voters, h.sys)
-}
+func (h *trialHandler) currentLeader() NodeID { return fault.LeaderOf(h.members(), h.sys) }
+
+func (h *trialHandler) members() *protocols.Members { return &h.scheduler.members }
 
 // submit sends a client's request and reports it to the checks.
 func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
@@ -240,45 +209,23 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	if h.figure16 != nil {
 		h.figure16.onReply(r, h.cell.Settings.Cluster.Voters)
 	}
-	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
-		h.cause.outage.onReply(now, &r)
-		if h.probed && h.cause.firstEpoch != 0 && r.Outcome == bench.OK {
-			h.cause.onWrite(now, h.probes.dueAt(r.ID))
-		}
-		if h.availability.length > 0 {
-			h.availability.onReply(now, &r, h.probes.dueAt(r.ID))
-		}
-		h.recovery.onReply(now, &r)
-		h.timeline.onReply(&r)
+	if h.probes.owns(r.ID) {
+		h.cause.onProbeReply(now, &r)
 	}
-	if h.splitBrain.enabled {
-		h.splitBrain.onReply(now, &r)
-	}
-	if h.load != nil {
-		h.load.clients.Reply(now, r)
+	for _, m := range h.inUse {
+		h.reply = r
+		m.onReply(now, &h.reply)
 	}
 }
 
 // Listen returns the events that the meters and the checks need.
 func (h *trialHandler) Listen() protocols.EventSet {
 	events := electionEvents
-	if h.join.enabled {
-		events |= joinEvents
-	}
-	if h.snapshots.enabled {
-		events |= snapshotEvents
-	}
-	if h.timers.enabled {
-		events |= timerEvents
-	}
-	if h.recovery.enabled {
-		events |= recoveryEvents
-	}
 	if h.checks != nil {
 		events |= h.checks.Listen()
 	}
-	if h.load != nil && h.load.visible != nil {
-		events |= h.load.visible.Listen()
+	for _, m := range h.inUse {
+		events |= m.listen()
 	}
 	return events
 }
@@ -293,23 +240,15 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	if h.record != nil && e.Kind == protocols.Activated {
 		h.record.Leaders = append(h.record.Leaders, safety.NewLeader{At: now, Server: node})
 	}
-	if int(node) <= h.failover.voters {
-		h.availability.observe(now, &e)
-	}
-	h.snapshots.observe(&e)
-	h.timers.observe(now, node, &e)
-	h.recovery.observe(node, &e)
-	if h.join.begun {
-		h.join.observe(now, node, &e, h.cell.Settings.Cluster.Voters, h.sys)
-	}
-	if h.load != nil && h.load.visible != nil {
-		h.load.visible.Observe(now, node, e)
+	for _, m := range h.inUse {
+		h.event = e
+		m.observe(now, node, &h.event)
 	}
 }
 
 // onSent reports a message between two servers to the meters that count messages.
 func (h *trialHandler) onSent(from, to NodeID, kind uint8, size int) {
-	h.failover.onSent(from, to, kind, size, h.active.down)
+	h.failover.onSent(from, to, kind, size, &h.scheduler.state)
 	if h.recovery.inProgress() && h.failover.isElectionMessage(kind) {
 		h.recovery.onSent(from, to)
 	}

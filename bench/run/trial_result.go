@@ -71,20 +71,14 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 
 // resultRow returns the row of the finished trial.
 func (h *trialHandler) resultRow() results.Trial {
-	row := h.failoverRow()
+	row := h.cause.row()
 	h.cell.identify(&row, h.trial, h.probed)
 	row.IdleFaults = h.scheduler.idleFaults()
 	if h.cell.Settings.hasColumn("roles") {
 		row.Roles = h.scheduler.describeRoles()
 	}
-	h.availability.report(&row)
-	h.join.report(&row)
-	h.snapshots.report(&row)
-	h.timers.report(&row)
-	h.splitBrain.report(&row)
-	h.recovery.report(&row, !h.hidesMessages)
-	if h.load != nil {
-		h.load.report(&row, h.now, h.cell.Settings.Workload.mode())
+	for _, m := range h.inUse {
+		m.report(&row)
 	}
 	if !h.isDone() {
 		row.Outcome = results.Censored

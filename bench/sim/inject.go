@@ -13,10 +13,8 @@ import (
 // state of a node, such as the restart of a running node. Random schedules therefore need not track the
 // states of the nodes.
 func (c *Cluster[M]) Inject(f fault.Fault) error {
-	for _, ids := range append([][]NodeID{f.Nodes, f.From, f.To}, f.Groups...) {
-		if i := slices.IndexFunc(ids, func(id NodeID) bool { return id < 1 || int(id) >= len(c.hosts) }); i >= 0 {
-			return fmt.Errorf("sim: fault %v: there is no node %d", f, ids[i])
-		}
+	if err := f.CheckNodes(len(c.hosts) - 1); err != nil {
+		return fmt.Errorf("sim: %w", err)
 	}
 	if f.Kind == fault.Clock && f.Drift <= -1 {
 		return fmt.Errorf("sim: fault %v: a clock does not run backwards", f)
@@ -29,32 +27,12 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 	for _, id := range f.Nodes {
 		c.addToChecksum(uint64(id))
 	}
+	f.SetCuts(len(c.hosts)-1, c.setCut)
 	switch f.Kind {
-	case fault.Partition:
-		c.forEachPair(func(a, b NodeID) {
-			if sameGroup(f.Groups, a, b) {
-				c.healLink(a, b)
-			} else {
-				c.cutLink(a, b) // an existing cut continues, and its held messages stay held
-			}
-		})
-	case fault.Isolate:
-		c.forEachPair(func(a, b NodeID) {
-			if slices.Contains(f.Nodes, a) != slices.Contains(f.Nodes, b) || slices.Contains(f.Nodes, a) {
-				c.cutLink(a, b)
-			}
-		})
-	case fault.Heal:
-		if len(f.From) == 0 {
-			c.healAll()
-		}
-		forEachLink(f, c.healLink)
-	case fault.Cut:
-		forEachLink(f, c.cutLink)
 	case fault.Link:
-		forEachLink(f, func(a, b NodeID) { c.changeLink(a, b, &f) })
+		f.EachLink(func(a, b NodeID) { c.changeLink(a, b, &f) })
 	case fault.Reset:
-		forEachLink(f, c.resetConnection)
+		f.EachLink(c.resetConnection)
 	case fault.Transfer:
 		if len(f.Nodes) > 0 {
 			c.transferLeadership(f.Nodes[0])
@@ -80,7 +58,7 @@ func (c *Cluster[M]) describeFault(f fault.Fault) string {
 		texts = append(texts, x.String())
 	case fault.Link:
 		x.Back = false
-		forEachLink(f, func(a, b NodeID) {
+		f.EachLink(func(a, b NodeID) {
 			q := c.net.Base(a, b)
 			x.Delay, x.Loss, x.Duplicate, x.Reorder, x.Bandwidth = q.Delay, q.Loss, q.Duplicate, q.Reorder, q.Bandwidth
 			texts = append(texts, x.String())
@@ -158,30 +136,10 @@ func (c *Cluster[M]) resumeHost(h *host[M]) {
 	h.deferred = h.deferred[:0]
 }
 
-func (c *Cluster[M]) forEachPair(do func(a, b NodeID)) {
-	for a := 1; a < len(c.hosts); a++ {
-		for b := 1; b < len(c.hosts); b++ {
-			if a != b {
-				do(NodeID(a), NodeID(b))
-			}
-		}
+func (c *Cluster[M]) setCut(a, b NodeID, cut bool) {
+	if cut {
+		c.cutLink(a, b) // an existing cut continues, and its held messages stay held
+	} else {
+		c.healLink(a, b)
 	}
-}
-
-func (c *Cluster[M]) healAll() { c.forEachPair(c.healLink) }
-
-// forEachLink calls the function do for each pair of a node in f.From and a different node in f.To.
-func forEachLink(f fault.Fault, do func(from, to NodeID)) {
-	for _, a := range f.From {
-		for _, b := range f.To {
-			if a != b {
-				do(a, b)
-			}
-		}
-	}
-}
-
-// sameGroup reports whether some group contains both nodes.
-func sameGroup(groups [][]NodeID, a, b NodeID) bool {
-	return slices.ContainsFunc(groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }

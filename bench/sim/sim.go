@@ -26,6 +26,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
+	"raftzab/internal/catalog"
 	"raftzab/internal/clientconn"
 	"raftzab/protocols"
 )
@@ -405,7 +406,7 @@ func (c *Cluster[M]) Alarm(id NodeID) Time {
 
 // Supports reports whether the simulator can inject a kind of fault. The simulator supports all kinds. A
 // leadership transfer has no effect if the replica does not implement Transferrer.
-func (c *Cluster[M]) Supports(k fault.Kind) bool { return k.IsInjectable() }
+func (c *Cluster[M]) Supports(k fault.Kind) bool { return slices.Contains(catalog.SimulatedFaults, k) }
 
 // SupportsRead reports whether Config.Reads allows a read mode.
 func (c *Cluster[M]) SupportsRead(m protocols.ReadMode) bool {

@@ -211,21 +211,11 @@ func (d *document) toStory(p *problemList) *Story {
 		Air: Air{d.Network.Channel, d.Network.Delay, d.Disk.Fsync, d.Network.Loss, d.Network.Duplicate, d.Network.Reorder,
 			Time(d.Network.RTOMin), Time(d.Network.RTOMax), d.Network.Bandwidth},
 		Payload: cmp.Or(d.Clients.Payload, putSize), Keys: cmp.Or(d.Clients.Keys, keys)}
-	if !slices.Contains(Systems, d.System) {
-		p.add(p.findLine("", -1, "system", 0), "system", "there is no %q; there are %v", d.System, Systems)
-	}
-	if s.Voters < 1 || s.Voters > maxNodes {
-		p.add(p.findLine("cluster", -1, "voters", 0), "cluster.voters", "%d; write a number from 1 to %d", s.Voters, maxNodes)
-	}
-	if s.Learners < 0 || s.Voters+s.Learners > maxNodes {
-		p.add(p.findLine("cluster", -1, "observers", 0), "cluster.observers", "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
-	}
-	if s.Images < 0 {
-		p.add(p.findLine("cluster", -1, "images", 0), "cluster.images", "%d; write how many entries are between two images, or 0", s.Images)
-	}
-	if s.End <= s.Heal || s.End > maxDuration {
-		p.add(p.findLine("", -1, "end", 0), "end", "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
-	}
+	p.addIf(!slices.Contains(Systems, d.System), "system", -1, "there is no %q; there are %v", d.System, Systems)
+	p.addIf(s.Voters < 1 || s.Voters > maxNodes, "cluster.voters", -1, "%d; write a number from 1 to %d", s.Voters, maxNodes)
+	p.addIf(s.Learners < 0 || s.Voters+s.Learners > maxNodes, "cluster.observers", -1, "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
+	p.addIf(s.Images < 0, "cluster.images", -1, "%d; write how many entries are between two images, or 0", s.Images)
+	p.addIf(s.End <= s.Heal || s.End > maxDuration, "end", -1, "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
 	for _, x := range []struct {
 		name  string
 		value float64
@@ -234,15 +224,10 @@ func (d *document) toStory(p *problemList) *Story {
 			p.add(p.findLine("network", -1, x.name, 0), "network."+x.name, "%g; write a number from 0, below 1", x.value)
 		}
 	}
-	if b := s.Air.Bandwidth; !(b >= 0 && b < math.Inf(1)) {
-		p.add(p.findLine("network", -1, "bandwidth", 0), "network.bandwidth", "%g; write bits per second, or 0 for no limit", b)
-	}
-	if s.Payload > maxPayload {
-		p.add(p.findLine("clients", -1, "payload", 0), "clients.payload", "%d; write at most %d bytes", s.Payload, maxPayload)
-	}
-	if s.Keys > maxKeys {
-		p.add(p.findLine("clients", -1, "keys", 0), "clients.keys", "%d; write at most %d", s.Keys, maxKeys)
-	}
+	b := s.Air.Bandwidth
+	p.addIf(!(b >= 0 && b < math.Inf(1)), "network.bandwidth", -1, "%g; write bits per second, or 0 for no limit", b)
+	p.addIf(s.Payload > maxPayload, "clients.payload", -1, "%d; write at most %d bytes", s.Payload, maxPayload)
+	p.addIf(s.Keys > maxKeys, "clients.keys", -1, "%d; write at most %d", s.Keys, maxKeys)
 	members := s.nodeIDs()
 	if len(p.found) > 0 {
 		return nil // the remaining checks need a valid cluster
@@ -261,46 +246,47 @@ func (d *document) toStory(p *problemList) *Story {
 		c.ID, c.Voters, c.Observers = 1, members[:s.Voters], members[s.Voters:]
 		p.addEach("zab", c.Validate())
 	}
+	d.addFaults(s, p)
+	d.addRequests(s, p)
+	return s
+}
+
+// addIf records a problem of a key such as "fault.at", in the i-th section of that name. A single section has the number -1.
+func (p *problemList) addIf(is bool, key string, i int, format string, args ...any) {
+	if dot := strings.Index(key, "."); is {
+		p.add(p.findLine(key[:max(dot, 0)], i, key[dot+1:], 0), key, format, args...)
+	}
+}
+
+func (d *document) addFaults(s *Story, p *problemList) {
 	for i := range d.Faults {
 		e := &d.Faults[i]
 		s.Faults = append(s.Faults, Strike{Time(e.At), fault.Fault{Kind: e.Kind, Nodes: e.Nodes, Groups: e.Groups, From: e.From, To: e.To, Delay: e.Delay,
 			Loss: e.Loss, Duplicate: e.Duplicate, Reorder: e.Reorder, Bandwidth: e.Bandwidth, Fsync: e.Fsync, Fail: e.Fail, Skew: Time(e.Skew), Drift: e.Drift, Back: e.Back, Keeps: e.Keeps, Empty: e.Empty}})
-		if !e.Kind.IsInjectable() {
-			p.add(p.findLine("fault", i, "kind", 0), "fault.kind", "%v is none that strikes; write what it drew", e.Kind)
-		}
-		if e.Kind == fault.Reset && s.Air.Channel == network.Datagram {
-			p.add(p.findLine("fault", i, "kind", 0), "fault.kind", "datagrams have no connections to reset; remove this fault")
-		}
+		p.addIf(!e.Kind.IsInjectable(), "fault.kind", i, "%v is none that strikes; write what it drew", e.Kind)
+		p.addIf(e.Kind == fault.Reset && s.Air.Channel == network.Datagram, "fault.kind", i, "datagrams have no connections to reset; remove this fault")
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
-			p.checkNode("fault", i, "kind", id, len(members))
+			p.checkNode("fault", i, "kind", id, s.Voters+s.Learners)
 		}
-		if i > 0 && e.At < d.Faults[i-1].At {
-			p.add(p.findLine("fault", i, "at", 0), "fault.at", "%v comes before the fault above it; put them in order", e.At)
-		}
+		p.addIf(i > 0 && e.At < d.Faults[i-1].At, "fault.at", i, "%v comes before the fault above it; put them in order", e.At)
 	}
+}
+
+func (d *document) addRequests(s *Story, p *problemList) {
 	for i := range d.Requests {
 		e := &d.Requests[i]
 		s.Requests = append(s.Requests, Ask{Time(e.At), e.Node, bench.Request{Command: protocols.Command{
 			ID: protocols.RequestID{Session: e.Session, Seq: e.Number}, Key: e.Key, Size: s.payloadSize(uint8(e.Op)), Value: e.Value, Op: uint8(e.Op)},
 			Mode: protocols.ReadMode(e.Mode), Seen: protocols.EntryID(e.Seen)}})
-		p.checkNode("request", i, "node", e.Node, len(members))
-		if e.Session < 1 || e.Session > clientSessions {
-			p.add(p.findLine("request", i, "session", 0), "request.session", "%d; write a number from 1 to %d", e.Session, clientSessions)
-		}
-		if e.Number < 1 || e.Number > maxRequests {
-			p.add(p.findLine("request", i, "number", 0), "request.number", "%d; write a number from 1 to %d", e.Number, maxRequests)
-		}
+		p.checkNode("request", i, "node", e.Node, s.Voters+s.Learners)
+		p.addIf(e.Session < 1 || e.Session > clientSessions, "request.session", i, "%d; write a number from 1 to %d", e.Session, clientSessions)
+		p.addIf(e.Number < 1 || e.Number > maxRequests, "request.number", i, "%d; write a number from 1 to %d", e.Number, maxRequests)
 		if e.Op == 0 {
 			p.add(p.findLine("request", i, "at", 0), "request.op", "is missing; write \"put\"")
 		}
-		if e.Key >= maxKeys {
-			p.add(p.findLine("request", i, "key", 0), "request.key", "%d; write a number below %d", e.Key, maxKeys)
-		}
-		if i > 0 && e.At < d.Requests[i-1].At {
-			p.add(p.findLine("request", i, "at", 0), "request.at", "%v comes before the request above it; put them in order", e.At)
-		}
+		p.addIf(e.Key >= maxKeys, "request.key", i, "%d; write a number below %d", e.Key, maxKeys)
+		p.addIf(i > 0 && e.At < d.Requests[i-1].At, "request.at", i, "%v comes before the request above it; put them in order", e.At)
 	}
-	return s
 }
 
 // Limits on the values in a story file. They bound the sizes of the tables that a run allocates.

@@ -28,7 +28,7 @@ func (t *Trace) Spans() []Span {
 		case Boot:
 			b.incarnation[e.Node] = b.open(i, e.Node)
 			b.endFaults(e, func(f *fault.Fault) bool {
-				return (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Kind == fault.Disk && f.Fail) && slices.Contains(f.Nodes, e.Node)
+				return (f.Kind.Has(fault.Stops) || f.Kind == fault.Disk && f.Fail) && slices.Contains(f.Nodes, e.Node)
 			})
 		case Stop:
 			b.close(&b.state[e.Node], e.At)
@@ -80,10 +80,10 @@ func (b *spanBuilder) endFaults(e *Event, over func(*fault.Fault) bool) {
 func (b *spanBuilder) addFault(i int, e *Event) {
 	f := e.Fault
 	sameNodes := func(x *fault.Fault) bool { return slices.Equal(x.Nodes, f.Nodes) }
-	switch f.Kind {
-	case fault.Restart, fault.Transfer, fault.Reset:
-		// These faults have no span. The span of a crash ends at the Boot event, not at the Restart fault.
+	if f.Kind.Has(fault.Instant) || f.Kind == fault.Restart { // the span of a crash ends at the Boot event
 		return
+	}
+	switch f.Kind {
 	case fault.Resume:
 		b.endFaults(e, func(x *fault.Fault) bool {
 			return x.Kind == fault.Pause && slices.ContainsFunc(x.Nodes, func(n NodeID) bool { return slices.Contains(f.Nodes, n) })
@@ -112,9 +112,7 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	b.cuts[s] = b.cutDirections(f)
 }
 
-func isCut(f *fault.Fault) bool {
-	return f.Kind == fault.Partition || f.Kind == fault.Isolate || f.Kind == fault.Cut
-}
+func isCut(f *fault.Fault) bool { return f.Kind.Has(fault.Cuts) }
 
 // handleHeal ends the spans that the Heal fault f repairs. If f.From is empty, all cuts end. Otherwise a cut
 // ends once all its links are repaired in the directions that it blocked.
@@ -125,11 +123,7 @@ func (b *spanBuilder) handleHeal(e *Event, f *fault.Fault) {
 	}
 	b.faults = slices.DeleteFunc(b.faults, func(s int) bool {
 		cut := b.cuts[s]
-		for _, x := range f.From {
-			for _, y := range f.To {
-				delete(cut, [2]NodeID{x, y})
-			}
-		}
+		f.EachLink(func(x, y NodeID) { delete(cut, [2]NodeID{x, y}) })
 		over := len(cut) == 0 && isCut(b.trace.Events[b.spans[s].Event].Fault)
 		if over {
 			b.spans[s].To = e.At
@@ -141,21 +135,10 @@ func (b *spanBuilder) handleHeal(e *Event, f *fault.Fault) {
 // cutDirections returns the pairs of sender and receiver that a fault disconnects.
 func (b *spanBuilder) cutDirections(f *fault.Fault) map[[2]NodeID]bool {
 	cut := map[[2]NodeID]bool{}
-	for x := NodeID(1); int(x) <= b.trace.Nodes(); x++ {
-		for y := NodeID(1); int(y) <= b.trace.Nodes(); y++ {
-			var is bool
-			switch f.Kind {
-			case fault.Partition:
-				is = !slices.ContainsFunc(f.Groups, func(g []NodeID) bool { return slices.Contains(g, x) && slices.Contains(g, y) })
-			case fault.Isolate:
-				is = slices.Contains(f.Nodes, x) || slices.Contains(f.Nodes, y)
-			case fault.Cut:
-				is = slices.Contains(f.From, x) && slices.Contains(f.To, y)
-			}
-			if is && x != y {
-				cut[[2]NodeID{x, y}] = true
-			}
+	f.SetCuts(b.trace.Nodes(), func(x, y NodeID, is bool) {
+		if is {
+			cut[[2]NodeID{x, y}] = true
 		}
-	}
+	})
 	return cut
 }

@@ -1,6 +1,9 @@
 package workload
 
-import "raftzab/protocols"
+import (
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
 
 // needsLeader reports whether a session must send its requests to the leader.
 func (p *Population) needsLeader(session uint32) bool {
@@ -26,7 +29,7 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 		p.sessions[session].node = id
 		return
 	}
-	leader := p.currentLeader()
+	leader := fault.LeaderOf(&p.members, p.service)
 	all := NodeID(p.cfg.Voters + p.cfg.Observers)
 	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
 	startsAtPlace := p.cfg.Finding == Each
@@ -35,7 +38,7 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 		return
 	}
 	for range all {
-		voter := int(id) <= p.cfg.Voters
+		voter := p.members.IsVoter(id)
 		switch {
 		case place == Leader, p.needsLeader(session) && !startsAtPlace:
 			if voter {
@@ -48,15 +51,4 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 		}
 		id = id%all + 1
 	}
-}
-
-// currentLeader returns the active leader with the highest epoch, or None.
-func (p *Population) currentLeader() (leader NodeID) {
-	var epoch uint64
-	for id := NodeID(1); int(id) <= p.cfg.Voters; id++ {
-		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
-			leader, epoch = id, s.Epoch
-		}
-	}
-	return leader
 }

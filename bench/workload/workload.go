@@ -20,6 +20,7 @@ type Service interface {
 // A Population is the set of clients in a trial. It is used as part of a bench.Handler.
 type Population struct {
 	cfg      Config
+	members  protocols.Members
 	keys     keyChooser
 	service  Service
 	recorder Recorder
@@ -92,7 +93,7 @@ func New(cfg Config, on Service, to Recorder) *Population {
 	}
 	p := &Population{cfg: cfg, keys: newKeyChooser(cfg.Keys, cfg.Skew), service: on, recorder: to, clients: make([]client, cfg.Clients),
 		sessions: make([]session, sessionsPerClient*cfg.Clients), roles: make([]protocols.Role, cfg.Voters+cfg.Observers+1)}
-	p.arrivals = rand.New(&p.pcg)
+	p.members, p.arrivals = protocols.NumberedMembers(cfg.Voters, cfg.Observers), rand.New(&p.pcg)
 	for i := range p.clients {
 		c := &p.clients[i]
 		c.rng = rand.New(&c.pcg)
@@ -135,11 +136,9 @@ func (p *Population) Reset(seed uint64, trial int, start Time) {
 		s := &p.sessions[i]
 		*s = session{seq: s.seq, first: noSlot, last: noSlot}
 	}
-	for id := range p.roles {
-		p.roles[id] = protocols.Follower
-		if id > p.cfg.Voters {
-			p.roles[id] = protocols.Observer
-		}
+	clear(p.roles)
+	for _, id := range p.members.Observers {
+		p.roles[id] = protocols.Observer
 	}
 	if p.cfg.Poisson && p.cfg.Rate > 0 {
 		p.due += p.gap.Draw(p.arrivals)
@@ -378,7 +377,7 @@ func (p *Population) finishOp(now Time, slot uint32, outcome bench.Outcome) {
 // roleOf returns the last role that a node has reported. A node without a vote always counts as an observer,
 // even while it looks for a leader.
 func (p *Population) roleOf(id NodeID) protocols.Role {
-	if s, ok := p.service.Status(id); ok && int(id) <= p.cfg.Voters {
+	if s, ok := p.service.Status(id); ok && p.members.IsVoter(id) {
 		p.roles[id] = s.Role
 	}
 	return p.roles[id]

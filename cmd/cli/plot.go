@@ -108,7 +108,7 @@ func editedScenario(dir string) string {
 	if err1 != nil || err2 != nil || !file.Mode().IsRegular() || !file.ModTime().After(drawn.ModTime()) {
 		return ""
 	}
-	if text, err := os.ReadFile(path); err != nil || !scenario.Alike(text, []byte(d.Manifest.Text)) {
+	if text, err := os.ReadFile(path); err != nil || !outline.Alike(text, []byte(d.Manifest.Text)) {
 		return ""
 	}
 	return path

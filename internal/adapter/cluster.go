@@ -84,7 +84,7 @@ func (c *Cluster) Submit(to protocols.NodeID, r bench.Request) {
 
 // Inject implements bench.System.
 func (c *Cluster) Inject(f fault.Fault) error {
-	if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, c.leader) {
+	if f.Kind.Has(fault.Stops) && slices.Contains(f.Nodes, c.leader) {
 		c.leader = protocols.None
 	}
 	return c.Ensemble.Inject(f)

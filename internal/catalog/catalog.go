@@ -32,6 +32,9 @@ type System struct {
 	Live          *Live      // nil if the system has no live mode
 	Conversations bool       // the system can run in mode conversation
 
+	// Lacks has the reason for each optional feature that the system lacks. The features have the names of scenario keys.
+	Lacks map[string]string
+
 	Defaults  Timeouts  // values for timeouts = "defaults"
 	Heartbeat Heartbeat // how a Raft system gets its heartbeat interval
 	Forwards  bool      // any server accepts a write and forwards it to the leader
@@ -57,7 +60,7 @@ type Product struct {
 // Simulated describes a system in simulated time.
 type Simulated struct {
 	Reads  []protocols.ReadMode
-	Faults []fault.Kind // nil means all kinds
+	Faults []fault.Kind
 
 	// Goroutines is true if the Go scheduler decides the order of events. A seed then reproduces only the
 	// distribution of the results. For such a system, the field Revision has the same meaning as

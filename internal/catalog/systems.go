@@ -13,29 +13,29 @@ import (
 var systems = []*System{
 	{
 		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true,
-		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}},
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: SimulatedFaults},
 		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withProcessFaults(fault.Transfer, fault.Disk, fault.Clock)},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms", "timer_refusal_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
-		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true,
-		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: allKindsExcept(fault.Transfer)},
+		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true, Lacks: zabLacks,
+		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: machineFaults},
 		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withProcessFaults(fault.Disk, fault.Clock)},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
 		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
 	},
 	{
-		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd,
-		Sim:      &Simulated{Reads: reads{local, leader, readIndex}},
+		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd, Lacks: etcdLacks,
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex}, Faults: SimulatedFaults},
 		Defaults: etcdFlags,
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes"},
 		Look:     Look{SkyBlue, 1.2, []float64{3, 2}, "triangle down"},
 	},
 	{
-		Name: "hashicorp", Title: "hashicorp/raft", Protocol: "raft",
+		Name: "hashicorp", Title: "hashicorp/raft", Protocol: "raft", Lacks: hashicorpLacks,
 		Product: &Product{Name: "hashicorp", Title: "hashicorp/raft", Library: "github.com/hashicorp/raft"},
 		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Revision: 1, Faults: []fault.Kind{
 			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer, fault.Reset,
@@ -47,28 +47,28 @@ var systems = []*System{
 		Look:    Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
-		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd,
+		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd, Lacks: etcdServerLacks,
 		Live:     &Live{Reads: reads{local, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram},
 		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true,
 		Look: Look{DarkGrey, 1.2, []float64{4, 1.5, 1, 1.5}, "triangle down"},
 	},
 	{
-		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"},
+		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"}, Lacks: consulServerLacks,
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(), Runtime: GoProgram, FaultRevision: 1},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true,
 		Look: Look{Indigo, 1.2, []float64{2, 1, 5, 1}, "bow tie"},
 	},
 	{
-		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,
+		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper, Lacks: mixedLacks,
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"connect_retries", "votes_unheard"},
 		Look:    Look{Black, 1.2, []float64{6, 2}, "triangle up"},
 	},
 	{
-		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper,
-		Sim: &Simulated{Reads: reads{local, sync}, Faults: allKindsExcept(fault.Transfer),
+		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper, Lacks: zookeeperLacks,
+		Sim: &Simulated{Reads: reads{local, sync}, Faults: machineFaults,
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
@@ -111,17 +111,12 @@ const (
 	sync      = protocols.ReadSync
 )
 
-// withProcessFaults returns the given kinds of fault, plus the kinds that work on any process.
-func withProcessFaults(kinds ...fault.Kind) []fault.Kind {
-	return slices.Concat(kinds, []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume})
-}
+// A system supports only the kinds of fault that its row lists. These are the kinds that a driver injects by itself.
+var (
+	ProcessFaults   = []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
+	NetworkFaults   = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset} // not on loopback
+	machineFaults   = slices.Concat(withProcessFaults(fault.Disk, fault.Clock), NetworkFaults)
+	SimulatedFaults = append(slices.Clip(machineFaults), fault.Transfer)
+)
 
-// allKindsExcept returns all kinds of fault except one.
-func allKindsExcept(excluded fault.Kind) (kinds []fault.Kind) {
-	for k := range fault.AllKinds {
-		if k.IsInjectable() && k != excluded {
-			kinds = append(kinds, k)
-		}
-	}
-	return kinds
-}
+func withProcessFaults(kinds ...fault.Kind) []fault.Kind { return slices.Concat(kinds, ProcessFaults) }

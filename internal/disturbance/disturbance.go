@@ -3,11 +3,11 @@
 package disturbance
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
@@ -42,15 +42,6 @@ func (r Rule) Reason(row *results.Trial) string {
 
 // RuleOf returns the rule for a cell of stored results.
 func RuleOf(c *results.Cell) Rule {
-	var s struct {
-		Columns  []string
-		Workload struct {
-			Clients int
-			Rate    float64
-		}
-	}
-	if json.Unmarshal(c.Settings, &s) != nil {
-		return Rule{}
-	}
+	s := stored.Decode(c.Settings)
 	return NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
 }

@@ -99,7 +99,7 @@ func (t *timeline) endOf(f safety.TimedFault, following []safety.TimedFault) pro
 	}
 	for _, later := range following {
 		ends := later.Kind == undo.Kind || undo.Kind == fault.Heal && later.Kind == fault.Partition ||
-			undo.Kind == fault.Resume && (later.Kind == fault.Crash || later.Kind == fault.PowerOff)
+			undo.Kind == fault.Resume && later.Kind.Has(fault.Stops)
 		if ends && meet(undo.Nodes, later.Nodes) && meet(undo.From, later.From) && meet(undo.To, later.To) {
 			return later.At
 		}

@@ -38,14 +38,9 @@ func InBackground(faults []Span, out []bool) []bool {
 		f := faults[i]
 		failsMeanwhile := func(j int) bool {
 			later := faults[j]
-			return later.begin > f.begin && later.begin < f.end && !out[j] && !slices.Contains(repairs, later.kind)
+			return later.begin > f.begin && later.begin < f.end && !out[j] && !later.kind.Has(fault.Repairs)
 		}
-		out[i] = slices.Contains(alwaysInBackground, f.kind) || f.degrades && slices.ContainsFunc(order[:n], failsMeanwhile)
+		out[i] = f.kind.Has(fault.Repeats) || f.kind == fault.Transfer || f.degrades && slices.ContainsFunc(order[:n], failsMeanwhile)
 	}
 	return out
 }
-
-var (
-	alwaysInBackground = []fault.Kind{fault.Stalling, fault.Flapping, fault.Chaotic, fault.Transfer}
-	repairs            = []fault.Kind{fault.Heal, fault.Restart, fault.Resume, fault.Start}
-)

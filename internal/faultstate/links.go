@@ -7,27 +7,12 @@ import (
 	"raftzab/protocols"
 )
 
-// covers reports whether a network fault or repair applies to the direction from a to b.
-func covers(f *fault.Fault, a, b protocols.NodeID) bool {
-	switch {
-	case a == b:
-		return false
-	case f.Kind == fault.Partition:
-		return !slices.ContainsFunc(f.Groups, func(g []protocols.NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
-	case f.Kind == fault.Isolate:
-		return slices.Contains(f.Nodes, a) || slices.Contains(f.Nodes, b)
-	case f.Kind == fault.Heal && len(f.From) == 0:
-		return true
-	}
-	return slices.Contains(f.From, a) && slices.Contains(f.To, b)
-}
-
 // affects reports whether the entry is in force in the direction from a to b.
 func (x *entry) affects(a, b protocols.NodeID) bool { return x.holds(a, b) && !x.Open[Direction{a, b}] }
 
 // holds is like affects, but includes the directions that are still open.
 func (x *entry) holds(a, b protocols.NodeID) bool {
-	return covers(&x.Fault, a, b) && !slices.ContainsFunc(x.healed, func(h fault.Fault) bool { return covers(&h, a, b) })
+	return x.Covers(a, b) && !slices.ContainsFunc(x.healed, func(h fault.Fault) bool { return h.Covers(a, b) })
 }
 
 // affected reports whether any selected entry of a class is in force in the direction from a to b.
@@ -44,7 +29,7 @@ func (s *State) affected(c class, a, b protocols.NodeID, counts Filter) bool {
 func (s *State) anyLink(f *fault.Fault, match func(a, b protocols.NodeID) bool) bool {
 	for a := protocols.NodeID(1); int(a) <= s.servers; a++ {
 		for b := protocols.NodeID(1); int(b) <= s.servers; b++ {
-			if covers(f, a, b) && match(a, b) {
+			if f.Covers(a, b) && match(a, b) {
 				return true
 			}
 		}
@@ -91,7 +76,7 @@ func (s *State) changeCuts(e *Event) {
 	for a := protocols.NodeID(1); int(a) <= s.servers; a++ {
 		var cutTo, healTo []protocols.NodeID
 		for b := protocols.NodeID(1); int(b) <= s.servers; b++ {
-			switch covered := covers(&e.Fault, a, b) && !e.Open[Direction{a, b}]; {
+			switch covered := e.Covers(a, b) && !e.Open[Direction{a, b}]; {
 			case e.Kind == fault.Partition && covered:
 				cutTo = append(cutTo, b)
 			case a != b && (e.Kind == fault.Partition || covered) && !isCut(a, b):
@@ -132,7 +117,7 @@ func (s *State) heal(e *Event) {
 func (s *State) changeLinks(e *Event) {
 	// The event replaces those faults of its owner that it covers completely.
 	s.entries = slices.DeleteFunc(s.entries, func(x entry) bool {
-		return x.class == degraded && x.Owner == e.Owner && !s.anyLink(&x.Fault, func(a, b protocols.NodeID) bool { return !covers(&e.Fault, a, b) })
+		return x.class == degraded && x.Owner == e.Owner && !s.anyLink(&x.Fault, func(a, b protocols.NodeID) bool { return !e.Covers(a, b) })
 	})
 	if !e.Back {
 		s.entries = append(s.entries, entry{Event: *e, class: degraded})
@@ -142,13 +127,7 @@ func (s *State) changeLinks(e *Event) {
 		s.out = append(s.out, e.Fault)
 		return
 	}
-	for _, a := range e.From {
-		for _, b := range e.To {
-			if a != b {
-				s.out = append(s.out, s.linkFault(a, b))
-			}
-		}
-	}
+	e.EachLink(func(a, b protocols.NodeID) { s.out = append(s.out, s.linkFault(a, b)) })
 }
 
 // linkFault combines all link faults in the direction from a to b. For each property, the newest fault that

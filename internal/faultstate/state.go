@@ -31,9 +31,7 @@ type Event struct {
 type Direction struct{ From, To protocols.NodeID }
 
 // IsRepair reports whether the event ends a fault.
-func (e *Event) IsRepair() bool {
-	return e.Kind == fault.Restart || e.Kind == fault.Resume || e.Kind == fault.Heal || e.Back
-}
+func (e *Event) IsRepair() bool { return e.Kind.Has(fault.Repairs) || e.Back }
 
 // Initial is the owner of what holds from the start of a trial: absent servers and drifting clocks.
 const Initial = -1
@@ -61,16 +59,17 @@ type entry struct {
 
 // A State holds the faults that are in force in one trial.
 type State struct {
-	voters, servers int
-	entries         []entry            // in order of injection
-	effective       []bool             // for each owner, whether it has had an effect
-	emptied         []protocols.NodeID // stopped servers that must restart with an empty disk
-	out             []fault.Fault      // result of Apply
+	members   *protocols.Members
+	servers   int
+	entries   []entry            // in order of injection
+	effective []bool             // for each owner, whether it has had an effect
+	emptied   []protocols.NodeID // stopped servers that must restart with an empty disk
+	out       []fault.Fault      // result of Apply
 }
 
 // Reset prepares the state for a new trial. The argument owners is the number of faults in the scenario.
-func (s *State) Reset(voters, observers, owners int) {
-	s.voters, s.servers = voters, voters+observers
+func (s *State) Reset(members *protocols.Members, servers, owners int) {
+	s.members, s.servers = members, servers
 	s.entries, s.emptied = s.entries[:0], s.emptied[:0]
 	s.effective = append(s.effective[:0], make([]bool, owners)...)
 }
@@ -102,7 +101,10 @@ func (s *State) Apply(e *Event, v fault.View) []fault.Fault {
 		s.markIf(e.Owner, s.anyLink(&e.Fault, s.mayHaveConnection))
 	case fault.Transfer:
 		s.out = append(s.out, e.Fault)
-		s.markIf(e.Owner, fault.Leading(s.voters, v) != e.Nodes[0])
+		s.markIf(e.Owner, fault.LeaderOf(s.members, v) != e.Nodes[0])
+	default: // a single event that always has an effect
+		s.out = append(s.out, e.Fault)
+		s.markIf(e.Owner, true)
 	}
 	s.markUncovered()
 	return s.out
@@ -146,6 +148,35 @@ func (s *State) InForce(owner int) bool {
 // IsPaused reports whether a fault has paused a server.
 func (s *State) IsPaused(id protocols.NodeID) bool { return s.latest(paused, id) != nil }
 
+// IsDown reports whether a server is stopped, or stops at its next fsync.
+func (s *State) IsDown(id protocols.NodeID) bool {
+	return s.latest(stopped, id) != nil || s.latest(failing, id) != nil
+}
+
+// Repairs returns the faults with which a driver returns to the start of the trial.
+func (s *State) Repairs() (all []fault.Fault) {
+	add := func(f fault.Fault) { all = append(all, f) }
+	for _, c := range []class{cut, degraded, paused, stopped, failing, slowDisk, drifting} {
+		for _, x := range s.entries {
+			if x.class != c || x.Owner == Initial {
+				continue
+			}
+			node := []protocols.NodeID{x.node}
+			if x.Fail { // the server may still run, and then ignores the restart
+				add(fault.Fault{Kind: fault.Restart, Nodes: node})
+			}
+			undo, _ := fault.Fault{Kind: x.Kind, Nodes: node, From: x.From, To: x.To}.Undo()
+			add(undo)
+		}
+	}
+	for _, x := range s.entries {
+		if x.Owner == Initial && x.class == drifting && s.hasOther(drifting, Initial, x.node) {
+			add(fault.Fault{Kind: fault.Clock, Nodes: []protocols.NodeID{x.node}, Drift: x.Drift})
+		}
+	}
+	return all
+}
+
 // HasStopped reports whether a fault of the scenario keeps a server down.
 func (s *State) HasStopped(owner int, id protocols.NodeID) bool { return s.has(stopped, owner, id) }
 
@@ -168,13 +199,7 @@ func (s *State) Connected(a, b protocols.NodeID, counts Filter) bool {
 
 // ReachesMajority reports whether a server is connected to a majority of the voters, including itself.
 func (s *State) ReachesMajority(id protocols.NodeID, counts Filter) bool {
-	n := 0
-	for other := protocols.NodeID(1); int(other) <= s.voters; other++ {
-		if s.Connected(id, other, counts) {
-			n++
-		}
-	}
-	return n > s.voters/2
+	return s.members.HasMajority(func(other protocols.NodeID) bool { return s.Connected(id, other, counts) })
 }
 
 func (s *State) markIf(owner int, hadEffect bool) {

@@ -38,24 +38,8 @@ func (t *table) parsePairs(wanted func(string) bool) ([]link, error) {
 	if len(names) < 2 || len(numbers) == 0 {
 		return nil, nil
 	}
-	// Rows without a time can be between the header and the first time.
-	var header row
-	var titles meaning
-	top, width := -1, len(t.rows[first].cells)
-	for i, r := range t.rows[:first] {
-		if len(r.cells) >= width && wanted(r.at(names[0])) && wanted(r.at(names[1])) && !r.comment {
-			first = i
-			break
-		}
-		if !isMissing(r.at(numbers[0])) && (len(r.cells) == width && (top < 0 || header.comment) || len(r.cells) >= width && !r.comment) {
-			top, header = i, r
-		}
-	}
-	for i, r := range t.rows[:first] {
-		if i != top && (i < top || r.comment || len(r.cells) == 1) {
-			titles = titles.withTitle(r.words())
-		}
-	}
+	width := len(t.rows[first].cells)
+	header, titles, first := t.findPairHeader(first, numbers[0], func(r row) bool { return wanted(r.at(names[0])) && wanted(r.at(names[1])) })
 	from, to, ok := t.findRegionColumns(header, names, t.rows[first:])
 	if !ok {
 		return nil, nil
@@ -85,15 +69,7 @@ func (t *table) parsePairs(wanted func(string) bool) ([]link, error) {
 			links = append(links, l)
 		}
 	}
-	var unused []string
-	for i, name := range header.cells {
-		if !slices.Contains([]int{from, to, column, unitColumn}, i) {
-			unused = append(unused, name)
-		}
-	}
-	if unused != nil {
-		t.warn("has columns that are not used: %s; the times are those of %s", list(unused), header.at(column))
-	}
+	t.warnOfOtherColumns(header, column, from, to, unitColumn)
 	t.applyFooter(links)
 	return links, nil
 }
@@ -161,4 +137,37 @@ func splitPairs(links []link, wanted func(string) bool) (pairs []link) {
 		}
 	}
 	return pairs
+}
+
+// findPairHeader returns the header and the titles above the first row with a time, and the index of the first pair. Pairs
+// without a time can come before that row.
+func (t *table) findPairHeader(first, timeColumn int, isPair func(row) bool) (header row, titles meaning, _ int) {
+	top, width := -1, len(t.rows[first].cells)
+	for i, r := range t.rows[:first] {
+		if len(r.cells) >= width && isPair(r) && !r.comment {
+			first = i
+			break
+		}
+		if !isMissing(r.at(timeColumn)) && (len(r.cells) == width && (top < 0 || header.comment) || len(r.cells) >= width && !r.comment) {
+			top, header = i, r
+		}
+	}
+	for i, r := range t.rows[:first] {
+		if i != top && (i < top || r.comment || len(r.cells) == 1) {
+			titles = titles.withTitle(r.words())
+		}
+	}
+	return header, titles, first
+}
+
+func (t *table) warnOfOtherColumns(header row, column int, used ...int) {
+	var unused []string
+	for i, name := range header.cells {
+		if i != column && !slices.Contains(used, i) {
+			unused = append(unused, name)
+		}
+	}
+	if unused != nil {
+		t.warn("has columns that are not used: %s; the times are those of %s", list(unused), header.at(column))
+	}
 }

@@ -75,6 +75,18 @@ func (f *file) parseTable() (*table, error) {
 	} else {
 		t.separator = findSeparator(lines)
 	}
+	if err := t.splitRows(lines); err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(t.rows, func(r row) bool { return !isComment(r.text) }) {
+		return nil, f.errorf(0, "is empty; write one time in each line")
+	}
+	t.removeMargin()
+	return t, nil
+}
+
+// splitRows divides the lines at the separator, and adds them as rows.
+func (t *table) splitRows(lines []string) error {
 	buffer, width, inTitles := bufio.NewReader(nil), 0, true
 	if t.separator == ' ' {
 		width = widthOf(lines)
@@ -103,24 +115,25 @@ func (f *file) parseTable() (*table, error) {
 			r.cells, more = splitCSV(lines[i:], t.separator, buffer)
 			i += more
 		}
-		if m := declaration.FindStringSubmatch(r.text); m != nil {
-			t.declaredMark = map[string]byte{"comma": ',', "point": '.'}[strings.ToLower(m[1])]
-		}
-		if i < 100 && len(r.cells) > 0 && (r.comment || strings.Join(r.cells[1:], "") == "") && hasFactor(r.text) && !isValue(r.text) {
-			t.warn("has %.60q in line %d, but a multiple of a unit is not applied; convert the numbers to ms", r.text, r.line)
-		}
+		t.readRemarks(&r, i < 100)
 		if r.tidy() {
 			t.rows = append(t.rows, r)
 		}
 		if len(r.cells) > MaxColumns && !r.comment {
-			return nil, f.errorf(r.line, "has more than %d columns; write one time in each line, or remove columns", MaxColumns)
+			return t.errorf(r.line, "has more than %d columns; write one time in each line, or remove columns", MaxColumns)
 		}
 	}
-	if !slices.ContainsFunc(t.rows, func(r row) bool { return !isComment(r.text) }) {
-		return nil, f.errorf(0, "is empty; write one time in each line")
+	return nil
+}
+
+// readRemarks looks for what a row says about the numbers.
+func (t *table) readRemarks(r *row, nearTop bool) {
+	if m := declaration.FindStringSubmatch(r.text); m != nil {
+		t.declaredMark = map[string]byte{"comma": ',', "point": '.'}[strings.ToLower(m[1])]
 	}
-	t.removeMargin()
-	return t, nil
+	if nearTop && len(r.cells) > 0 && (r.comment || strings.Join(r.cells[1:], "") == "") && hasFactor(r.text) && !isValue(r.text) {
+		t.warn("has %.60q in line %d, but a multiple of a unit is not applied; convert the numbers to ms", r.text, r.line)
+	}
 }
 
 func isComment(line string) bool {

@@ -66,19 +66,7 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		}
 		runs, cells = append(runs, c), append(cells, c.cell)
 		total, finished = total+c.total, finished+len(c.finished.trials)
-		options = append(options, run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
-			Recorded: func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
-			Ended: func(i int, result *run.TrialResult) {
-				checkWrite(sr.recordTrial(c, i, result))
-				if sr.journal != nil && !trialFailed(result) {
-					checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
-				}
-				sr.progress.TrialDone()
-			}, Visible: func(rows []results.Visibility) {
-				if w := c.outputs.visible; w != nil {
-					checkWrite(w.Put(c.base, rows...))
-				}
-			}})
+		options = append(options, sr.optionsFor(c, checkWrite))
 	}
 	if len(runs) == 0 {
 		return nil
@@ -109,26 +97,48 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		}
 	}
 	for i, c := range runs {
-		origin := sr.originOf(c, sums[i])
-		if sr.journal != nil && len(c.finished.trials) < c.total {
-			checkWrite(sr.journal.Note(c.index, newSession(sums[i], origin)))
-		}
-		c.finished.addToSummary(sums[i])
-		if live := sums[i].Live; live != nil {
-			c.rows.Disturbed = live.Kept
-			s := &c.cell.Settings
-			c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
-		}
-		sr.runInfo.Violated += sums[i].Counts[results.Violated]
-		sr.measured = append(sr.measured, Cell{c.cell, c.rows})
-		sr.violations = append(sr.violations, sums[i].Breaches...)
-		checkWrite(recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sums[i], origin))
+		checkWrite(sr.endCell(c, sums[i]))
 	}
 	sr.progress.EndCells(sums)
 	if writeErr != nil {
 		return writeFailure(writeErr)
 	}
 	return nil
+}
+
+// optionsFor returns the options that store the results of a cell. The function checkWrite gets the error of each write.
+func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Options {
+	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
+		Recorded: func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
+		Ended: func(i int, result *run.TrialResult) {
+			checkWrite(sr.recordTrial(c, i, result))
+			if sr.journal != nil && !trialFailed(result) {
+				checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
+			}
+			sr.progress.TrialDone()
+		}, Visible: func(rows []results.Visibility) {
+			if w := c.outputs.visible; w != nil {
+				checkWrite(w.Put(c.base, rows...))
+			}
+		}}
+}
+
+// endCell records the summary of a cell.
+func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
+	origin := sr.originOf(c, sum)
+	if sr.journal != nil && len(c.finished.trials) < c.total {
+		err = sr.journal.Note(c.index, newSession(sum, origin))
+	}
+	c.finished.addToSummary(sum)
+	if live := sum.Live; live != nil {
+		c.rows.Disturbed = live.Kept
+		s := &c.cell.Settings
+		c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
+	}
+	sr.runInfo.Violated += sum.Counts[results.Violated]
+	sr.measured = append(sr.measured, Cell{c.cell, c.rows})
+	sr.violations = append(sr.violations, sum.Breaches...)
+	return cmp.Or(err, recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sum, origin))
 }
 
 // startCell opens the data files of a cell and records the trials that are already finished. It returns nil

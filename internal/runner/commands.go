@@ -54,10 +54,3 @@ func ActingJVMFlags(s *scenario.Scenario) (flags []string) {
 	slices.Sort(flags)
 	return slices.Compact(flags)
 }
-
-// programChanged reports whether a cell has a declared program that can run, and that differs from the program
-// of stored trials.
-func programChanged(cell *run.Cell, origin results.Origin) bool {
-	p := cell.Settings.Declared
-	return p != nil && p.Allowed() && supersededReason(cell, origin) != ""
-}

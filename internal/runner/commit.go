@@ -84,7 +84,7 @@ func updateTexts(dir string, text []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := scenario.Reword(d, text); err != nil {
+	if err := outline.Reword(d, text); err != nil {
 		return err
 	}
 	return d.Rewrite(dir)

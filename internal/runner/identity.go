@@ -35,10 +35,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 		if c.Mode != run.Live {
 			continue
 		}
-		if id.Machine == nil {
-			machine := results.NewRun().Machine
-			id.Machine = &machine
-		}
+		id.Machine = new(thisMachine())
 		for _, v := range run.InstalledFor(&c) {
 			if !slices.Contains(id.Versions, v) {
 				id.Versions = append(id.Versions, v)
@@ -50,16 +47,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 
 // canonicalScenario returns the part of a scenario that determines its results. It omits figures, descriptive
 // texts and the key "minutes".
-func canonicalScenario(text string) string {
-	text = figure.Without(text)
-	var tree map[string]json.RawMessage
-	if json.Unmarshal([]byte(text), &tree) != nil {
-		return text // the scenario is not valid TOML
-	}
-	delete(tree, "minutes")
-	rest, _ := json.Marshal(tree) // cannot fail, because the tree came from JSON
-	return string(rest)
-}
+func canonicalScenario(text string) string { return outline.Canonical(text, "minutes") }
 
 // matches reports whether stored results have the same program, scenario, seed, flags and shard as id.
 func (id identity) matches(d *results.Data) bool {

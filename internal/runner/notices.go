@@ -63,11 +63,10 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 	for _, s := range scenarios {
 		old := readStored(j.dirOf(s))
 		for i := range s.Cells {
-			switch cell := &s.Cells[i]; {
-			case j.keepsCell(old, s, cell):
-			case canRun(cell):
+			switch cell := &s.Cells[i]; j.planCell(old, s, cell).action {
+			case runCell:
 				runs[cell], live = true, live || cell.Mode == run.Live
-			default:
+			case skipCell:
 				missing = append(missing, cell)
 			}
 		}

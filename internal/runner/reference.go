@@ -19,24 +19,6 @@ import (
 
 func (j *job) isReference() bool { return owned.IsReference(j.Out) }
 
-// referenceOutdatedReason returns why the reference results of a scenario need a new run, or "" if they are
-// current.
-func (j *job) referenceOutdatedReason(s *scenario.Scenario, old *storedResults) (why string) {
-	if why := j.changedSinceRun(s, old); why != "" {
-		return why
-	}
-	for i := range s.Cells {
-		cell := &s.Cells[i]
-		if ran := old.cellRuns[keyOf(cell)]; ran != nil && !isReproducible(cell) && !j.keepsCell(old, s, cell) && unavailableReason(cell) == "" {
-			return cmp.Or(supersededReason(cell, old.OriginOf(ran)), "trials are missing or changed")
-		}
-	}
-	if r := drawRequest(s, old.dir); !r.Drawn() && !old.Intact(old.dir) {
-		return "figures have changed, and git does not keep their data"
-	}
-	return ""
-}
-
 // changedSinceRun describes a change of the scenario or the simulation that affects the stored results. It
 // returns "" if no change affects them.
 func (j *job) changedSinceRun(s *scenario.Scenario, old *storedResults) (why string) {
@@ -56,26 +38,6 @@ func (j *job) changedSinceRun(s *scenario.Scenario, old *storedResults) (why str
 		return "the fingerprint cannot be computed"
 	case now != old.Manifest.Fingerprint:
 		return "the simulation gives other results"
-	}
-	return ""
-}
-
-// supersededReason returns why a stored measurement of a cell is no longer valid, or "" if it is valid. A new
-// version of the product invalidates the measurement, but a new version of Java does not.
-func supersededReason(cell *run.Cell, origin results.Origin) (why string) {
-	if codeChanged(cell.System, origin) {
-		return "another build of the program with " + cell.System
-	}
-	if origin.Revision != revisionOf(cell) {
-		return "the measurement of " + cell.System + " was corrected"
-	}
-	for product, version := range installedVersions(cell) {
-		if was := origin.Versions[product]; product != "java" && was != "" && was != version {
-			if cell.Settings.Declared != nil {
-				return "the program or its files have changed"
-			}
-			return "another version of " + product
-		}
 	}
 	return ""
 }

@@ -12,19 +12,6 @@ import (
 	"raftzab/results"
 )
 
-// keepsCell reports whether the run takes the trials of a cell from the stored results.
-func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
-	switch {
-	case j.Shard != "" || !old.hasAllTrials(s, cell) || programChanged(cell, old.OriginOf(old.cellRuns[keyOf(cell)])):
-		return false
-	case cell.Mode == run.Live && unavailableReason(cell) != "":
-		return true
-	case cell.Mode == run.Live && j.KeepLive:
-		return !codeChanged(cell.System, old.OriginOf(old.cellRuns[keyOf(cell)]))
-	}
-	return j.isReference() && !j.Force && supersededReason(cell, old.OriginOf(old.cellRuns[keyOf(cell)])) == ""
-}
-
 // addKeptCells adds stored live cells to a scenario. The flags exclude these cells, but the run keeps their
 // trials.
 func (j *job) addKeptCells(s *scenario.Scenario) {
@@ -49,14 +36,14 @@ func (j *job) addKeptCells(s *scenario.Scenario) {
 		}
 		return all[0], nil
 	}
-	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool { return j.keepsCell(old, s, cell) })
+	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool { return j.planCell(old, s, cell).action == keepCell })
 }
 
 // keptTrials reads the stored trials that the run keeps. The keys of the map come from cellKey.
 func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*finishedTrials, error) {
 	var cells []*run.Cell
 	for i := range s.Cells {
-		if j.keepsCell(old, s, &s.Cells[i]) {
+		if j.planCell(old, s, &s.Cells[i]).action == keepCell {
 			cells = append(cells, &s.Cells[i])
 		}
 	}

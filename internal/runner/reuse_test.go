@@ -80,3 +80,7 @@ func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
 		}
 	}
 }
+
+func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
+	return j.planCell(old, s, cell).action == keepCell
+}

@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/declared"
+	"raftzab/internal/scenario/outline"
 	"raftzab/results"
 )
 
@@ -79,8 +80,8 @@ func (f *source) expand(sets []assignment, o Options) {
 		f.r.add(origin{f.path, f.root.at.line, "run"}, "is missing; write [[run]] with mode, systems and trials")
 	}
 	for i, c := range x.doc.Claims {
-		if ClaimOf(c) == nil {
-			f.r.add(x.originOf("claims", i), "%q is not a claim; the nearest is %s", c, nearestName(c, claimIDs()))
+		if outline.ClaimOf(c) == nil {
+			f.r.add(x.originOf("claims", i), "%q is not a claim; the nearest is %s", c, nearestName(c, outline.ClaimIDs()))
 		} else if slices.Contains(x.doc.Claims[:i], c) {
 			f.r.add(x.originOf("claims", i), "%q is listed twice; remove one", c)
 		}

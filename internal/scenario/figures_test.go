@@ -88,7 +88,7 @@ func TestASharedStyleKeyNeedsToFitOnlyOneFigure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !Alike(s.Text, []byte(styledScenario)) {
+	if !outline.Alike(s.Text, []byte(styledScenario)) {
 		t.Error("the style counts as a change of the trials")
 	}
 }

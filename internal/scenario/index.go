@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/internal/headline"
+	"raftzab/internal/scenario/outline"
 )
 
 // Index returns a Markdown table of scenarios. The three main scenarios come first, and the others follow in
@@ -41,7 +42,7 @@ func Index(scenarios []*Scenario, figures func(name string) []string) string {
 // the scenario tests no claim.
 func firstClaim(s *Scenario) int {
 	if len(s.Claims) == 0 {
-		return len(Claims)
+		return len(outline.Claims)
 	}
-	return slices.IndexFunc(Claims, func(c Claim) bool { return slices.Contains(s.Claims, c.ID) })
+	return slices.IndexFunc(outline.Claims, func(c outline.Claim) bool { return slices.Contains(s.Claims, c.ID) })
 }

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"raftzab"
 	"raftzab/internal/glob"
 	"raftzab/internal/owned"
+	"raftzab/internal/scenario/outline"
 )
 
 // maxFileSize is the maximum size of a scenario file, in bytes.
@@ -151,7 +151,7 @@ func (f *source) parseTree(text []byte) {
 		f.r.add(origin{path, s.line, ""}, "%s", s.excess)
 		return
 	}
-	tree, keys, err := parse(string(text))
+	tree, keys, err := outline.Parse(string(text))
 	if err != nil {
 		var syntax toml.ParseError
 		if !errors.As(err, &syntax) {
@@ -167,17 +167,6 @@ func (f *source) parseTree(text []byte) {
 	}
 	f.root = buildTree(path, tree, keys, s)
 	f.root.at.line = 1
-}
-
-// parse decodes text with the TOML library. It turns a panic of the library into an error.
-func parse(text string) (tree map[string]any, keys []toml.Key, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("parser error: %v", p)
-		}
-	}()
-	meta, err := toml.Decode(text, &tree)
-	return tree, meta.Keys(), err
 }
 
 var (

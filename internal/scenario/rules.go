@@ -1,20 +1,14 @@
 package scenario
 
 import (
-	"errors"
-	"fmt"
 	"io/fs"
 	"path/filepath"
-	"reflect"
 	"slices"
-
-	"github.com/BurntSushi/toml"
 
 	"raftzab"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 // Rules returns the rules in a scenario text from a manifest. A non-nil error has type Problems, and uses
@@ -93,58 +87,4 @@ func (f *source) compileRules(o Options) {
 			f.r.add(x.originOf("claims", i), "%s has no verdict; add a [[verdict]] with claim = %q, or remove it", id, id)
 		}
 	}
-}
-
-// Alike reports whether two scenario texts define the same runs and rules. It ignores wording, comments,
-// layout, the order of sections, figures, minutes and the quick tier.
-func Alike(a, b []byte) bool {
-	var trees [2]map[string]any
-	for i, text := range [][]byte{a, b} {
-		tree, _, err := parse(string(text))
-		if err != nil {
-			return false
-		}
-		delete(tree, "minutes")
-		delete(tree, "quick")
-		figure.Strip(tree)
-		if runs, ok := tree["run"].([]map[string]any); ok {
-			for _, r := range runs {
-				delete(r, "quick")
-				delete(r, "quick_sweep")
-			}
-		}
-		trees[i] = tree
-	}
-	return reflect.DeepEqual(trees[0], trees[1])
-}
-
-// Reword replaces the scenario text in d with the given text, and updates the wording of the verdicts. The
-// old and the new text must have the same runs and rules; see Alike.
-func Reword(d *results.Data, text []byte) error {
-	var before, after struct {
-		Verdicts []struct{ Claim, Says, Holds, Limit, Number string } `toml:"verdict"`
-	}
-	if err := errors.Join(toml.Unmarshal([]byte(d.Manifest.Text), &before), toml.Unmarshal(text, &after)); err != nil {
-		return fmt.Errorf("cannot read the scenario: %w", err)
-	}
-	for _, verdicts := range [][]results.Verdict{d.Manifest.Verdicts, d.Run.Verdicts} {
-		for i := range verdicts {
-			v := &verdicts[i]
-			for j, old := range before.Verdicts {
-				if old.Claim != v.Claim || old.Says != v.Says || old.Holds != v.Rule {
-					continue
-				}
-				v.Says = after.Verdicts[j].Says
-				if v.Limit != "" {
-					v.Limit = after.Verdicts[j].Limit
-				}
-				if v.Number != "" {
-					v.Number = after.Verdicts[j].Number
-				}
-				break
-			}
-		}
-	}
-	d.Manifest.Text = string(text)
-	return nil
 }

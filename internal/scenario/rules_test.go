@@ -156,7 +156,7 @@ func TestEveryClaimHasMainRules(t *testing.T) {
 			}
 		}
 	}
-	for _, c := range Claims {
+	for _, c := range outline.Claims {
 		switch all := expressions[c.ID]; {
 		case all == "":
 			t.Errorf("%s has no main rule", c.ID)
@@ -170,10 +170,10 @@ func TestEveryClaimHasMainRules(t *testing.T) {
 func TestTextsThatDifferInTheQuickTierAreAlike(t *testing.T) {
 	const full = "[[run]]\nmode = \"sim\"\ntrials = 100\n"
 	quick := full + "quick = 10\n\n[quick]\ncases = [\"crash\"]\n"
-	if !Alike([]byte(full), []byte(quick)) {
+	if !outline.Alike([]byte(full), []byte(quick)) {
 		t.Error("quick makes a difference")
 	}
-	if Alike([]byte(full), []byte(strings.Replace(quick, "100", "101", 1))) {
+	if outline.Alike([]byte(full), []byte(strings.Replace(quick, "100", "101", 1))) {
 		t.Error("the number of trials makes none")
 	}
 }

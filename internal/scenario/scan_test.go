@@ -56,7 +56,7 @@ func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
 		if s.excess != "" {
 			return
 		}
-		_, keys, err := parse(text)
+		_, keys, err := outline.Parse(text)
 		if err != nil {
 			return
 		}

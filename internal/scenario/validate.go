@@ -260,7 +260,7 @@ func (v *validator) checkColumns() {
 	if !slices.Contains(s.Columns, "overlap_ms") {
 		return
 	}
-	if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return slices.Contains(deposingKinds, p.Kind) }) {
+	if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return p.Kind.Has(fault.Deposes) }) {
 		v.fail("columns", "overlap_ms needs an old leader that keeps running; add a fault of kind isolate, partition, cut or pause, or remove the column")
 	}
 	if s.Observe > 0 && v.d.isValid("observe") {
@@ -270,16 +270,13 @@ func (v *validator) checkColumns() {
 
 // startsServer reports whether a fault starts a server, either at once or when the fault ends.
 func startsServer(p run.FaultSpec) bool {
-	return p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && (p.Kind == fault.Crash || p.Kind == fault.PowerOff)
+	return p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && p.Kind.Has(fault.Stops)
 }
 
 // drawsRoles reports whether the numbers in a fault's groups stand for random servers.
 func drawsRoles(p run.FaultSpec) bool {
 	return p.Kind == fault.Partition && p.Target.Who != fault.Nobody
 }
-
-// deposingKinds lists the kinds of fault that depose a leader without crashing it.
-var deposingKinds = []fault.Kind{fault.Isolate, fault.Partition, fault.Cut, fault.Pause, fault.Transfer, fault.Flapping, fault.Stalling, fault.Reset}
 
 // mayBeFirst reports whether fault i can occur before all other faults.
 func mayBeFirst(faults []run.FaultSpec, i int) bool {

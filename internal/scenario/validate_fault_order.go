@@ -47,7 +47,7 @@ func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFau
 		case before.latestEnd <= x.earliestStart: // the previous fault has ended
 		case k == fault.Pause:
 			state = "is paused"
-		case k == fault.Crash || k == fault.PowerOff:
+		case k.Has(fault.Stops):
 			state = "is down"
 		}
 	}
@@ -70,7 +70,7 @@ func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFau
 		v.fail(x.path, "resumes %s, which %s%s; pause it first, or remove this", who, describeNotPaused(state), since)
 	case k == fault.Resume && before.spec.For > 0:
 		v.fail(x.path, `resumes %s, which resumes automatically, because %s has "for"; remove one of them`, who, before.path)
-	case (k == fault.Crash || k == fault.PowerOff) && state == "is down", k == fault.Pause && state != "runs":
+	case k.Has(fault.Stops) && state == "is down", k == fault.Pause && state != "runs":
 		v.fail(x.path, "%s %s, which %s%s; the first fault must end before the second begins", verbs[k], who, state, since)
 	}
 }

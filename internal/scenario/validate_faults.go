@@ -53,6 +53,7 @@ func (v *validator) checkFaults() {
 		path, p := element("fault", i), &v.s.Faults[i]
 		if v.d.isValid(join(path, "kind")) {
 			v.checkParameters(path, p)
+			v.checkKind(path, p)
 			v.checkTargets(path, p)
 		}
 		earliest, latest, ok := v.checkTime(path, p)
@@ -114,6 +115,10 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	}
 	v.checkDatagrams(path, p.Duplicate, p.Reorder)
 	v.checkBandwidth(path, p.Bandwidth)
+}
+
+// checkKind has the rules for one kind of fault.
+func (v *validator) checkKind(path string, p *run.FaultSpec) {
 	switch p.Kind {
 	case fault.Disk:
 		v.checkDisk(path, p)
@@ -193,16 +198,16 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 		name string
 		fault.Target
 	}{{"target", p.Target}, {"from", p.From}, {"to", p.To}} {
-		here := join(path, t.name)
+		here, notOneVoter := join(path, t.name), t.Who == fault.Listed || t.Who == fault.Minority || t.Who == fault.Majority || v.isObserver(t.Target)
 		switch {
 		case !v.d.isValid(here):
 		case n == 1 && (t.Who == fault.Follower || t.Who == fault.Majority):
 			v.fail(here, "there is no %s, because cluster.voters is 1; write more voters, or another target", t.Target)
 		case t.Who == fault.Observer && observers == 0:
 			v.fail(here, "there is no observer, because cluster.observers is 0; write more, or another target")
-		case t.name == "target" && p.Kind == fault.Transfer && (t.Who == fault.Leader || t.Who == fault.Listed || t.Who == fault.Minority || t.Who == fault.Majority || v.isObserver(t.Target)):
+		case t.name == "target" && p.Kind == fault.Transfer && (t.Who == fault.Leader || notOneVoter):
 			v.fail(here, "%s cannot become leader by a transfer: the target must be one voter that is not the leader; write for instance \"follower\"", t.Target)
-		case t.name == "target" && p.Kind == fault.Partition && (t.Who == fault.Listed || t.Who == fault.Minority || t.Who == fault.Majority || v.isObserver(t.Target)):
+		case t.name == "target" && p.Kind == fault.Partition && notOneVoter:
 			v.fail(here, "%s is not one voter, but groups needs one as server 1; write for instance \"leader\"", t.Target)
 		case t.name == "target" && p.Kind == fault.Stalling && t.Who != fault.Nobody && t.Named() == nil:
 			v.fail(here, "%s is chosen only once, but servers stall by themselves; write for instance \"node:1\", or remove it for all servers", t.Target)

@@ -1,10 +1,10 @@
 package figure
 
 import (
-	"encoding/json"
 	"slices"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
@@ -26,20 +26,7 @@ type Facts struct {
 // FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
 	for _, c := range d.Manifest.Cells {
-		var s struct {
-			Observe  string
-			Probe    struct{ Interval, Timeline string }
-			Workload struct {
-				Clients          int
-				Reads            float64
-				ReadMode, Window string
-			}
-			Cluster struct{ Regions []string }
-			Faults  []struct{}
-		}
-		if json.Unmarshal(c.Settings, &s) != nil {
-			continue
-		}
+		s := stored.Decode(c.Settings)
 		w := s.Workload
 		f.Probed = f.Probed || milliseconds(s.Probe.Interval) > 0
 		f.Clients = f.Clients || w.Clients > 0

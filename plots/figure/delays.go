@@ -1,24 +1,17 @@
 package figure
 
 import (
-	"encoding/json"
 	"slices"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
 // Delays returns the distinct one-way delays between the servers of a cell, in the syntax of a scenario file.
 // A link that sets no delay uses the delay of the [network] section.
 func Delays(c *results.Cell) (all []string) {
-	var s struct {
-		Cluster struct{ Voters, Observers int }
-		Network struct{ Delay string }
-		Links   []struct {
-			From, To []int
-			Delay    string
-		}
-	}
-	if json.Unmarshal(c.Settings, &s) != nil || c.Mode != "sim" && !c.Switch {
+	s := stored.Decode(c.Settings)
+	if c.Mode != "sim" && !c.Switch {
 		return nil
 	}
 	servers := s.Cluster.Voters + s.Cluster.Observers

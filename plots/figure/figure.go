@@ -7,7 +7,6 @@ package figure
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/outline"
 )
 
 // These are the marks, or types of figures.
@@ -109,37 +109,11 @@ func Read(text string) (f File, err error) {
 
 // Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
 // run nor the verdicts.
-func Strip(tree map[string]any) {
-	delete(tree, "figure")
-	delete(tree, "style")
-	delete(tree, "title")
-	delete(tree, "question")
-	cases, _ := tree["case"].([]map[string]any)
-	for _, c := range cases {
-		delete(c, "label")
-	}
-	verdicts, _ := tree["verdict"].([]map[string]any)
-	for _, v := range verdicts {
-		delete(v, "says")
-		delete(v, "limit")
-		delete(v, "number")
-	}
-}
+func Strip(tree map[string]any) { outline.Strip(tree) }
 
 // Without returns a canonical form of a scenario, without figures, descriptive texts, comments and layout.
 // Two scenarios with the same canonical form run the same trials. Invalid TOML is returned unchanged.
-func Without(text string) string {
-	var tree map[string]any
-	if _, err := toml.Decode(text, &tree); err != nil {
-		return text
-	}
-	Strip(tree)
-	canonical, err := json.Marshal(tree) // Marshal sorts the keys.
-	if err != nil {
-		return text
-	}
-	return string(canonical)
-}
+func Without(text string) string { return outline.Canonical(text) }
 
 // A Problem is an error in a figure. It holds the invalid key and a message that says how to correct it.
 type Problem struct{ Key, Text string }

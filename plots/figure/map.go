@@ -2,7 +2,6 @@ package figure
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,6 +10,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/partition"
+	"raftzab/internal/scenario/stored"
 )
 
 // A map shows each swept partition as a graph, with one share for each series.
@@ -139,14 +139,8 @@ func (s *Source) mapPanels(f *Figure, fault int) (all []MapPanel, err error) {
 	}
 	graphs := map[[2]string]Partition{} // by panel and row
 	for _, c := range cells {
-		var settings struct {
-			Cluster struct{ Voters, Observers int }
-			Faults  []struct {
-				Target string
-				Groups [][]int
-			}
-		}
-		if err := json.Unmarshal(c.Cell.Settings, &settings); err != nil || fault >= len(settings.Faults) || settings.Cluster.Voters > 32 {
+		settings := stored.Decode(c.Cell.Settings)
+		if fault >= len(settings.Faults) || settings.Cluster.Voters > 32 {
 			return nil, fmt.Errorf("the manifest lacks the partition of a cell of %s", c.Cell.System)
 		}
 		spec := settings.Faults[fault]

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/stored"
 )
 
 // With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
@@ -14,15 +15,7 @@ import (
 // ZabTimeout returns how long Zab's servers wait for a silent leader with the given settings, formatted for
 // readers. It returns "" if the settings do not say.
 func ZabTimeout(settings json.RawMessage) string {
-	var s struct {
-		Zab struct {
-			Tick      string
-			SyncLimit int
-		}
-	}
-	if json.Unmarshal(settings, &s) != nil {
-		return ""
-	}
+	s := stored.Decode(settings)
 	tick, err := time.ParseDuration(s.Zab.Tick)
 	if err != nil || tick == 0 || s.Zab.SyncLimit == 0 {
 		return ""
@@ -42,8 +35,7 @@ func (s *Source) isMatchedKey(key string) bool {
 func MatchedNote(cells []Placed) string {
 	var titles, timeouts []string
 	for _, p := range cells {
-		var s struct{ Timeouts string }
-		if json.Unmarshal(p.Cell.Settings, &s) != nil || s.Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
+		if stored.Decode(p.Cell.Settings).Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
 			continue
 		}
 		if !slices.Contains(titles, p.Cell.Title()) {

@@ -113,3 +113,17 @@ func (m *measurer) percentiles(series *verdict.Series, wanted []float64) (values
 func (m *measurer) sample(series *verdict.Series) (metric.Sample, error) {
 	return m.measures[0].Sample(&m.s.rows, series)
 }
+
+// pointOf measures the cells at one place of a figure. A cumulative distribution gets a sample instead of values.
+func (m *measurer) pointOf(f *Figure, p placement) (point Point, sample metric.Sample, err error) {
+	point.Disturbed = p.disturbed
+	if f.Mark == CDF {
+		sample, err = m.sample(p.series)
+		return point, sample, err
+	}
+	point.Values, point.Expected, err = m.pointValues(p.series)
+	if err == nil && (f.Mark == Line || f.Mark == Dots) {
+		point.Trials, point.Band = m.singleTrials(p.series, point.Values[0].N), m.percentiles(p.series, f.Band)
+	}
+	return point, nil, err
+}

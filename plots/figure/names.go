@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/scenario/stored"
 )
 
 // This file matches the names in the keys order, rename and colors with series, rows, panels and phases.
@@ -167,9 +168,7 @@ func (n names) terms() (all []term) {
 
 // possibleLeaders returns the values that the column "leader" can have with the given settings.
 func possibleLeaders(settings json.RawMessage) (ids []string) {
-	var s struct{ Cluster struct{ Voters int } }
-	json.Unmarshal(settings, &s) // Without settings only 0 remains, which means no leader.
-	for id := range s.Cluster.Voters + 1 {
+	for id := range stored.Decode(settings).Cluster.Voters + 1 { // 0 means no leader
 		ids = append(ids, strconv.Itoa(id))
 	}
 	return ids

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/effective"
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
@@ -129,12 +130,10 @@ func joinNames(names []string) string {
 // etcdTimeout returns the range of election timeouts that the etcd server really uses with the given
 // settings. It returns "" for other systems.
 func etcdTimeout(system string, settings json.RawMessage) string {
-	var s struct {
-		Raft struct{ ElectionTimeout, Heartbeat string }
-	}
-	if catalog.Of(system).Heartbeat != catalog.HeartbeatTicks || json.Unmarshal(settings, &s) != nil {
+	if catalog.Of(system).Heartbeat != catalog.HeartbeatTicks {
 		return ""
 	}
+	s := stored.Decode(settings)
 	low, _, _ := strings.Cut(s.Raft.ElectionTimeout, "-")
 	setting, err1 := time.ParseDuration(low)
 	heartbeat, err2 := time.ParseDuration(s.Raft.Heartbeat)

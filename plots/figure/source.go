@@ -1,7 +1,6 @@
 package figure
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"image/color"
@@ -12,6 +11,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
@@ -50,8 +50,7 @@ func ScopeOf(d *results.Data) verdict.Scope {
 	for i := range d.Manifest.Cells {
 		c := &d.Manifest.Cells[i]
 		s.Cells = append(s.Cells, verdict.Cell{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept})
-		var settings struct{ Observe string }
-		s.Watched = s.Watched && json.Unmarshal(c.Settings, &settings) == nil && milliseconds(settings.Observe) > 0
+		s.Watched = s.Watched && milliseconds(stored.Decode(c.Settings).Observe) > 0
 	}
 	return s
 }
@@ -60,11 +59,7 @@ func ScopeOf(d *results.Data) verdict.Scope {
 // names include the ID. Regions returns nil if there are no regions, or if the regions differ between cells.
 func Regions(d *results.Data) (names []string) {
 	for i := range d.Manifest.Cells {
-		var settings struct{ Cluster struct{ Regions []string } }
-		if json.Unmarshal(d.Manifest.Cells[i].Settings, &settings) != nil {
-			return nil
-		}
-		all := settings.Cluster.Regions
+		all := stored.Decode(d.Manifest.Cells[i].Settings).Cluster.Regions
 		var cellNames []string
 		for id, r := range all {
 			if slices.Index(all, r) != id || slices.Contains(all[id+1:], r) {
@@ -243,30 +238,22 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 	varying := variationOf(placements)
 	titles, rows, series := map[string]int{}, map[[2]string]int{}, map[[4]string]int{} // positions in their lists
 	for _, p := range placements {
-		var sample metric.Sample
-		point := Point{X: xAxis.place(p.x), Disturbed: p.disturbed}
-		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
-			point.X = xAxis.place(real)
-		}
-		if f.Mark == CDF {
-			sample, err = m.sample(p.series)
-		} else {
-			point.Values, point.Expected, err = m.pointValues(p.series)
-		}
+		point, sample, err := m.pointOf(f, p)
 		if errors.Is(err, verdict.ErrAbsent) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		if f.Mark == Line || f.Mark == Dots {
-			point.Trials, point.Band = m.singleTrials(p.series, point.Values[0].N), m.percentiles(p.series, f.Band)
+		point.X = xAxis.place(p.x)
+		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
+			point.X = xAxis.place(real)
 		}
 		at, ok := titles[p.panel]
 		if !ok {
 			at = len(panels)
 			titles[p.panel] = at
-			panels = append(panels, Panel{Title: s.panelTitle(l, p, labels, f), Axis: labels[0], XAxis: xAxis.name, Milliseconds: f.Mark == Phases || isMilliseconds(texts[0], labels[0])})
+			panels = append(panels, f.newPanel(s.panelTitle(l, p, labels, f), xAxis.name, texts, labels))
 		}
 		panel := &panels[at]
 		if f.Mark != Line && f.Mark != CDF {
@@ -280,12 +267,6 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 				rows[row], panel.Rows = len(panel.Rows), append(panel.Rows, name)
 			}
 			point.X = float64(rows[row])
-		}
-		if len(texts) > 1 || f.Mark == Table || f.Mark == Phases {
-			panel.Parts = labels
-		}
-		for len(panel.PartColors) < len(texts) && f.Mark == Phases {
-			panel.PartColors = append(panel.PartColors, f.colorOf(f.phaseTerm(len(panel.PartColors))))
 		}
 		id := [4]string{p.panel, p.series.System, p.mode, p.seriesKey(l)}
 		i, ok := series[id]
@@ -314,4 +295,15 @@ func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) s
 		parts = append(parts, labels[0])
 	}
 	return strings.Join(parts, ": ")
+}
+
+func (f *Figure) newPanel(title, xAxis string, texts, labels []string) Panel {
+	panel := Panel{Title: title, Axis: labels[0], XAxis: xAxis, Milliseconds: f.Mark == Phases || isMilliseconds(texts[0], labels[0])}
+	if len(texts) > 1 || f.Mark == Table || f.Mark == Phases {
+		panel.Parts = labels
+	}
+	for len(panel.PartColors) < len(texts) && f.Mark == Phases {
+		panel.PartColors = append(panel.PartColors, f.colorOf(f.phaseTerm(len(panel.PartColors))))
+	}
+	return panel
 }

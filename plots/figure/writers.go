@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )
 
@@ -17,10 +18,8 @@ import (
 // result is true if this placement comes from the [writers] section. Writers that search for the leader with each
 // write begin at their own server in every system, so they need no note.
 func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
-	var s struct {
-		Workload, Writers struct{ Attach, FindLeader string }
-	}
-	if json.Unmarshal(settings, &s) != nil || s.Workload.FindLeader == "each" {
+	s := stored.Decode(settings)
+	if s.Workload.FindLeader == "each" {
 		return false, false
 	}
 	elsewhere = cmp.Or(s.Writers.Attach, s.Workload.Attach, "leader") != "leader"

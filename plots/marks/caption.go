@@ -195,92 +195,94 @@ func (t trialCount) String() string {
 	return text("conversation")
 }
 
-// addStatistics adds sentences that state the plotted statistics, the number of trials and the share of
-// censored trials.
-func (c *caption) addStatistics(p *chart) {
-	trials, censored, of, intervals, missing, arrows := trialCount{}, 0.0, []string(nil), false, false, false
-	add := func(s *figure.Series, n, numCensored int) {
-		trials.add(s.Mode, n)
-		if numCensored > 0 && !slices.Contains(of, s.Label) {
-			of = append(of, s.Label)
+// A tally counts the trials behind the values of a chart.
+type tally struct {
+	words          string // the plotted statistics, such as "medians"
+	trials         trialCount
+	series         int
+	censored       float64  // the highest share of censored trials
+	censoredSeries []string // labels
+
+	// These say whether any value has an interval, has too few trials for one, is infinite, or shows single trials.
+	intervals, tooFew, arrows, singles bool
+}
+
+// tallyOf counts the trials of a chart. The flag says whether its values leave out the censored ones.
+func tallyOf(p *chart, withoutCensored bool) *tally {
+	t := &tally{trials: trialCount{}}
+	add := func(s *figure.Series, n, censored int) {
+		t.trials.add(s.Mode, n)
+		if censored > 0 && !slices.Contains(t.censoredSeries, s.Label) {
+			t.censoredSeries = append(t.censoredSeries, s.Label)
 		}
-		if p.f.Mark == figure.Phases { // In a phases figure, n excludes censored trials.
-			n += numCensored
+		if withoutCensored {
+			n += censored
 		}
-		censored = max(censored, float64(numCensored)/float64(max(n, 1)))
+		t.censored = max(t.censored, float64(censored)/float64(max(n, 1)))
 	}
-	series, singles := 0, false
 	p.forEachSeries(func(s *figure.Series) {
-		series++
+		t.series++
 		if s.Sample != nil {
 			add(s, len(s.Sample), s.Sample.Censored())
 		}
 		for _, x := range s.Points {
 			if v := x.Values[len(x.Values)-1]; v.N > 0 {
 				if math.IsInf(v.X, 1) {
-					arrows, v.Censored = true, 0
+					t.arrows, v.Censored = true, 0
 				}
 				add(s, v.N, v.Censored)
-				singles = singles || x.Trials != nil
-				intervals = intervals || v.Interval != nil
-				missing = missing || v.N < results.LeastForInterval
+				t.singles, t.intervals, t.tooFew = t.singles || x.Trials != nil, t.intervals || v.Interval != nil, t.tooFew || v.N < results.LeastForInterval
 			}
 		}
 	})
-	n := "n = " + trials.String()
 	var kinds []string
-	for _, text := range append(p.f.Measures[:len(p.f.Measures):len(p.f.Measures)], p.f.Y) {
+	for _, text := range append(slices.Clip(p.f.Measures), p.f.Y) {
 		if m := statistic.FindStringSubmatch(text); m != nil && !slices.Contains(kinds, statistics[m[1]]) {
 			kinds = append(kinds, statistics[m[1]])
 		}
 	}
-	words := strings.Join(kinds, " and ")
-	_, live := trials["live"]
-	_, sim := trials["sim"]
+	t.words = strings.Join(kinds, " and ")
+	return t
+}
+
+func (t *tally) plain() string { return strings.TrimPrefix(t.words+", n = "+t.trials.String(), ", ") }
+
+func (t *tally) withIntervals() string {
 	switch {
-	case len(trials) == 0:
-	case p.f.Mark == figure.CDF:
-		c.addf("Cumulative distributions, %s", n)
-	case p.f.Mark == figure.Phases:
-		c.addf("Means of %s elections, with 95 %% intervals of the sum", trials)
-	case intervals && missing && p.f.Mark != figure.Table:
-		c.addf("%s, %s; with 95 %% intervals from %d trials on", words, n, results.LeastForInterval)
-	case intervals && p.f.Mark != figure.Table:
-		c.addf("%s with 95 %% intervals, %s", words, n)
-	case words == "":
-		c.addf("%s", n)
-	default:
-		c.addf("%s, %s", words, n)
+	case !t.intervals:
+		return t.plain()
+	case t.tooFew:
+		return fmt.Sprintf("%s, n = %s; with 95 %% intervals from %d trials on", t.words, t.trials, results.LeastForInterval)
 	}
-	pictured := p.f.Mark != figure.Table && p.f.Mark != figure.Phases
-	if singles {
-		c.addf("Small dots: single trials")
+	return fmt.Sprintf("%s with 95 %% intervals, n = %s", t.words, t.trials)
+}
+
+// A wording has what a mark says of its statistics, of live beside simulated values, of arrows, and of censored trials.
+type wording struct{ statistics, bothModes, arrows, censored string }
+
+// addStatistics adds the sentences of a wording that apply.
+func (c *caption) addStatistics(p *chart, t *tally, w wording) {
+	addIf := func(is bool, text string) {
+		if is {
+			c.addf("%s", text)
+		}
 	}
-	if live && sim && p.f.Mark == figure.Line {
-		c.addf("Lines: simulated; marks: real processes, moved sideways")
-	} else if live && sim && pictured {
-		c.addf("Filled marks: real processes; hollow: simulated")
-	} else if live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real") {
-		c.addf("Real processes")
+	_, live := t.trials["live"]
+	_, sim := t.trials["sim"]
+	addIf(len(t.trials) > 0, w.statistics)
+	addIf(t.singles, "Small dots: single trials")
+	addIf(live && sim, w.bothModes)
+	addIf(live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real"), "Real processes")
+	addIf(t.arrows, w.arrows)
+	which := "Some trials"
+	if t.censored >= 0.005 {
+		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
 	}
-	if arrows && p.f.Mark == figure.Line && words == "means" {
-		c.addf("Arrows: the mean is unknown, because a trial reached the time limit")
-	} else if arrows && p.f.Mark == figure.Line {
-		c.addf("Arrows: not reached within the time limit in most trials")
+	if n := len(t.censoredSeries); n <= 2 && n < t.series {
+		which += " of " + strings.Join(t.censoredSeries, " and ")
 	}
-	left, ofSeries := "", ""
-	if p.f.Mark == figure.Phases {
-		left = " and are left out"
-	}
-	if len(of) <= 2 && series > len(of) {
-		ofSeries = " of " + strings.Join(of, " and ")
-	}
-	switch {
-	case censored >= 0.005:
-		c.addf("Up to %.0f %% of trials%s reached the time limit%s", 100*censored, ofSeries, left)
-	case censored > 0:
-		c.addf("Some trials%s reached the time limit%s", ofSeries, left)
-	}
+	addIf(t.censored > 0, which+" reached the time limit"+w.censored)
+	c.addModes(p)
 }
 
 // addModes names the series that have a median between two modes, in the caption and in a warning.

@@ -77,9 +77,9 @@ func buildMap(p *chart, s *figure.Source, c *caption) (d drawing, table []byte, 
 	for _, panel := range panels {
 		plain = append(plain, panel.Panel)
 	}
-	asTable := *p.f // like a table, a map shows no intervals
-	asTable.Mark = figure.Table
-	c.addStatistics(newChart(&asTable, plain))
+	all := newChart(p.f, plain)
+	t := tallyOf(all, false)
+	c.addStatistics(all, t, wording{statistics: t.plain()})
 	p.setPanels(plain)
 	return drawMap(p, panels), p.longTable(), nil
 }

@@ -16,7 +16,6 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/catalog"
 	"raftzab/internal/escape"
 	"raftzab/internal/owned"
 	"raftzab/internal/store"
@@ -226,102 +225,4 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 	}
 	tex := typeset.TeXGroup(escape.TeX(text))
 	return append(files, file{store.Figures + f.Name + store.TeXCaption, []byte(tex)}, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
-}
-
-// buildFigure returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
-func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
-	f = s.Styled(f)
-	if err := f.Validate(); err != nil {
-		return d, "", nil, err
-	}
-	cells, err := s.Placed(f)
-	if err != nil {
-		return d, "", nil, err
-	}
-	var c caption
-	c.addIntro(f, cells)
-	live := figure.MeasuredIn(s.Data, cells)
-	c.addf("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), live))
-	p, drawn := newChart(f, nil), false
-	switch n := 0; f.Mark {
-	case figure.Timeline:
-		d, drawn = drawTimeline(p, s.Data, cells)
-		if !drawn && cells != nil && len(s.Data.Timeline) > 0 && r.Warn != nil {
-			p.warnf("is not drawn, because no fault begins after the first window; write a fault whose at is later than warmup plus probe.timeline")
-			r.Warn(p.warnings)
-		}
-		c.addf("One trial each. Upper strips: whose leadership a server accepts; lower strips: the answers to its clients' writes, at the time of sending")
-		c.addf("A split cell had two answers")
-	case figure.Rate:
-		trials := trialCount{}
-		d, drawn = drawRates(p, s.Data, cells, trials)
-		c.addf("Means of %s trials", trials)
-	case figure.Visibility:
-		d, n, drawn = drawVisibility(p, s.Data, cells)
-		c.addf("%s reads of followers; whiskers are 95 %% intervals", formatCount(n))
-	case figure.Map:
-		p.live = live
-		d, table, err = buildMap(p, s, &c)
-		if err != nil {
-			return d, "", nil, err
-		}
-		drawn = table != nil
-	default:
-		panels, err := s.Panels(f)
-		if err != nil || len(panels) == 0 {
-			return d, "", nil, err
-		}
-		p.setPanels(panels)
-		if f.Mark == figure.Line && !p.hasPositions() {
-			return d, "", nil, nil
-		}
-		p.live = live
-		published, err := r.readCrosses(p, f)
-		if err != nil {
-			return d, "", nil, err
-		}
-		c.addStatistics(p)
-		c.addModes(p)
-		drawn, table = true, p.longTable()
-		switch f.Mark {
-		case figure.Line:
-			d = drawLines(p, published)
-		case figure.CDF:
-			d = drawCDFs(p, published)
-		case figure.Dots:
-			d = drawDots(p)
-		case figure.Phases:
-			d = drawPhases(p)
-		case figure.Table:
-			table = p.wideTable()
-		}
-	}
-	if !drawn {
-		return d, "", nil, nil
-	}
-	c.addDrawing(p)
-	disturbed := figure.DisturbedNote(cells)
-	c.addf("%s", disturbed)
-	c.addLeftOut(s.Data, cells)
-	versions := figure.Versions(live)
-	if versions != "" {
-		c.addf("Measured: %s", versions)
-	}
-	footer := versions
-	if i := slices.IndexFunc(cells, func(p figure.Placed) bool { return catalog.IsModel(p.Cell.System, p.Cell.Mode) }); i >= 0 {
-		model := catalog.Of(cells[i].Cell.System)
-		c.addf("%s", catalog.ModelNote(model.Name))
-		footer = strings.TrimPrefix(fmt.Sprintf("%s; %s model, with costs from %s", versions, model.Title, model.Sim.ModelMachine), "; ")
-	}
-	if f.Footer != nil && !*f.Footer {
-		footer = ""
-	}
-	if disturbed != "" {
-		footer = strings.TrimSuffix(disturbedSign+": other work on the machine disturbed trials; "+footer, "; ")
-	}
-	d = p.sized(d.withFooter(footer))
-	if r.Warn != nil {
-		r.Warn(p.warnings)
-	}
-	return d, c.String(), table, nil
 }

@@ -1,7 +1,6 @@
 package marks
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"unicode"
 
 	"raftzab/internal/escape"
+	"raftzab/internal/scenario/stored"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -128,10 +128,7 @@ func groupedNotes(
 // empty values are omitted.
 func settingsOf(c *results.Cell) map[string]string {
 	flat := map[string]string{}
-	var tree any
-	if json.Unmarshal(c.Settings, &tree) == nil {
-		flatten(flat, "", tree)
-	}
+	flatten(flat, "", stored.Tree(c.Settings))
 	return flat
 }
 

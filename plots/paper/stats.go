@@ -75,12 +75,8 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 
 // ranTwice reports whether each trial of a cell ran with and without probing clients.
 func ranTwice(c *results.Cell) bool {
-	var settings struct {
-		Observe string
-		Probe   struct{ Interval string }
-	}
-	return c.Mode == "sim" && json.Unmarshal(c.Settings, &settings) == nil &&
-		figure.Size(settings.Probe.Interval) > 0 && !(figure.Size(settings.Observe) > 0)
+	s := stored.Decode(c.Settings)
+	return c.Mode == "sim" && figure.Size(s.Probe.Interval) > 0 && !(figure.Size(s.Observe) > 0)
 }
 
 // withSummaries adds the statistics from the summaries of a cell that stats lacks. Summaries describe the trials

@@ -11,7 +11,7 @@ import (
 
 // A Claim is a statement about the protocols, together with its overall verdict from all results.
 type Claim struct {
-	scenario.Claim
+	outline.Claim
 	Verdict string      // holds, holds with a limit, refuted, undecided or not measured
 	But     []string    // caveats: limits, false parts and missing results
 	Parts   []Part      // verdicts of the rules: main rules first, then in scenario order
@@ -97,7 +97,7 @@ func (c *Claim) Exceptions() []Part {
 
 // collectClaims collects the parts of each claim from the scenarios.
 func collectClaims(scenarios []*Scenario) (all []*Claim) {
-	for _, c := range scenario.Claims {
+	for _, c := range outline.Claims {
 		claim := &Claim{Claim: c}
 		for _, s := range scenarios {
 			if !s.tests(c.ID) {

@@ -118,7 +118,7 @@ func TestEveryClaimHasACurrentVerdict(t *testing.T) {
 
 func TestMissingAndUnexpectedVerdictsAreDetected(t *testing.T) {
 	var scenarios []*Scenario
-	for _, c := range scenario.Claims {
+	for _, c := range outline.Claims {
 		if c.ID != "R1" {
 			scenarios = append(scenarios, &Scenario{Name: "of-" + c.ID, Claims: []string{c.ID}, Data: &results.Data{Manifest: results.Manifest{
 				Verdicts: []results.Verdict{{Claim: c.ID, Verdict: results.Refuted}}}}})

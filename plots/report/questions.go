@@ -51,7 +51,7 @@ func (r *Report) figureOf(name string) (*Scenario, *Figure) {
 func (s *Scenario) isBuiltIn() bool {
 	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
 	changed := slices.ContainsFunc(s.Data.Manifest.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--set") })
-	return err == nil && !changed && scenario.Alike([]byte(s.Text), text)
+	return err == nil && !changed && outline.Alike([]byte(s.Text), text)
 }
 
 // Terms explains the words of the answers.

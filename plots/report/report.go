@@ -109,9 +109,9 @@ func Read(dir, files string) (*Report, error) {
 			s.Data.Run.File = store.BuiltInFile(s.Name)
 		}
 		s.Minutes, s.Claims = current.Minutes, current.Claims
-		s.Stale = !scenario.Alike([]byte(s.Text), text)
+		s.Stale = !outline.Alike([]byte(s.Text), text)
 		if !s.Stale {
-			if err := scenario.Reword(s.Data, text); err != nil {
+			if err := outline.Reword(s.Data, text); err != nil {
 				return nil, fmt.Errorf("%s: %w", path, err)
 			}
 			s.Title, s.Question, s.Text = current.Title, current.Question, current.Text

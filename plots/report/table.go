@@ -191,8 +191,8 @@ func (s *Scenario) Conditions() (all []Condition) {
 	var faults []string
 	for i := range s.Data.Manifest.Cells {
 		c := &s.Data.Manifest.Cells[i]
-		var settings map[string]any
-		if c.Mode == "conversation" || json.Unmarshal(c.Settings, &settings) != nil {
+		settings := stored.Tree(c.Settings)
+		if c.Mode == "conversation" || settings == nil {
 			continue // Skip conversations, which state their own conditions, and unknown formats.
 		}
 		for j, k := range shownSettings {

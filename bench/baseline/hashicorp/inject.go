@@ -7,21 +7,20 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/catalog"
 )
 
 // Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not
 // supported, because a synctest bubble has only one clock and cannot suspend goroutines.
 func (c *Cluster) Supports(k fault.Kind) bool {
-	return k != fault.Pause && k != fault.Resume && k != fault.Clock
+	return slices.Contains(catalog.Of("hashicorp").Sim.Faults, k)
 }
 
 // Inject applies a fault. A partition replaces all earlier link cuts. Inject skips a node to which the fault
 // does not apply. For example, a restart skips a running node.
 func (c *Cluster) Inject(f fault.Fault) error {
-	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
-		if id < 1 || int(id) > c.cfg.Voters {
-			return fmt.Errorf("hashicorp: fault %v: there is no node %d", f, id)
-		}
+	if err := f.CheckNodes(c.cfg.Voters); err != nil {
+		return fmt.Errorf("hashicorp: %w", err)
 	}
 	waitIdle() // a node must not crash in the middle of a step
 	switch f.Kind {
@@ -53,30 +52,19 @@ func (c *Cluster) Inject(f fault.Fault) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch f.Kind {
-	case fault.Partition:
-		c.forAllLinks(func(l *link) { l.cut = !sameGroup(f.Groups, l.from, l.to) })
-	case fault.Isolate:
-		c.forAllLinks(func(l *link) {
-			l.cut = l.cut || slices.Contains(f.Nodes, l.from) || slices.Contains(f.Nodes, l.to)
-		})
-	case fault.Cut:
-		c.forFaultLinks(f, func(l *link) { l.cut = true })
-	case fault.Heal:
-		if len(f.From) == 0 {
-			c.forAllLinks(func(l *link) { l.cut = false })
-		}
-		c.forFaultLinks(f, func(l *link) { l.cut = false })
+	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal:
+		f.SetCuts(c.cfg.Voters, func(a, b NodeID, cut bool) { c.link(a, b).cut = cut })
 	case fault.Link:
-		c.forFaultLinks(f, func(l *link) {
-			wire := c.net.Link(l.from, l.to)
+		f.EachLink(func(a, b NodeID) {
+			wire := c.net.Link(a, b)
 			q := wire.Base()
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
 			wire.Set(c.now(), q)
 		})
 	case fault.Reset:
-		c.forFaultLinks(f, func(l *link) {
-			c.nodes[l.from].resetConnections(l.to)
-			c.nodes[l.to].resetConnections(l.from)
+		f.EachLink(func(a, b NodeID) {
+			c.nodes[a].resetConnections(b)
+			c.nodes[b].resetConnections(a)
 		})
 	case fault.Disk:
 		for _, id := range f.Nodes {
@@ -136,20 +124,4 @@ func (c *Cluster) forAllLinks(do func(*link)) {
 			}
 		}
 	}
-}
-
-// forFaultLinks calls the function do for every link from a node in f.From to a node in f.To.
-func (c *Cluster) forFaultLinks(f fault.Fault, do func(*link)) {
-	for _, a := range f.From {
-		for _, b := range f.To {
-			if a != b {
-				do(c.link(a, b))
-			}
-		}
-	}
-}
-
-// sameGroup reports whether a and b are in the same group.
-func sameGroup(groups [][]NodeID, a, b NodeID) bool {
-	return slices.ContainsFunc(groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }

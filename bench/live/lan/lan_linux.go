@@ -6,11 +6,13 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
+	"slices"
 	"sync"
 	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
+	"raftzab/internal/catalog"
 )
 
 // Node i has the address 10.77.0.i, and the default client machine has 10.77.1.1. The machines of other
@@ -192,7 +194,7 @@ func (l *lan) Inject(f fault.Fault) error {
 	return l.sw.links.inject(f)
 }
 
-func (l *lan) Supports(k fault.Kind) bool { return isLinkFault(k) || k == fault.PowerOff }
+func (l *lan) Supports(k fault.Kind) bool { return slices.Contains(catalog.NetworkFaults, k) }
 
 func (l *lan) Lateness() Lateness { return l.sw.late.lateness() }
 func (l *lan) Reset()             { l.sw.late.reset() }

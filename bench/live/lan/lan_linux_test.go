@@ -374,7 +374,7 @@ func TestALinkFaultTakesEffectOnTheWire(t *testing.T) {
 func TestALANSupportsFaultsOfLinksAndPower(t *testing.T) {
 	l := newTestLAN(t, 1, network.Quality{})
 	for k := range fault.Kinds {
-		if want := isLinkFault(k) || k == fault.PowerOff; l.Supports(k) != want {
+		if want := k.Has(fault.OnLinks) || k == fault.PowerOff; l.Supports(k) != want {
 			t.Errorf("%v: %t", k, !want)
 		}
 	}

@@ -17,11 +17,11 @@ import (
 // resetConnections closes the TCP connections between the nodes of a Reset, at both ends. It asks the kernel
 // of each machine to destroy the sockets, as "ss --kill" does. So it works with any program.
 func (l *lan) resetConnections(f fault.Fault) error {
-	if err := l.sw.links.checkNodes(f); err != nil {
-		return err
+	if err := f.CheckNodes(l.network.Nodes); err != nil {
+		return fmt.Errorf("lan: %w", err)
 	}
 	peers := make([][]netip.Addr, l.network.Nodes+1)
-	eachPair(f, func(a, b NodeID) {
+	f.EachLink(func(a, b NodeID) {
 		peers[a], peers[b] = append(peers[a], l.Address(b)), append(peers[b], l.Address(a))
 	})
 	// List all sockets before any is destroyed. Otherwise the lists could contain new connections.

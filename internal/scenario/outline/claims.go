@@ -1,4 +1,4 @@
-package scenario
+package outline
 
 import "slices"
 
@@ -57,7 +57,8 @@ func ClaimOf(id string) *Claim {
 	return &Claims[i]
 }
 
-func claimIDs() (ids []string) {
+// ClaimIDs returns the IDs of all claims.
+func ClaimIDs() (ids []string) {
 	for _, c := range Claims {
 		ids = append(ids, c.ID)
 	}

@@ -1,0 +1,113 @@
+// Package outline compares and rewords the texts of scenarios, and lists their claims. It expands no cells, so code that
+// only reads results can use it.
+package outline
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"github.com/BurntSushi/toml"
+
+	"raftzab/results"
+)
+
+// Parse decodes text with the TOML library. It turns a panic of the library into an error.
+func Parse(text string) (tree map[string]any, keys []toml.Key, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("parser error: %v", p)
+		}
+	}()
+	meta, err := toml.Decode(text, &tree)
+	return tree, meta.Keys(), err
+}
+
+// Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
+// run nor the verdicts.
+func Strip(tree map[string]any) {
+	delete(tree, "figure")
+	delete(tree, "style")
+	delete(tree, "title")
+	delete(tree, "question")
+	cases, _ := tree["case"].([]map[string]any)
+	for _, c := range cases {
+		delete(c, "label")
+	}
+	verdicts, _ := tree["verdict"].([]map[string]any)
+	for _, v := range verdicts {
+		delete(v, "says")
+		delete(v, "limit")
+		delete(v, "number")
+	}
+}
+
+// Canonical returns a scenario without figures, descriptive texts, comments, layout and the given keys. Two scenarios with
+// the same canonical form run the same trials. Invalid TOML is returned unchanged.
+func Canonical(text string, without ...string) string {
+	tree, _, errTOML := Parse(text)
+	Strip(tree)
+	for _, key := range without {
+		delete(tree, key)
+	}
+	canonical, errJSON := json.Marshal(tree) // it sorts the keys
+	if errTOML != nil || errJSON != nil {
+		return text
+	}
+	return string(canonical)
+}
+
+// Alike reports whether two scenario texts define the same runs and rules. It ignores wording, comments,
+// layout, the order of sections, figures, minutes and the quick tier.
+func Alike(a, b []byte) bool {
+	var trees [2]map[string]any
+	for i, text := range [][]byte{a, b} {
+		tree, _, err := Parse(string(text))
+		if err != nil {
+			return false
+		}
+		delete(tree, "minutes")
+		delete(tree, "quick")
+		Strip(tree)
+		if runs, ok := tree["run"].([]map[string]any); ok {
+			for _, r := range runs {
+				delete(r, "quick")
+				delete(r, "quick_sweep")
+			}
+		}
+		trees[i] = tree
+	}
+	return reflect.DeepEqual(trees[0], trees[1])
+}
+
+// Reword replaces the scenario text in d with the given text, and updates the wording of the verdicts. The
+// old and the new text must have the same runs and rules; see Alike.
+func Reword(d *results.Data, text []byte) error {
+	var before, after struct {
+		Verdicts []struct{ Claim, Says, Holds, Limit, Number string } `toml:"verdict"`
+	}
+	if err := errors.Join(toml.Unmarshal([]byte(d.Manifest.Text), &before), toml.Unmarshal(text, &after)); err != nil {
+		return fmt.Errorf("cannot read the scenario: %w", err)
+	}
+	for _, verdicts := range [][]results.Verdict{d.Manifest.Verdicts, d.Run.Verdicts} {
+		for i := range verdicts {
+			v := &verdicts[i]
+			for j, old := range before.Verdicts {
+				if old.Claim != v.Claim || old.Says != v.Says || old.Holds != v.Rule {
+					continue
+				}
+				v.Says = after.Verdicts[j].Says
+				if v.Limit != "" {
+					v.Limit = after.Verdicts[j].Limit
+				}
+				if v.Number != "" {
+					v.Number = after.Verdicts[j].Number
+				}
+				break
+			}
+		}
+	}
+	d.Manifest.Text = string(text)
+	return nil
+}
