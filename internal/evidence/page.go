@@ -45,7 +45,7 @@ func page(title string, r *safety.Record) ([]byte, error) {
 	t.addProof()
 	for _, l := range r.Leaders[:min(len(r.Leaders), maxFaults)] {
 		if l.Server != protocols.None {
-			t.add("leader", l.At, l.At, "server %s is now seen to lead", r.Names.Server(l.Server))
+			t.add("leader", l.At, l.At, "server %s seems to lead, seen from outside", r.Names.Server(l.Server))
 		}
 	}
 	var servers []row

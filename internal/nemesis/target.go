@@ -82,7 +82,7 @@ loopback = %v
 %s
 [cluster]
 voters = %d
-leader_first = true
+leader_first = true # in the faults, server 1 is the first leader
 
 [network]
 delay = "1ms"
