@@ -60,7 +60,7 @@ zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, i
 	@$(ZOOKEEPER) --case two-sites experiments/two-restarts.toml
 
 agreement: ## for maintainers: the simulator against real servers, in drawn scenarios; missing live trials take 30 minutes
-	@$(GO) run ./internal/agreement
+	@$(GO) run ./internal/tools/agreement
 
 # Tests, the programs that they build, and the linters have the same build settings, so they share the build cache.
 # Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
@@ -108,7 +108,7 @@ paper: figures ## write results/paper, a LaTeX document of your results (or of t
 golden: ## rewrite golden files and show what changed
 	$(GO) test ./raft ./zab ./bench/protocoltest -run Conversation -rewrite
 	$(GO) test ./results ./internal/scenario ./bench/trace -update
-	$(GO) test ./internal/agreement -update
+	$(GO) test ./internal/tools/agreement -update
 	$(GO) test ./internal/tests -update
 	git diff --stat
 
@@ -139,7 +139,7 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 	@$(BIN) verify results/reference
 
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
-	@$(TEST) ./internal/headline -v -settings 200 -first $(or $(SEED),1)
+	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(or $(SEED),1)
 
 advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
 	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -first $(or $(SEED),1) -quick=false -real

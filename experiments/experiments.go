@@ -14,12 +14,13 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
-	"raftzab/internal/declared"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/outline"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/declared"
+	"raftzab/internal/text/escape"
 	"raftzab/results"
 )
 

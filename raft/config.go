@@ -108,32 +108,23 @@ func Default() Config {
 // hasLeases reports whether a leader may answer reads without asking a majority.
 func (c *Config) hasLeases() bool { return c.CheckQuorum && c.ClockDrift > 0 }
 
-// memberID returns the ID of the i-th member. Voters come before learners.
-func (c *Config) memberID(i int) protocols.NodeID {
-	if i < len(c.Voters) {
-		return c.Voters[i]
-	}
-	return c.Learners[i-len(c.Voters)]
-}
-
 // Validate returns all problems of c in one error.
 func (c Config) Validate() error {
 	var problems []error
 	addProblem := func(format string, args ...any) { problems = append(problems, fmt.Errorf("raft: "+format, args...)) }
-	if !slices.Contains(c.Voters, c.ID) && !slices.Contains(c.Learners, c.ID) {
+	members := slices.Concat(c.Voters, c.Learners)
+	if !slices.Contains(members, c.ID) {
 		addProblem("server %d is not among the voters %v and the learners %v", c.ID, c.Voters, c.Learners)
 	}
 	if len(c.Voters) == 0 {
 		addProblem("there are no voters")
 	}
-	for i := range len(c.Voters) + len(c.Learners) {
-		if c.memberID(i) == protocols.None {
+	for i, id := range members {
+		if id == protocols.None {
 			addProblem("member %d has number 0; servers are numbered from 1", i)
 		}
-		for k := range i {
-			if c.memberID(i) == c.memberID(k) {
-				addProblem("server %d is listed twice", c.memberID(i))
-			}
+		if slices.Contains(members[:i], id) {
+			addProblem("server %d is listed twice", id)
 		}
 	}
 	if t := c.ElectionTimeout; t.Min <= 0 || t.Max < t.Min {

@@ -113,6 +113,9 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 		progress: make([]progress, len(cfg.Voters)+len(cfg.Learners)),
 		scratch:  make([]uint64, len(cfg.Voters)),
 	}
+	for i, id := range r.members.All() {
+		r.progress[i].id = id
+	}
 	r.Reset(recovered, rng)
 	return r
 }
@@ -131,9 +134,7 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.commitIndex, r.delivered = r.snapshot.At.Index, r.snapshot.At.Index
 	for i := range r.progress {
 		p := &r.progress[i]
-		window := p.inflight[:0]
-		*p = progress{}
-		p.id, p.inflight = r.cfg.memberID(i), window
+		*p = progress{id: p.id, inflight: p.inflight[:0]}
 	}
 	r.self = r.progressOf(r.cfg.ID)
 	r.canVote = r.members.IsVoter(r.cfg.ID)

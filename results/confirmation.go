@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"raftzab/internal/escape"
+	"raftzab/internal/text/escape"
 )
 
 const confirmationName = "confirmation.json"

@@ -15,8 +15,8 @@ import (
 	"sync"
 
 	"raftzab/bench/spreadsheet"
-	"raftzab/internal/escape"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/text/escape"
 )
 
 // A Writer writes one CSV file, row by row, under a temporary name. Folder.Place renames the file when the

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 const (

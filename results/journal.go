@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 // journalName is the file in which a long run records its finished trials.

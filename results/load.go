@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 // Data holds the contents of a results folder.

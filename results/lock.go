@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 // lockOwnerName is the name of a file that records which process holds the lock. The file exists only while

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 )
 
 // An OwnSystem describes a system that is not built into raftzab. With this description, any build of raftzab

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 var update = flag.Bool("update", false, "rewrite the data dictionary in docs/reference/columns.md")

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/escape"
+	"raftzab/internal/text/escape"
 )
 
 // A column is one column of a file. It points to a field of the row that a Writer or a decoder reuses. The

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/text/escape"
 )
 
 // summaryName is the name of the file with the summaries. The file is compressed, so it can be kept even if

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"raftzab/internal/registry"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -29,13 +29,14 @@ package systems
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/catalog"
-	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"

@@ -1,8 +1,8 @@
 package systems
 
 import (
-	"raftzab/internal/catalog"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"

@@ -10,7 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/live/wire"
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 	"raftzab/protocols"
 )
 

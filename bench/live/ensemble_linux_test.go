@@ -301,8 +301,10 @@ type recordingNetwork struct {
 	power []string
 }
 
-func (w *recordingNetwork) Supports(k fault.Kind) bool { return needsNetwork(k) }
-func (w *recordingNetwork) Observed() []string         { return []string{"a network"} }
+func (w *recordingNetwork) Supports(k fault.Kind) bool {
+	return (k.Has(fault.OnLinks) || k == fault.PowerOff)
+}
+func (w *recordingNetwork) Observed() []string { return []string{"a network"} }
 
 func (w *recordingNetwork) PowerOff(id protocols.NodeID) error {
 	if l := w.e.nodes[id-1].proc; l.dead || l.isReaped() {

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"raftzab/bench/live/wire"
-	"raftzab/internal/effective"
-	"raftzab/internal/proctree"
+	"raftzab/internal/system/effective"
+	"raftzab/internal/system/proctree"
 	"raftzab/protocols"
 )
 

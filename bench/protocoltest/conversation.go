@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/kv"
-	"raftzab/internal/ballot"
+	"raftzab/internal/trial/ballot"
 	"raftzab/protocols"
 )
 

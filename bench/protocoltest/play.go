@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftzab/internal/glob"
+	"raftzab/internal/files/glob"
 	"raftzab/protocols"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/escape"
-	"raftzab/internal/registry"
-	"raftzab/internal/safety"
+	"raftzab/internal/system/registry"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

@@ -12,7 +12,8 @@
 //	system_NAME.go         the code that is specific to one system
 //	driver_*.go            workers that run trials: simulated, live or as a conversation
 //	fault_*.go             scheduling, injection and repair of faults
-//	measure_*.go           one measurement each; most fill a group of columns
+//	meter.go               the interface and the list of the meters
+//	measure_*.go           one meter each; measure_cause_rule.go says from which fault a failover counts
 //	units.go               helpers for times
 //	deprecated.go          aliases for exported names that were replaced
 //

@@ -11,8 +11,8 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/disturbance"
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -14,9 +14,9 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
-	"raftzab/internal/adapter"
-	"raftzab/internal/catalog"
-	"raftzab/internal/declared"
+	"raftzab/internal/system/adapter"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/declared"
 	"raftzab/results"
 )
 

@@ -16,9 +16,9 @@ import (
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
-	"raftzab/internal/adapter"
-	"raftzab/internal/catalog"
-	"raftzab/internal/declared"
+	"raftzab/internal/system/adapter"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/declared"
 	"raftzab/protocols"
 )
 

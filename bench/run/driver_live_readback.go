@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 )
 
 // Before and after each trial, the worker asks a product's servers for their voters and timeouts. If the

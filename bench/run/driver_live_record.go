@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftzab/internal/adapter"
-	"raftzab/internal/safety"
+	"raftzab/internal/system/adapter"
+	"raftzab/internal/trial/safety"
 )
 
 // names returns the names for proofs and evidence.

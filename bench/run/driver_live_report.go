@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftzab/bench/live/lan"
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 	"raftzab/results"
 )
 

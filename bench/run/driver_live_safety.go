@@ -10,7 +10,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -9,8 +9,8 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
-	"raftzab/internal/catalog"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/results"
 )

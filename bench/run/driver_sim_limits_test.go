@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/limit"
+	"raftzab/internal/trial/limit"
 )
 
 func TestAClosedLoopWithoutDelayEndsWithTheSameErrorForAnyJobs(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

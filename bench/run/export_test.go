@@ -3,7 +3,7 @@ package run
 import (
 	"fmt"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/raft"
 )
 
@@ -11,7 +11,7 @@ import (
 // configuration of the servers, network, clients and measurements.
 func Effective(c *Cell) string {
 	s := &c.Settings
-	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clockFaults())
+	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.LeaderFirst, s.Cluster.Regions, s.clockFaults())
 	if w := s.Workload; w.Clients > 0 {
 		p := s.workloadConfig(protocolOf(c))
 		if catalog.Of(c.System).Forwards {

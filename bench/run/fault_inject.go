@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/faultstate"
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/faultstate"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 )
 

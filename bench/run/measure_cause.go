@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/internal/faultstate"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -7,8 +7,8 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
-	"raftzab/internal/ballot"
-	"raftzab/internal/faultstate"
+	"raftzab/internal/trial/ballot"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/faultstate"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

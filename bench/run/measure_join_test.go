@@ -117,8 +117,9 @@ func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 		t.Errorf("join_ms %v", row.JoinMS)
 	}
 	for _, silent := range []bool{false, true} {
-		if j.reset(&trialHandler{cell: &Cell{Settings: *s}, probed: true, hidesApplied: true}) {
-		t.Error("the meter waits for events that the system does not report")
+		if j.reset(&trialHandler{cell: &Cell{Settings: *s}, probed: silent, hidesApplied: silent}) {
+			t.Error("the meter waits for events that the system does not report")
+		}
 	}
 }
 

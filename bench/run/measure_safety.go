@@ -8,8 +8,8 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/check"
 	"raftzab/bench/kv"
-	"raftzab/internal/declared"
-	"raftzab/internal/safety"
+	"raftzab/internal/system/declared"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 )
 

@@ -45,6 +45,11 @@ type meters struct {
 	timeline     timeline
 
 	inUse []meter
+
+	// The meters get pointers to these fields, because local variables would move to the heap.
+	reply bench.Reply
+	event protocols.Event
+	row   results.Trial
 }
 
 // resetMeters chooses the meters of a trial. At one instant, they send their requests in this order.

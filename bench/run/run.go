@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"raftzab/bench/random"
-	"raftzab/internal/limit"
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/limit"
+	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/declared"
+	"raftzab/internal/system/declared"
 	"raftzab/protocols"
 )
 

@@ -40,6 +40,7 @@ var samples = map[string]sample{
 	"limit":                         {value: `"30s"`},
 	"observe":                       {`"6s"`, clients},
 	"columns":                       {`["votes_refused"]`, nil},
+	"cluster.leader_first":          {"true", partition},
 	"cluster.voters":                {value: "3"},
 	"cluster.observers":             {value: "1"},
 	"cluster.absent":                {value: "[5]"},

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/catalog"
-	"raftzab/internal/declared"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/declared"
 	"raftzab/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 )
 
 // etcdServerSystem is a cluster of real etcd servers.

@@ -17,7 +17,7 @@ import (
 	"raftzab/bench/baseline/hashicorpnode"
 	"raftzab/bench/check"
 	"raftzab/bench/trace"
-	"raftzab/internal/limit"
+	"raftzab/internal/trial/limit"
 	"raftzab/results"
 )
 

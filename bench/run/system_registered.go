@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"raftzab/bench/trace"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"

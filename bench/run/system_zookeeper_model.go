@@ -7,8 +7,8 @@ import (
 	"math/rand/v2"
 
 	"raftzab/bench/sim"
-	"raftzab/internal/catalog"
-	"raftzab/internal/zkmodel"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/zkmodel"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

@@ -3,7 +3,7 @@ package run
 import (
 	"context"
 
-	"raftzab/internal/declared"
+	"raftzab/internal/system/declared"
 )
 
 // liveSupport is empty, because a browser has no processes.

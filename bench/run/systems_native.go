@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"raftzab/bench/live/lan"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 )
 
 // This file has the parts of System that a browser cannot run. The browser's version is in systems_js.go.

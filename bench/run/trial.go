@@ -7,7 +7,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 )
 
@@ -24,10 +24,8 @@ type trialHandler struct {
 	meters
 	cell          *Cell
 	sys           bench.System
-	poster        poster        // the system as a poster, or nil if it is not one
-	request       bench.Request // the request that was sent last
-	reply         bench.Reply   // these two are what the meters see now; local variables would move to the heap
-	event         protocols.Event
+	poster        poster            // the system as a poster, or nil if it is not one
+	request       bench.Request     // the request that was sent last
 	checks        *check.Invariants // nil in live trials
 	failover      failoverMeter
 	cause         causeTracker

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/safety"
+	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -71,14 +71,15 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 
 // resultRow returns the row of the finished trial.
 func (h *trialHandler) resultRow() results.Trial {
-	row := h.cause.row()
-	h.cell.identify(&row, h.trial, h.probed)
+	row := &h.row
+	*row = h.cause.row()
+	h.cell.identify(row, h.trial, h.probed)
 	row.IdleFaults = h.scheduler.idleFaults()
 	if h.cell.Settings.hasColumn("roles") {
 		row.Roles = h.scheduler.describeRoles()
 	}
 	for _, m := range h.inUse {
-		m.report(&row)
+		m.report(row)
 	}
 	if !h.isDone() {
 		row.Outcome = results.Censored
@@ -89,7 +90,7 @@ func (h *trialHandler) resultRow() results.Trial {
 	if h.describeReadViolation() != "" {
 		row.Outcome = results.Violated
 	}
-	return row
+	return *row
 }
 
 // clientRows returns the trial's rows on reads, time series and visibility. The given row identifies the

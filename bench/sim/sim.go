@@ -5,6 +5,9 @@
 // message, a broken stream, a finished fsync, a timer, or a request. The node's reaction creates further
 // events.
 //
+// A write begins with Cluster.Post. The method advance takes its event, and calls node.Submit. Then carryOut executes the
+// replica's output: send asks the network when each message arrives, and sync starts an fsync.
+//
 // Nodes communicate over streams or datagrams, depending on the network's configuration. A stream connects
 // two running nodes. The stream breaks when one of the nodes stops, and the nodes that still run are
 // informed. A datagram is lost if its receiver restarts while the datagram is in flight. Lost datagrams are
@@ -26,8 +29,8 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
-	"raftzab/internal/catalog"
-	"raftzab/internal/clientconn"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/clientconn"
 	"raftzab/protocols"
 )
 

@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"raftzab/internal/tcp"
+	"raftzab/internal/trial/tcp"
 	"raftzab/protocols"
 )
 

@@ -255,12 +255,7 @@ func (c *randomDriver) stageTakeover(now Time, env environment) bool {
 	if len(lead) == 0 || c.chaos.Voters < 3 {
 		return false
 	}
-	var others []NodeID
-	for id := NodeID(1); int(id) <= c.chaos.Voters; id++ {
-		if id != lead[0] {
-			others = append(others, id)
-		}
-	}
+	others := c.votersExcept(lead[0])
 	c.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	rival, helpers := others[:1:1], others[1:1+c.chaos.Voters/2]
 	at := now + randomTime(c.rng, c.timeout, 3*c.timeout)
@@ -323,12 +318,7 @@ func (c *randomDriver) scheduleFollowUp(now Time, f *fault.Fault, env environmen
 		if len(lead) == 0 || c.rng.IntN(2) == 0 {
 			return
 		}
-		var others []NodeID
-		for id := NodeID(1); int(id) <= c.chaos.Voters; id++ {
-			if id != lead[0] {
-				others = append(others, id)
-			}
-		}
+		others := c.votersExcept(lead[0])
 		if len(others) == 0 {
 			return
 		}
@@ -341,3 +331,7 @@ func (c *randomDriver) scheduleFollowUp(now Time, f *fault.Fault, env environmen
 }
 
 func (c *randomDriver) reply(now Time, r bench.Reply) { c.clients.reply(now, r) }
+
+func (c *randomDriver) votersExcept(leader NodeID) []NodeID {
+	return slices.DeleteFunc(protocols.NumberedMembers(c.chaos.Voters, 0).Voters, func(id NodeID) bool { return id == leader })
+}

@@ -70,20 +70,17 @@ func (w *world[M]) hasRecovered() bool {
 	}
 	leader, _ := w.cluster.Status(leaders[0])
 	w.report.TurnedAway = 0
-	voters := 0
+	isTurnedAway := func(id NodeID) bool { return w.rules == check.Zab && w.accepted[id] > leader.Epoch }
 	for id := NodeID(1); int(id) <= w.n; id++ {
-		if w.rules == check.Zab && w.accepted[id] > leader.Epoch {
+		if isTurnedAway(id) {
 			w.report.TurnedAway++
-			if int(id) <= w.story.Voters {
-				voters++
-			}
 			continue
 		}
 		if s, ok := w.cluster.Status(id); w.probes[id] != 2 || !ok || s.Committed.Less(w.probedUpTo) {
 			return false
 		}
 	}
-	return voters <= (w.story.Voters-1)/2
+	return w.story.members().HasMajority(func(id NodeID) bool { return !isTurnedAway(id) })
 }
 
 func (w *world[M]) describeStall() string {

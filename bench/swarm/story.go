@@ -7,6 +7,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
 )
@@ -153,10 +154,8 @@ func removeNode(f fault.Fault, removed NodeID) (fault.Fault, bool) {
 		!emptied(len(was.To), len(f.To)) && !emptied(len(was.Groups), len(f.Groups))
 }
 
-// nodeIDs returns the IDs of all nodes.
-func (s *Story) nodeIDs() (ids []NodeID) {
-	for id := NodeID(1); int(id) <= s.Voters+s.Learners; id++ {
-		ids = append(ids, id)
-	}
-	return ids
+func (s *Story) members() *protocols.Members {
+	return new(protocols.NumberedMembers(s.Voters, s.Learners))
 }
+
+func (s *Story) nodeIDs() []NodeID { return s.members().All() }

@@ -107,10 +107,10 @@ func (c *randomDriver) scheduleOutages(s *Story) {
 	for t := randomTime(c.rng, 500*ms, 2*second); t < s.Heal-second; {
 		end := t + randomTime(c.rng, 200*ms, 3*second)
 		c.rng.Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
-		most := (s.Voters - 1) / 2
+		most := s.members().Minority()
 		var out []NodeID
 		for _, id := range members {
-			if int(id) <= s.Voters {
+			if s.members().IsVoter(id) {
 				most--
 				if most < 0 {
 					continue
@@ -167,7 +167,7 @@ func (c *randomDriver) scheduleElections(s *Story) {
 		rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 		down := order
 		if rng.IntN(2) == 0 {
-			down = order[:min(s.Voters/2+1, max(s.Voters-1, 1))]
+			down = order[:min(s.members().Majority(), max(s.Voters-1, 1))]
 		}
 		for _, id := range down {
 			schedule(t, fault.Crash, id)

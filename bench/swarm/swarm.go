@@ -12,7 +12,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 )
 

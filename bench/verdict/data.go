@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

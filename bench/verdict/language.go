@@ -14,7 +14,7 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/types"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 
@@ -39,7 +39,7 @@ type Series struct {
 	// "leader" and "role" select trials.
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
-	Probed   bool            // prefer rows with probing clients; see package internal/analysis
+	Probed   bool            // prefer rows with probing clients; see package internal/study/analysis
 	Cell     json.RawMessage // settings of the first cell, used by split_votes()
 }
 

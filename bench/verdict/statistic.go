@@ -10,8 +10,8 @@ import (
 	"github.com/expr-lang/expr"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

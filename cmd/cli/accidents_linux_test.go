@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 func TestEveryCommandStopsAtCtrlC(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // minimalScenario is a valid scenario of nine lines. Tests append an error to it.

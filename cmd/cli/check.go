@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
-	"raftzab/internal/declared"
-	"raftzab/internal/escape"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/declared"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/analysis"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
-	"raftzab/internal/store"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 // A new run must add a folder to "earlier", and leave the stored folders there unchanged.

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/tune"
+	"raftzab/internal/study/tune"
 )
 
 // A tuning is a run of "raftzab tune --quick --json" in the folder scenarios. Its output is stored in

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

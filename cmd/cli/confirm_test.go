@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 
 	"github.com/spf13/cobra"
 )

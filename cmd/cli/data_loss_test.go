@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 )
 
 // plainScenario is a scenario of two simulated cells and one figure.

@@ -14,7 +14,7 @@ import (
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
 	"raftzab/experiments"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 	"raftzab/plots/report"
 	"raftzab/results"
 )

@@ -14,8 +14,8 @@ import (
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
-	"raftzab/internal/runner"
-	"raftzab/internal/stamp"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/stamp"
 )
 
 func doctorCommand() *cobra.Command {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 	"raftzab/results"
 )
 

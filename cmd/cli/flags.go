@@ -3,9 +3,9 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 )
 
 // scenarioFlags holds the flags that the commands run, check and replay share.

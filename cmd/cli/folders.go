@@ -6,9 +6,9 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 )
 
 // commandsWithoutFolder lists commands that the tests call without a folder argument.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/headline"
+	"raftzab/internal/scenario/headline"
 )
 
 func TestTheThreeMainScenariosComeFirst(t *testing.T) {

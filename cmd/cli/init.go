@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/system/registry"
+	"raftzab/internal/text/escape"
 )
 
 //go:embed start.toml

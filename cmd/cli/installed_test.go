@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // An installed program runs outside the repository, so it must use its built-in scenarios.

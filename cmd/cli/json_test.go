@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/analysis"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
 	"raftzab/results"
 )
 

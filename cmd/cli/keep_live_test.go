@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/stamp"
+	"raftzab/internal/study/stamp"
 )
 
 // The folder has live trials from an earlier release. With --keep-live, only the simulated trials run again,

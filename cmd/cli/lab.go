@@ -18,9 +18,9 @@ import (
 
 	"raftzab/bench/lab"
 	"raftzab/bench/run"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
 	page "raftzab/plots/lab"
 )
 

@@ -19,7 +19,7 @@ import (
 
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // asUserEnv is an environment variable with a user ID. If it is set, a root process switches to that user before

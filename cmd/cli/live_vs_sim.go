@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

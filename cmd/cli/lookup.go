@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/manual"
 	"raftzab/internal/scenario"
-	"raftzab/internal/spelling"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/text/manual"
+	"raftzab/internal/text/spelling"
 )
 
 // A lookup is a command that lists names from the reference, or describes one of them.

@@ -1,5 +1,5 @@
 // Package cli implements the flags and the output of the raftzab command. Each subcommand is in the file of
-// the same name, except keys, columns and faults in lookup.go. Package internal/runner does the work.
+// the same name, except keys, columns and faults in lookup.go. Package internal/study/runner does the work.
 package cli
 
 import (
@@ -11,10 +11,10 @@ import (
 	"syscall"
 
 	texts "raftzab"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/escape"
 
 	"github.com/spf13/cobra"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 
 	"github.com/spf13/cobra"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/pflag"
 
 	texts "raftzab"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
 )
 
 // writeManPages writes one man page for raftzab, and one for each command.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/manual"
-	"raftzab/internal/spelling"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/text/manual"
+	"raftzab/internal/text/spelling"
 )
 
 func manualCommand() *cobra.Command {

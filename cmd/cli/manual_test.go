@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/exit"
-	"raftzab/internal/manual"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/text/manual"
 	"raftzab/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
 	"raftzab/plots/summary"

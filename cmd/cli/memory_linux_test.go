@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"raftzab/bench/baseline/zookeeper"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
 )
 
 // manyClients is a scenario whose clients have more buffer memory than the usual heap limit allows.

@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
 )
 
 func nodeCommand() *cobra.Command {

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 	"raftzab/plots/paper"
 )
 

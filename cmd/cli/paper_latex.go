@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 	"raftzab/plots/paper"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -13,12 +13,13 @@ import (
 
 	texts "raftzab"
 	"raftzab/bench/run"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/store"
+	"raftzab/internal/scenario/outline"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )

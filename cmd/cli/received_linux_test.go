@@ -14,7 +14,7 @@ import (
 	"testing"
 	"unicode"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 	"raftzab/plots/report"
 )
 

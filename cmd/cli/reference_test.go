@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/catalog"
-	"raftzab/internal/exit"
-	"raftzab/internal/glob"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/glob"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/report"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"raftzab/bench/swarm"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // The replay command writes trials and swarm runs in the trace formats of other programs.

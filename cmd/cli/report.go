@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 	"raftzab/plots/report"
 )
 

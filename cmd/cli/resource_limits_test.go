@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) {

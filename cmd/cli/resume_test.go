@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 )
 
 // filesIn returns the files of a folder, except earlier runs and the machine-dependent run.json.

@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/progress"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
-	"raftzab/internal/slurm"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/progress"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/slurm"
+	"raftzab/internal/text/escape"
 
 	"github.com/spf13/cobra"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/internal/analysis"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

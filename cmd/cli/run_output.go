@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/headline"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/headline"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

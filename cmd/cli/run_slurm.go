@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
-	"raftzab/internal/slurm"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/slurm"
 )
 
 // slurmFlags holds the flags of raftzab run for a Slurm cluster.

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 	"raftzab/results"
 )
 

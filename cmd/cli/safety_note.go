@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/analysis"
-	"raftzab/internal/escape"
-	"raftzab/internal/registry"
-	"raftzab/internal/runner"
-	"raftzab/internal/safety"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/registry"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

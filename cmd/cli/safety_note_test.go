@@ -9,9 +9,9 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
-	"raftzab/internal/analysis"
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // docs/figures.md restyles the README's scenario, and puts the figure into a LaTeX document.

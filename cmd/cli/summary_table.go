@@ -11,10 +11,10 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -15,8 +15,8 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
-	"raftzab/internal/analysis"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 

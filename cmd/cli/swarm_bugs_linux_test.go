@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"raftzab/bench/live/lan"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // nodeBugs break the safety of examples/maelstrom/node.py. Each has pairs of a text and its replacement.

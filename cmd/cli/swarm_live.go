@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/nemesis"
-	"raftzab/internal/owned"
-	"raftzab/internal/registry"
-	"raftzab/internal/runner"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/nemesis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/registry"
+	"raftzab/internal/text/escape"
 )
 
 // testPrograms tries to break the programs that a scenario declares, one after the other.

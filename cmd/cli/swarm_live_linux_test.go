@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // logWrites makes a node print the value of each write that it receives.

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"raftzab/bench/run"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // A swarmDocument is the output of swarm --json.

@@ -16,10 +16,10 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/swarm"
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/owned"
-	"raftzab/internal/registry"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/system/registry"
+	"raftzab/internal/text/escape"
 )
 
 // testProtocols runs the simulated swarm for each system.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftzab/bench/swarm"
-	"raftzab/internal/exit"
+	"raftzab/internal/study/exit"
 )
 
 // writeStoryFile records the story of a seed, passes it to the function change, and writes it to a new

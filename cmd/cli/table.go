@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 )
 
 // lineWidth is the maximum number of characters in a line of a run's output.

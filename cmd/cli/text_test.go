@@ -25,7 +25,7 @@ import (
 	goldmarkhtml "github.com/yuin/goldmark/renderer/html"
 	"golang.org/x/text/unicode/norm"
 
-	"raftzab/internal/glob"
+	"raftzab/internal/files/glob"
 	"raftzab/plots/report"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
-	"raftzab/internal/effective"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/effective"
 )
 
 // timeoutWarnFactor is the ratio between the timeouts of two systems that causes a warning. At this ratio or

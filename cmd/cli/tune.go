@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/tune"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/tune"
 )
 
 func tuneCommand() *cobra.Command {

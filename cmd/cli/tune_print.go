@@ -7,8 +7,8 @@ import (
 	"math"
 	"strings"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/tune"
+	"raftzab/internal/study/tune"
+	"raftzab/internal/text/escape"
 )
 
 // printTuning prints the advice with all that it rests on, then what to do, and then the details.

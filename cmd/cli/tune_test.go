@@ -8,8 +8,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"raftzab/internal/exit"
-	"raftzab/internal/tune"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/tune"
 )
 
 func TestTunePrintsLinesAndLeavesAScenario(t *testing.T) {

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
-	"raftzab/internal/store"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/study/store"
 	"raftzab/results"
 )
 

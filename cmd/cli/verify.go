@@ -8,9 +8,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/exit"
-	"raftzab/internal/runner"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/escape"
 
 	"github.com/spf13/cobra"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"runtime"
 
-	"raftzab/internal/stamp"
+	"raftzab/internal/study/stamp"
 
 	"github.com/spf13/cobra"
 

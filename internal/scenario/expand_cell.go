@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

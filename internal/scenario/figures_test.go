@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftzab/internal/scenario/outline"
 )
 
 const styledScenario = `title = "T"

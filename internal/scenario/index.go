@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/headline"
+	"raftzab/internal/scenario/headline"
 	"raftzab/internal/scenario/outline"
 )
 

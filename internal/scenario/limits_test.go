@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/limit"
-	"raftzab/internal/measured"
-	"raftzab/internal/partition"
-	"raftzab/internal/safety"
+	"raftzab/internal/scenario/measured"
+	"raftzab/internal/scenario/partition"
+	"raftzab/internal/trial/limit"
+	"raftzab/internal/trial/safety"
 	"raftzab/plots/figure"
 )
 
@@ -81,7 +81,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	b.WriteString("\n")
 
 	table("Other commands", "")
-	row("shards of `--slurm`", "%v", constantIn(t, "internal/slurm/slurm.go", "MaxShards"))
+	row("shards of `--slurm`", "%v", constantIn(t, "internal/study/slurm/slurm.go", "MaxShards"))
 	row("servers in `raftzab lab`", "%v", constantIn(t, "bench/lab/lab.go", "maxServers"))
 	const story = "bench/swarm/file.go"
 	row("a file of `raftzab swarm`", "%v servers, %v requests, %v keys, %v bytes of payload, %v s", constantIn(t, story, "maxNodes"), constantIn(t, story, "maxRequests"),

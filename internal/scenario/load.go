@@ -12,8 +12,8 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab"
-	"raftzab/internal/glob"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/glob"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario/outline"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/spelling"
+	"raftzab/internal/text/spelling"
 )
 
 // A Problem is one mistake that a user can correct. It has a position and says what to write instead.

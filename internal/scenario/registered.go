@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/registry"
 	"raftzab/results"
 )
 

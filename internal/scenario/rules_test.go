@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/outline"
 	"raftzab/results"
 )
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/BurntSushi/toml"
+
+	"raftzab/internal/scenario/outline"
 )
 
 func TestScanFindsTheLineOfEveryKey(t *testing.T) {

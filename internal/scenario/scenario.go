@@ -8,6 +8,10 @@
 //	decode     decode the tree into the types document and run.Settings
 //	expand     build one tree per cell: the base, then case, sweep value and flags, then overrides for one product
 //	validate   check each cell
+//
+// Its folders have the readers of users' measurements (measured), all partial partitions (partition), and the three main
+// scenarios (headline). The folders outline and stored read a scenario's text and settings without expanding it. Only this
+// package imports the drivers, and none of them imports a study.
 package scenario
 
 import (

@@ -9,9 +9,9 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
-	"raftzab/internal/declared"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/declared"
+	"raftzab/internal/system/registry"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

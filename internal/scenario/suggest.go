@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"raftzab/internal/spelling"
+	"raftzab/internal/text/spelling"
 )
 
 // This file chooses the advice for an unknown key or value.

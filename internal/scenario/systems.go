@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
-	"raftzab/internal/registry"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/registry"
 	"raftzab/results"
 )
 

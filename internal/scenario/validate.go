@@ -11,7 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/workload"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/faultstate"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/tcp"
+	"raftzab/internal/trial/tcp"
 	"raftzab/protocols"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"raftzab/bench/random"
 	"raftzab/bench/run"
-	"raftzab/internal/catalog"
-	"raftzab/internal/effective"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/effective"
 	"raftzab/protocols"
 )
 

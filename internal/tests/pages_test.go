@@ -34,7 +34,7 @@ func findPages(t *testing.T, patterns ...string) (pages []string) {
 
 func TestLinksInPagesAreValid(t *testing.T) {
 	t.Chdir(root)
-	for _, page := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "experiments/*.md", "results/*.md", "results/reference/*.md", "bench/*/*.md") {
+	for _, page := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "experiments/*.md", "results/*.md", "results/reference/*.md") {
 		for _, m := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(string(read(t, page)), ""), -1) {
 			file, part := m[1], strings.TrimPrefix(m[2], "#")
 			if strings.Contains(file, "://") {

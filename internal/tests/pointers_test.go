@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/manual"
+	"raftzab/internal/text/manual"
 )
 
 // The user of an archive or a Debian package has only the program. So a text of the program may name a file of the

@@ -23,40 +23,51 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "docs", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/proctree", "internal/sourcesum", "internal/spelling"},
-	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/manual", "internal/release", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
-	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
-	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
-	{"results", "internal/declared"},
-	{"internal/registry", "internal/disturbance"},
-	{"internal/analysis", "internal/stamp"},
+	{"internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
+	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
+		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling"},
+	{"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
+		"internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
+	{"internal/system/catalog", "internal/trial/faultstate", "internal/system/zkmodel", "internal/trial/tcp"},
+	{"results", "internal/system/declared"},
+	{"internal/scenario/outline", "internal/system/registry", "internal/trial/disturbance"},
+	{"internal/study/analysis", "internal/study/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
-	{"plots/figure", "plots/summary", "internal/clientconn", "internal/safety", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
-	{"internal/store", "internal/evidence", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
-	{"plots/marks", "internal/adapter", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
+	{"plots/figure", "plots/summary", "internal/trial/clientconn", "internal/trial/safety", "bench/node", "bench/workload", "bench/live/lan",
+		"bench/live/wal", "bench/live/wire"},
+	{"internal/study/store", "internal/trial/evidence", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host",
+		"bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
+	{"plots/marks", "internal/system/adapter", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode",
+		"bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
-	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/lab", "bench/lab/wasm"},
-	{"internal/runner", "plots/paper"},
-	{"internal/slurm", "internal/nemesis", "internal/tune"},
+	{"internal/study/exit", "internal/study/progress", "plots/report", "plots/lab", "bench/lab/wasm"},
+	{"internal/study/runner", "plots/paper"},
+	{"internal/study/slurm", "internal/study/nemesis", "internal/study/tune"},
 	{"experiments", "systems", "cmd/cli"},
-	{"cmd/raftzab", "internal/agreement"},
+	{"cmd/raftzab", "internal/tools/agreement"},
 }
 
 // allowedImports restricts some packages further. Such a package may import only the listed packages of this
 // module.
 var allowedImports = map[string][]string{
-	"protocols":       {},
-	"raft":            {"protocols"},
-	"zab":             {"protocols"},
-	"plots":           {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/analysis", "internal/catalog", "internal/escape", "internal/owned", "internal/store", "internal/typeset"},
-	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
-	"plots/figure":    {"internal/analysis", "internal/effective", "internal/spelling", "internal/catalog", "internal/partition", "results", "bench/metric", "bench/verdict"},
+	"protocols": {},
+	"raft":      {"protocols"},
+	"zab":       {"protocols"},
+	"plots":     {".", "results", "bench/metric", "plots/marks"},
+	"plots/marks": {"internal/scenario/stored", "results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary",
+		"internal/study/analysis", "internal/system/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
+		"internal/text/typeset"},
+	"plots/summary": {"results", "bench/metric", "internal/study/analysis"},
+	"plots/figure": {"internal/scenario/stored", "internal/scenario/outline", "internal/study/analysis", "internal/system/effective",
+		"internal/text/spelling", "internal/system/catalog", "internal/scenario/partition", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/escape", "internal/headline", "internal/owned", "internal/store", "internal/typeset"},
+	"plots/paper": {"internal/scenario/stored", ".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric",
+		"internal/study/analysis", "internal/system/catalog", "internal/text/escape", "internal/scenario/headline", "internal/files/owned",
+		"internal/study/store", "internal/text/typeset"},
 }
 
 // forbiddenImports lists the packages that a package must not import. Code that drives a replica must use the
@@ -121,6 +132,7 @@ func TestImportViolationIsDetected(t *testing.T) {
 		{"bench", "bench/sim", "imports bench/sim"},
 		{"bench/run", "bench/swarm", "imports bench/swarm"},
 		{"bench/other", "bench", "stands on no floor"},
+		{"internal/trial/safety", "internal/study/analysis", "against the comment"},
 		{"raft", "bench/random", "imports bench/random"},
 		{"plots", "bench/run", "imports bench/run"},
 		{"bench/protocoltest", "zab", "imports zab"},
@@ -128,6 +140,26 @@ func TestImportViolationIsDetected(t *testing.T) {
 		got := importViolations(map[string][]string{c.from: {c.to}})
 		if len(got) != 1 || !strings.Contains(got[0], c.want) {
 			t.Errorf("%s -> %s: got %q, want one that says %q", c.from, c.to, got, c.want)
+		}
+	}
+}
+
+// crossesGroups reports whether an import breaks the rule in the package comment of a folder of internal.
+func crossesGroups(from, to string) bool {
+	in := func(pkg string, groups ...string) bool {
+		return slices.ContainsFunc(groups, func(g string) bool { return strings.HasPrefix(pkg+"/", "internal/"+g+"/") })
+	}
+	return in(from, "files") || in(from, "text") && strings.HasPrefix(to, "internal/") && !in(to, "text") ||
+		in(from, "system", "trial") && to == "internal/scenario" || in(from, "system", "trial", "scenario") && in(to, "study")
+}
+
+// Report.Replay simulates, and programs can call it. All other code of plots works from result files.
+func TestOnlyOneFileOfPlotsImportsTheDrivers(t *testing.T) {
+	t.Chdir(root)
+	drivers := regexp.MustCompile(`"raftzab/(bench/run|internal/scenario)"`)
+	for _, name := range goFiles(t) {
+		if strings.HasPrefix(name, "plots/") && !strings.HasSuffix(name, "_test.go") && drivers.Match(read(t, name)) != (name == "plots/report/elections.go") {
+			t.Error(name)
 		}
 	}
 }
@@ -156,6 +188,8 @@ func importViolations(imports map[string][]string) (wrong []string) {
 			switch {
 			case floor[to] >= here:
 				wrong = append(wrong, fmt.Sprintf("%s (floor %d) imports %s (floor %d)", from, here, to, floor[to]))
+			case crossesGroups(from, to):
+				wrong = append(wrong, fmt.Sprintf("%s imports %s, against the comment of its folder", from, to))
 			case narrow && !slices.Contains(allowed, to):
 				wrong = append(wrong, fmt.Sprintf("%s imports %s; of ours it imports %q only", from, to, allowed))
 			case slices.Contains(forbiddenImports[from], to):
@@ -221,7 +255,7 @@ func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
 	t.Chdir(root)
 	for _, name := range goFiles(t) {
 		if !strings.HasSuffix(name, "_test.go") && bytes.Contains(read(t, name), []byte("filepath.Glob(")) {
-			t.Errorf("%s calls filepath.Glob; use internal/glob", name)
+			t.Errorf("%s calls filepath.Glob; use internal/files/glob", name)
 		}
 	}
 }

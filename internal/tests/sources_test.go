@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

@@ -16,8 +16,8 @@ import (
 	"raftzab/bench/random"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/partition"
+	"raftzab/internal/scenario/partition"
 	"raftzab/internal/scenario/stored"
 )
 

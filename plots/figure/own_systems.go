@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/catalog"
-	"raftzab/internal/effective"
 	"raftzab/internal/scenario/stored"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/effective"
 	"raftzab/results"
 )
 

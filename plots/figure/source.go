@@ -10,8 +10,8 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/image/colornames"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/spelling"
+	"raftzab/internal/text/spelling"
 )
 
 // These are the limits of the style keys.

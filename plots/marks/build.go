@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 )
 

@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
-	"raftzab/internal/escape"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 )
 

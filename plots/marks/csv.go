@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/escape"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 )
 

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/typeset"
 )
 
 const footerLine = 9

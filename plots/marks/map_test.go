@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/partition"
+	"raftzab/internal/scenario/partition"
 	"raftzab/plots/figure"
 )
 

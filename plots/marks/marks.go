@@ -16,10 +16,10 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/owned"
-	"raftzab/internal/store"
-	"raftzab/internal/typeset"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/text/typeset"
 	"raftzab/plots/figure"
 	"raftzab/plots/summary"
 	"raftzab/results"

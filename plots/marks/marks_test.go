@@ -37,7 +37,8 @@ func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 		point := figure.Point{Values: []verdict.Value{v}}
 		p := newChart(&figure.Figure{Mark: mark}, []figure.Panel{{Series: []figure.Series{{System: "raft", Mode: "sim", Points: []figure.Point{point}}}}})
 		var c caption
-		c.addStatistics(p)
+		counted := tallyOf(p, mark == figure.Phases)
+		c.addStatistics(p, counted, wording{statistics: counted.plain()})
 		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
 			if !strings.Contains(c.String(), want) {
 				t.Errorf("%s: %q is not in %s", mark, want, c.String())

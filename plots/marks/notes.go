@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"raftzab/internal/escape"
 	"raftzab/internal/scenario/stored"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

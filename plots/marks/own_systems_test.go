@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

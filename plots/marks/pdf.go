@@ -13,7 +13,7 @@ import (
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
 
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/typeset"
 )
 
 // A pdfCanvas writes a PDF of one page, and embeds the used part of the main font. It replaces package vgpdf,

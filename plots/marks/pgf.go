@@ -11,8 +11,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgtex"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/text/typeset"
 )
 
 // A pgfCanvas writes PGF, a graphics format for LaTeX. LaTeX typesets the text of the figure in the fonts of

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/vgimg"
 
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/typeset"
 )
 
 // A pngCanvas writes a PNG with the glyphs of package typeset.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/catalog"
-	"raftzab/internal/typeset"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/typeset"
 
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"

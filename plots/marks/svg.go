@@ -14,7 +14,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/typeset"
 )
 
 // An svgCanvas writes SVG that needs no font. It draws characters as outlines, and defines each outline once.

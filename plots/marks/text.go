@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/typeset"
 )
 
 // textHandler measures and draws all text in figures, with the fonts of package typeset.

@@ -12,8 +12,8 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 )
 

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 )
 
 // A TradeOff is the figure of raftzab tune: failover time against unnecessary elections.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

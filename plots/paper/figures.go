@@ -12,9 +12,9 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/owned"
-	"raftzab/internal/store"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
 	"raftzab/plots"
 	"raftzab/plots/figure"
 	"raftzab/plots/marks"

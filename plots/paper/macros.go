@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/escape"
+	"raftzab/internal/text/escape"
 	"raftzab/results"
 )
 

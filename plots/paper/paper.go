@@ -14,8 +14,8 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/escape"
-	"raftzab/internal/typeset"
+	"raftzab/internal/text/escape"
+	"raftzab/internal/text/typeset"
 	"raftzab/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/glob"
+	"raftzab/internal/files/glob"
 	"raftzab/plots"
 	"raftzab/plots/summary"
 	"raftzab/results"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab"
-	"raftzab/internal/headline"
+	"raftzab/internal/scenario/headline"
 	"raftzab/results"
 )
 

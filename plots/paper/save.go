@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/owned"
+	"raftzab/internal/files/owned"
 )
 
 const bibliography = "references.bib"

@@ -1,7 +1,6 @@
 package paper
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,8 +11,9 @@ import (
 	"sync"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
+	"raftzab/internal/scenario/stored"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/outline"
 	"raftzab/results"
 )
 

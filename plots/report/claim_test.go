@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/outline"
 	"raftzab/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"raftzab"
-	"raftzab/internal/escape"
-	"raftzab/internal/store"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftzab"
-	"raftzab/internal/headline"
-	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/headline"
+	"raftzab/internal/scenario/outline"
 )
 
 // A question is one of the three main questions at the top of the page.

@@ -17,11 +17,11 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab"
-	"raftzab/internal/escape"
-	"raftzab/internal/glob"
-	"raftzab/internal/owned"
-	"raftzab/internal/scenario"
-	"raftzab/internal/store"
+	"raftzab/internal/files/glob"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/scenario/outline"
+	"raftzab/internal/study/store"
+	"raftzab/internal/text/escape"
 	"raftzab/results"
 )
 

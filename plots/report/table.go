@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -10,9 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
-	"raftzab/internal/escape"
+	"raftzab/internal/scenario/stored"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/analysis"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

@@ -20,7 +20,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 	"raftzab/protocols"
 )
 

@@ -13,8 +13,8 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
-	"raftzab/internal/clientconn"
-	"raftzab/internal/tcp"
+	"raftzab/internal/trial/clientconn"
+	"raftzab/internal/trial/tcp"
 	"raftzab/protocols"
 )
 
@@ -33,7 +33,7 @@ type Cluster struct {
 	mu            sync.Mutex // guards the fields below and all node and incarnation values
 	net           *tcp.Net[arrival]
 	clientStreams map[clientConn]*connection
-	links         []link
+	cuts          map[[2]NodeID]bool // by sender and receiver
 	listen        protocols.EventSet
 	notifications []notification
 	wakeup        chan struct{} // wakes the goroutine of Run
@@ -105,7 +105,7 @@ func Trial(cfg Config, run func(bench.System) error) error {
 func newCluster(cfg Config) *Cluster {
 	n := cfg.Voters
 	c := &Cluster{cfg: cfg, start: time.Now(), net: tcp.New[arrival](cfg.Network), clientStreams: map[clientConn]*connection{}, conns: map[clientConn]uint32{},
-		nodes: make([]*node, n+1), links: make([]link, (n+1)*(n+1)), wakeup: make(chan struct{}, 1)}
+		nodes: make([]*node, n+1), cuts: map[[2]NodeID]bool{}, wakeup: make(chan struct{}, 1)}
 	c.net.Deliver = func(arrive arrival, at Time) { arrive(at) }
 	c.net.Reset(cfg.Seed, cfg.Trial)
 	c.clients = clientconn.New(&c.cfg.Network, func(at Time, r bench.Reply) {
@@ -114,10 +114,6 @@ func newCluster(cfg Config) *Cluster {
 	for id := NodeID(1); int(id) <= n; id++ {
 		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
 		c.nodes[id].bootstrap()
-		for to := NodeID(1); int(to) <= n; to++ {
-			l := c.link(id, to)
-			l.from, l.to = id, to
-		}
 	}
 	return c
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/catalog"
+	"raftzab/internal/system/catalog"
 )
 
 // Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not
@@ -53,7 +53,7 @@ func (c *Cluster) Inject(f fault.Fault) error {
 	defer c.mu.Unlock()
 	switch f.Kind {
 	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal:
-		f.SetCuts(c.cfg.Voters, func(a, b NodeID, cut bool) { c.link(a, b).cut = cut })
+		f.SetCuts(c.cfg.Voters, func(a, b NodeID, cut bool) { c.cuts[[2]NodeID{a, b}] = cut })
 	case fault.Link:
 		f.EachLink(func(a, b NodeID) {
 			wire := c.net.Link(a, b)
@@ -94,34 +94,19 @@ func (c *Cluster) transfer(to NodeID) {
 	}
 }
 
-// A link is the one-way connection from one node to another. The link is down while it is cut or while either
-// node is powered off.
-type link struct {
-	from, to NodeID
-	cut      bool
-}
-
-// updateLinks applies the cuts and power states to the network.
+// updateLinks takes each link down that is cut, or that has a node without power.
 func (c *Cluster) updateLinks() {
-	c.forAllLinks(func(l *link) {
-		c.net.Link(l.from, l.to).Cut = l.cut || c.nodes[l.from].poweredOff || c.nodes[l.to].poweredOff
-	})
+	for _, a := range c.nodes[1:] {
+		for _, b := range c.nodes[1:] {
+			if a != b {
+				c.net.Link(a.id, b.id).Cut = c.cuts[[2]NodeID{a.id, b.id}] || a.poweredOff || b.poweredOff
+			}
+		}
+	}
 }
 
 // setPower turns the node's machine on or off. The other nodes keep retransmitting to a machine that is off.
 func (n *node) setPower(on bool) {
 	n.poweredOff = !on
 	n.c.updateLinks()
-}
-
-func (c *Cluster) link(from, to NodeID) *link { return &c.links[int(from)*(c.cfg.Voters+1)+int(to)] }
-
-func (c *Cluster) forAllLinks(do func(*link)) {
-	for _, a := range c.nodes[1:] {
-		for _, b := range c.nodes[1:] {
-			if a != b {
-				do(c.link(a.id, b.id))
-			}
-		}
-	}
 }

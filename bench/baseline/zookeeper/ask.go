@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 	"raftzab/protocols"
 )
 

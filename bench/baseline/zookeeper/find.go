@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"raftzab/bench/live/lan"
-	"raftzab/internal/glob"
+	"raftzab/internal/files/glob"
 )
 
 // aptCommand installs Java and ZooKeeper. The packages of Debian 11 and Ubuntu 22.04 are too old (3.4.13).

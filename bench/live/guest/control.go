@@ -16,7 +16,7 @@ import (
 
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/wire"
-	"raftzab/internal/effective"
+	"raftzab/internal/system/effective"
 	"raftzab/protocols"
 )
 

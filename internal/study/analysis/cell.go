@@ -1,0 +1,177 @@
+// Package analysis turns the rows of trials into samples, and compares samples.
+//
+// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Two
+// rules apply:
+//
+//  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
+//     from the row with probes. Every other column comes from the row without them. See Cell.Select.
+//  2. A value that a censored trial did not reach counts as larger than all others. See Value.
+package analysis
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"raftzab/bench/metric"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/results"
+)
+
+// An ID identifies a cell within a scenario.
+type ID struct {
+	Mode, Case, System string
+	Swept              []results.Setting
+}
+
+// Key returns the ID in a form that can index a map.
+func (id ID) Key() string {
+	return fmt.Sprint(id.Mode, "\x00", id.Case, "\x00", id.System, "\x00", id.Swept)
+}
+
+// A Cell collects the rows of one cell.
+type Cell struct {
+	ID
+	Rows      []*results.Trial // rows of all trials that did not fail
+	Units     metric.Units     // independent units that the bootstrap resamples
+	Failed    int              // number of failed trials
+	Disturbed int              // number of live trials that other work on the machine disturbed
+
+	probed, unprobed bool // whether the cell has rows with and without probing clients
+}
+
+// Add adds a row. The cell keeps the pointer.
+func (c *Cell) Add(row *results.Trial) {
+	if row.Outcome == results.Failed {
+		c.Failed++
+		return
+	}
+	c.Rows = append(c.Rows, row)
+	c.Units.Add(row.Trial, float64(row.Boot))
+	c.probed, c.unprobed = c.probed || row.Probed, c.unprobed || !row.Probed
+}
+
+// Select returns one row for each trial. A trial that ran twice has one row with probing clients and one
+// without. The argument probed chooses between these two rows.
+func (c *Cell) Select(probed bool) (rows []*results.Trial) {
+	if !c.probed || !c.unprobed {
+		return c.Rows
+	}
+	for _, row := range c.Rows {
+		if row.Probed == probed {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// Value returns the value of a numeric column in a row. It returns +Inf if the trial was censored before
+// the value was complete, and NaN if the trial does not measure it.
+func Value(row *results.Trial, column *results.Column) float64 {
+	x := float64(row.Value(column.Name).(results.Number))
+	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
+		return x
+	}
+	if row.Declared == 1 && !results.SeenFromOutside(column.Name) {
+		return x
+	}
+	if column.Lasting || math.IsNaN(float64(row.ElectMS)) {
+		return math.Inf(1)
+	}
+	return x // the election ended, so NaN means that the system lacks this column
+}
+
+// Sample returns the values of a numeric column, one for each trial that measures it.
+func (c *Cell) Sample(column string) metric.Paired { return c.sample(column, false) }
+
+// ProbedSample is like Sample, but prefers the rows with probing clients for every column. Use it for
+// comparisons with live trials, because live trials always have probing clients.
+func (c *Cell) ProbedSample(column string) metric.Paired { return c.sample(column, true) }
+
+func (c *Cell) sample(name string, probed bool) metric.Paired {
+	column := results.ColumnOf(name)
+	var values []float64
+	var trials []int
+	for _, row := range c.Select(probed || column.Probes) {
+		if x := Value(row, &column); !math.IsNaN(x) {
+			values, trials = append(values, x), append(trials, row.Trial)
+		}
+	}
+	return metric.NewPaired(values, c.Units.Of(trials))
+}
+
+// Count returns the number of trials in which at least one row satisfies the function match.
+func (c *Cell) Count(match func(*results.Trial) bool) int {
+	trials := map[int]bool{}
+	for _, row := range c.Rows {
+		if match(row) {
+			trials[row.Trial] = true
+		}
+	}
+	return len(trials)
+}
+
+// CountDisturbed applies the rule for disturbed trials to the rows of a live cell. So it also finds the trials that an
+// earlier version has accepted.
+func (c *Cell) CountDisturbed(rule disturbance.Rule) {
+	c.Disturbed = max(c.Disturbed, c.Count(func(row *results.Trial) bool { return rule.Reason(row) != "" }))
+}
+
+// Cells groups the rows of results by cell. It returns one Cell for each cell of the manifest, in the
+// manifest's order.
+func Cells(d *results.Data) []*Cell {
+	var cells []*Cell
+	for _, c := range d.Manifest.Cells {
+		cells = append(cells, &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}})
+	}
+	known := byKey(cells)
+	var cell *Cell
+	for i := range d.Trials {
+		row := &d.Trials[i]
+		if id := (ID{row.Mode, row.Case, row.System, row.Swept}); cell == nil || !cell.is(id) { // the rows of a cell are adjacent
+			cell = known[id.Key()]
+		}
+		if cell != nil {
+			cell.Add(row)
+		}
+	}
+	for _, c := range d.Run.Cells {
+		if cell := known[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
+			cell.Disturbed = c.Live.Kept // the caller may not have read the rows
+		}
+	}
+	for i, c := range cells {
+		if c.Mode == "live" {
+			c.CountDisturbed(disturbance.RuleOf(&d.Manifest.Cells[i]))
+		}
+	}
+	return cells
+}
+
+// byKey returns the cells by the key of their ID.
+func byKey(cells []*Cell) map[string]*Cell {
+	m := make(map[string]*Cell, len(cells))
+	for _, c := range cells {
+		m[c.Key()] = c
+	}
+	return m
+}
+
+func (id ID) is(o ID) bool {
+	return id.Mode == o.Mode && id.Case == o.Case && id.System == o.System && slices.Equal(id.Swept, o.Swept)
+}
+
+// String names the cell for readers, as in "raft sim crash cluster.voters=5".
+func (id ID) String() string {
+	words := []string{id.System, id.Mode}
+	if id.Case != "" {
+		words = append(words, id.Case)
+	}
+	for _, s := range id.Swept {
+		if s.Value != "" {
+			words = append(words, s.Key+"="+s.Value)
+		}
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,11 @@
+// Package study groups the code that runs many trials, and keeps their results. Its packages may import all of internal
+// except tools.
+//
+//	runner          a scenario into a folder: the plan of each cell, journal, shards, merge, verify and confirm
+//	store           replacing results, and keeping the earlier ones
+//	analysis        from rows to samples, for verdicts, figures and the terminal
+//	progress, exit  the remaining time; exit codes
+//	stamp           the commit and checksum of the running program
+//	slurm           the command run --slurm
+//	tune, nemesis   the commands tune and swarm FILE
+package study

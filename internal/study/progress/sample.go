@@ -1,0 +1,104 @@
+package progress
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/internal/trial/limit"
+)
+
+// minSample is the shortest time for which a cell is simulated. Shorter samples mostly measure the start of a
+// worker.
+const minSample = 15 * time.Millisecond
+
+// Sample predicts the processor time of one trial of each simulated cell, and takes about as long as the budget.
+// It simulates as many cells as the budget allows. Each other cell gets the pace of the sampled cells of its system.
+//
+// The result risky lists the cells whose trials may pass a limit on work or memory. The error is non-nil if a
+// trial has passed such a limit, or if ctx has ended.
+func Sample(ctx context.Context, cells []*run.Cell, budget time.Duration) (perTrial map[*run.Cell]time.Duration, risky []*run.Cell, err error) {
+	perTrial = map[*run.Cell]time.Duration{}
+	times, sizes := map[string]float64{}, map[string]float64{} // sums over the sampled cells of each system; "" has all
+	end := time.Now().Add(budget)
+	for i, cell := range sampleOrder(cells) {
+		left := time.Until(end)
+		if i > 0 && left < minSample {
+			break
+		}
+		each, nearsLimit, err := sampleCell(ctx, cell, max(minSample, left/time.Duration(len(cells)-i)))
+		if err != nil {
+			return nil, nil, err
+		}
+		if nearsLimit {
+			risky = append(risky, cell)
+		}
+		perTrial[cell] = each
+		for _, system := range []string{cell.System, ""} {
+			times[system] += float64(each)
+			sizes[system] += sizeOf(cell)
+		}
+	}
+	for _, cell := range cells {
+		system := cell.System
+		if sizes[system] == 0 {
+			system = ""
+		}
+		if _, sampled := perTrial[cell]; !sampled {
+			perTrial[cell] = time.Duration(sizeOf(cell) * times[system] / sizes[system])
+		}
+	}
+	return perTrial, risky, nil
+}
+
+// sampleOrder returns the cells in a fixed, shuffled order in which the systems alternate. So the first cells
+// represent all cells.
+func sampleOrder(cells []*run.Cell) []*run.Cell {
+	order := slices.Clone(cells)
+	rand.New(rand.NewPCG(1, 1)).Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
+	turn, seen := map[*run.Cell]int{}, map[string]int{}
+	for _, cell := range order {
+		turn[cell] = seen[cell.System]
+		seen[cell.System]++
+	}
+	slices.SortStableFunc(order, func(a, b *run.Cell) int { return turn[a] - turn[b] })
+	return order
+}
+
+// sizeOf returns a number that is roughly proportional to the events of a trial.
+func sizeOf(cell *run.Cell) float64 {
+	const idleRate = 20 // heartbeats cost about as much as this many operations per second
+	s := &cell.Settings
+	length := time.Duration(s.Warmup+s.Observe) + time.Second
+	return float64(max(1, s.Cluster.Voters+s.Cluster.Observers)) * length.Seconds() * (idleRate + s.Workload.Rate)
+}
+
+// sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial.
+func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (each time.Duration, nearsLimit bool, err error) {
+	ctx, stop := context.WithTimeout(parent, budget)
+	defer stop()
+	ctx, reached := limit.WithProgress(ctx)
+	few := *cell
+	few.Trials = max(1, cell.Trials/10)
+	start := time.Now()
+	_, err = run.Run(ctx, &few, run.Options{Jobs: 1})
+	took := time.Since(start)
+	switch {
+	case parent.Err() != nil:
+		return 0, false, run.ErrInterrupted
+	case errors.Is(err, limit.ErrWork), errors.Is(err, limit.ErrMemory):
+		return 0, false, err
+	case !errors.Is(err, run.ErrInterrupted): // the real run reports other errors
+		return took / time.Duration(few.Trials), false, nil
+	}
+	trials := (float64(reached.Begun-1) + reached.Share) / float64(len(cell.Passes()))
+	if trials <= 0 { // only a lower bound is known
+		trials = 1
+	}
+	s := &cell.Settings
+	unknownMemory := s.Probe.Interval > 0 || s.Workload.Clients > 0 && s.Workload.Rate == 0 // otherwise it follows from the settings
+	return time.Duration(float64(took) / trials), reached.NearsWorkLimit() || unknownMemory && reached.NearsMemoryLimit(), nil
+}

@@ -1,0 +1,92 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/outline"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/store"
+	"raftzab/internal/trial/limit"
+	"raftzab/plots/marks"
+	"raftzab/results"
+)
+
+// commit writes the manifest, the summary and the figures, and then replaces the old results in the folder.
+// It returns the folder that holds the new results.
+func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err error) {
+	if err := sr.folder.Place(sr.manifest, sr.runInfo); err != nil {
+		sr.folder.Abandon()
+		return "", false, writeFailure(err)
+	}
+	written, drawErr := sr.draw(dest.Staged())
+	if drawErr != nil {
+		drawErr = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", sr.s.Name, drawErr)
+	}
+	if err := errors.Join(sr.keepConfirmation(dest), sr.folder.Close()); err != nil {
+		return "", false, errors.Join(drawErr, writeFailure(err))
+	}
+	nothingRan := len(sr.runInfo.Cells) == 0 && store.Finished(dest.Dir)
+	complete := drawErr == nil && sr.trialErr == nil && !sr.unresumable && !nothingRan
+	dir, err = dest.Commit(complete)
+	if err != nil {
+		return "", false, errors.Join(drawErr, writeFailure(err))
+	}
+	sr.written[sr.s.Name] = dir
+	if dir != dest.Dir {
+		fmt.Fprintf(sr.Log, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", sr.s.Name, dest.Dir, dir)
+	}
+	return dir, len(written) > 1, drawErr // the first file is the summary
+}
+
+// draw writes the summary and the figures of the results in dir, if all rows fit into memory.
+func (sr *scenarioRun) draw(dir string) (written []string, err error) {
+	if limit.CheckMemory(sr.rowBytes) != nil {
+		return nil, fmt.Errorf("%w: there is no room for %s of rows in one piece; %s", limit.ErrMemory, limit.FormatBytes(sr.rowBytes), fewerRows)
+	}
+	return marks.Draw(marks.Request{Dir: dir, Scenario: sr.s.Text, Beside: sr.scenarioFS, Warn: sr.warnAbout(sr.s)})
+}
+
+// writeFailure wraps an error from writing results with advice on how to continue.
+func writeFailure(err error) error {
+	return exit.Errorf(exit.Environment, "%w\nthe run has stopped, and finished trials are kept: make room on the disk or correct the error, then run the same command again", err)
+}
+
+// refreshOutputs brings the figures and texts of finished results up to date with their scenario.
+func (j *job) refreshOutputs(s *scenario.Scenario) error {
+	dir := j.dirOf(s)
+	j.written[s.Name] = dir
+	if r := drawRequest(s, dir); !r.Drawn() {
+		r.Warn = j.warnAbout(s)
+		switch _, err := Draw(context.WithoutCancel(j.ctx), r); { // a library must not leave a drawing running
+		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // the folder has only a journal
+			return nil
+		case err != nil:
+			return exit.Errorf(exit.Environment, "%s: the figures have changed, but cannot be drawn: %w", s.Name, err)
+		}
+		fmt.Fprintf(j.Log, "%s: the figures have changed and were drawn again\n", s.Name)
+	}
+	if err := updateTexts(dir, s.Text); err != nil {
+		return exit.Errorf(exit.Environment, "%s: the texts have changed, but cannot be written: %w", s.Name, err)
+	}
+	return nil
+}
+
+// updateTexts writes the current text of a scenario into the stored results. After kill -9 the folder may
+// have only a journal. The function then does nothing.
+func updateTexts(dir string, text []byte) error {
+	d, err := results.Describe(dir)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && d.Manifest.Text == string(text) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := outline.Reword(d, text); err != nil {
+		return err
+	}
+	return d.Rewrite(dir)
+}

@@ -1,0 +1,129 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"reflect"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/progress"
+	"raftzab/internal/trial/limit"
+)
+
+// The longest times for which trials are simulated only to estimate the time of a run.
+const (
+	sampleScenario = 600 * time.Millisecond // for one scenario
+	sampleJob      = 5 * time.Second        // for all scenarios of a run
+)
+
+// Estimate returns the expected time of each cell of a scenario. It takes less than a second,
+// unless a trial seems to pass a limit on work or memory. It then continues that trial, and returns its error.
+func Estimate(ctx context.Context, s *scenario.Scenario) (map[*run.Cell]time.Duration, error) {
+	j := newJob(ctx, Config{})
+	times, risky, err := j.expectedTimes(s, OwnResults, sampleScenario, func(*run.Cell) bool { return true })
+	if len(risky) > 0 {
+		cell := *risky[0]
+		cell.Trials = 1
+		if _, err := run.EstimateContext(ctx, &cell); errors.Is(err, limit.ErrWork) || errors.Is(err, limit.ErrMemory) || ctx.Err() != nil {
+			return nil, err
+		}
+	}
+	return times, err
+}
+
+func canRun(cell *run.Cell) bool { return unavailableReason(cell) == "" }
+
+// startProgress creates the progress display for the selected cells. It prefers the earlier results in the folder
+// out for its estimate.
+func (j *job) startProgress(out string, scenarios []*scenario.Scenario, selected func(*run.Cell) bool) {
+	j.progress = progress.New(j.Log)
+	budget := min(sampleScenario, sampleJob/time.Duration(len(scenarios)))
+	for _, s := range scenarios {
+		times, _, _ := j.expectedTimes(s, out, budget, selected) // the run itself reports errors
+		j.progress.Add(times, OutputTime(s))
+	}
+}
+
+// expectedTimes returns the expected time of each selected cell. It scales the time of an earlier run with the same
+// settings, if there is one. Otherwise it samples a simulated cell, and computes the time of a live cell from its
+// settings. See progress.Sample for the other results.
+func (j *job) expectedTimes(s *scenario.Scenario, out string, budget time.Duration, selected func(*run.Cell) bool) (
+	times map[*run.Cell]time.Duration, risky []*run.Cell, err error) {
+	var earlier []*storedResults
+	for _, dir := range []string{out, OwnResults, ReferenceResults} {
+		if old := readStored(filepath.Join(dir, s.Name)); old != nil {
+			earlier = append(earlier, old)
+		}
+	}
+	times = map[*run.Cell]time.Duration{}
+	var unknown []*run.Cell
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		if !selected(cell) {
+			continue
+		}
+		switch d, known := j.timeFrom(earlier, cell); {
+		case known:
+			times[cell] = d
+		case cell.Mode == run.Live:
+			times[cell] = liveTime(cell, j.trialsOf(cell))
+		default:
+			unknown = append(unknown, cell)
+		}
+	}
+	perTrial, risky, err := progress.Sample(j.ctx, unknown, budget)
+	for cell, each := range perTrial {
+		times[cell] = each * j.waves(cell)
+	}
+	return times, risky, err
+}
+
+// timeFrom derives the time of a cell from the first earlier run that has the cell with the same settings.
+func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell) (d time.Duration, known bool) {
+	for _, old := range earlier {
+		ran, was := old.cellRuns[keyOf(cell)], old.cells()[keyOf(cell)]
+		if ran == nil || was == nil || ran.Rows < len(was.Passes()) || !reflect.DeepEqual(jsonTree(was.Settings), jsonTree(cell.Settings)) {
+			continue
+		}
+		trials, took := ran.Rows/len(was.Passes()), ran.Seconds*float64(time.Second)
+		if cell.Mode == run.Live {
+			return time.Duration(took * float64(liveTime(cell, j.trialsOf(cell))) / float64(max(1, liveTime(was, trials)))), true
+		}
+		return time.Duration(took) / waves(trials, old.Run.Machine.Cores) * j.waves(cell), true
+	}
+	return 0, false
+}
+
+// trialsOf returns the number of a cell's trials in the shard of the job.
+func (j *job) trialsOf(cell *run.Cell) int { return (&run.Options{Shard: j.shard}).Trials(cell) }
+
+// waves returns how many simulated trials of a cell each core runs.
+func (j *job) waves(cell *run.Cell) time.Duration {
+	return waves(j.trialsOf(cell), min(cmp.Or(j.Jobs, run.Jobs()), run.Jobs()))
+}
+
+func waves(trials, cores int) time.Duration {
+	cores = max(1, cores)
+	return time.Duration((trials + cores - 1) / cores)
+}
+
+// liveTime returns the time that the settings of a live cell imply for a number of trials.
+func liveTime(cell *run.Cell, trials int) time.Duration {
+	part := *cell
+	part.Trials, part.Boots = trials, min(trials, cell.Boots)
+	return run.Estimate(&part)
+}
+
+// OutputTime returns roughly how long the verdicts, the summary and the figures of a scenario take.
+func OutputTime(s *scenario.Scenario) time.Duration {
+	const perFigure, perRow = 250 * time.Millisecond, 60 * time.Microsecond // measured on two cores
+	rows := 0
+	for i := range s.Cells {
+		rows += s.Cells[i].Trials * len(s.Cells[i].Passes())
+	}
+	return time.Duration(len(s.Figures()))*perFigure + time.Duration(rows)*perRow
+}

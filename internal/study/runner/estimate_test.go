@@ -1,0 +1,77 @@
+package runner
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/headline"
+)
+
+var referenceDir = filepath.Join("..", "..", "..", ReferenceResults)
+
+func loadLive(t *testing.T, name string, o scenario.Options) *scenario.Scenario {
+	t.Helper()
+	o.Mode = string(run.Live)
+	all, err := scenario.Load([]string{name}, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all[0]
+}
+
+// expectedTotal returns the expected time of a scenario, given the earlier results in the folder out.
+func expectedTotal(t *testing.T, s *scenario.Scenario, out string) (total time.Duration) {
+	t.Helper()
+	times, _, err := newJob(t.Context(), Config{}).expectedTimes(s, out, 0, func(*run.Cell) bool { return true })
+	if err != nil {
+		t.Fatal(err)
+	}
+	for d := range maps.Values(times) {
+		total += d
+	}
+	return total
+}
+
+func TestSettingsPredictTheStoredTimeOfLiveTrialsWithinAQuarter(t *testing.T) {
+	for _, name := range headline.Scenarios {
+		s, took := loadLive(t, name, scenario.Options{}), 0.0
+		for _, c := range readStored(filepath.Join(referenceDir, name)).Run.Cells {
+			if c.Mode == string(run.Live) {
+				took += c.Seconds
+			}
+		}
+		if got := expectedTotal(t, s, t.TempDir()).Seconds(); got < 0.75*took || got > 1.25*took {
+			t.Errorf("%s: expected %.0f s, took %.0f s", name, got, took)
+		}
+	}
+}
+
+func TestEarlierTimesAreScaledAndNeedTheSameSettings(t *testing.T) {
+	total := func(o scenario.Options) float64 {
+		return expectedTotal(t, loadLive(t, "stale-reads", o), referenceDir).Seconds()
+	}
+	full := total(scenario.Options{}) // 10 trials and 6 boots, each with a further trial
+	if part := total(scenario.Options{Trials: 3}) / full; part < 1.0/6 || part > 4.0/16 {
+		t.Errorf("3 trials on one boot take %.2f of the time", part)
+	}
+	if factor := total(scenario.Options{Set: []string{"observe=12s"}}) / full; factor < 4 {
+		t.Errorf("trials of eight times the length take %.1f times as long", factor)
+	}
+}
+
+// The whole trial would take minutes.
+func TestALongTrialIsEstimatedFromItsBeginning(t *testing.T) {
+	all, err := scenario.Load([]string{"stale-reads"}, scenario.Options{Mode: "sim", Systems: []string{"zab"}, Set: []string{"observe=20h", "limit=21h"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	times, err := Estimate(t.Context(), all[0])
+	if err != nil || len(times) != len(all[0].Cells) || slices.Max(slices.Collect(maps.Values(times))) < time.Second {
+		t.Errorf("%v, %v", times, err)
+	}
+}

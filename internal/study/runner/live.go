@@ -1,0 +1,129 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"raftzab/bench/live"
+	"raftzab/bench/live/host"
+	"raftzab/bench/live/lan"
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+)
+
+// prepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
+// returned function removes that folder.
+//
+// Cells with a private network need the privilege to create namespaces. An unprivileged process starts itself
+// again in a user namespace and exits with the exit code of that child. The child repeats everything up to
+// this call, so the caller must not have written any results yet.
+func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) {
+	var needScratch, needNamespaces bool
+	for _, s := range scenarios {
+		for i := range s.Cells {
+			c := &s.Cells[i]
+			if c.Mode != run.Live {
+				continue
+			}
+			system, err := run.SystemOf(c)
+			if err != nil {
+				return nil, err
+			}
+			if system.Missing(c.World()) == "" {
+				needScratch, needNamespaces = true, needNamespaces || !c.Loopback
+			}
+		}
+	}
+	done = func() error { return nil }
+	if needScratch {
+		done, err = live.Scratch()
+		if err != nil {
+			return nil, err
+		}
+	}
+	if needNamespaces {
+		if err := lan.Reexec(); err != nil {
+			return nil, errors.Join(err, done())
+		}
+	}
+	return done, nil
+}
+
+// isRestarted reports whether this process is the child of prepareLive, and has not reached that call yet. Such a
+// process must not repeat the output of its parent. lan.Reexec sets and removes the variable.
+func isRestarted() bool { return os.Getenv("RAFTZAB_CONTAINED") != "" }
+
+// checkSystems returns an error if --systems names a system that cannot run on this machine.
+func (j *job) checkSystems(scenarios []*scenario.Scenario) error {
+	for _, s := range scenarios {
+		for i := range s.Cells {
+			c := &s.Cells[i]
+			if !slices.Contains(j.Options.Systems, c.System) {
+				continue
+			}
+			system, err := run.SystemOf(c)
+			if err != nil {
+				return err
+			}
+			if why := system.Missing(c.World()); why != "" {
+				return exit.Errorf(exit.Environment, "%s cannot run here: %s", c.System, why)
+			}
+		}
+	}
+	return nil
+}
+
+// unavailableReason returns why a cell cannot run on this machine, or "" if it can run.
+func unavailableReason(cell *run.Cell) string {
+	system, err := run.SystemOf(cell)
+	if err != nil {
+		return err.Error()
+	}
+	return system.Missing(cell.World())
+}
+
+// PressureWindow is the duration of one measurement by CPUPressure.
+const PressureWindow = 500 * time.Millisecond
+
+// MaxPressure is the CPU pressure above which other programs disturb a live run.
+const MaxPressure = 0.3
+
+// CPUPressure measures the share of time in which some process waits for a core. The result ok is false if
+// the kernel does not provide this statistic.
+func CPUPressure() (share float64, ok bool) {
+	before, ok := live.ReadPressure()
+	if !ok {
+		return 0, false
+	}
+	time.Sleep(PressureWindow)
+	after, ok := live.ReadPressure()
+	return after.Since(before), ok
+}
+
+// ServeNode runs one node of a live trial in this process. The argument is the node's settings as JSON.
+func ServeNode(settings string) error {
+	err := run.Serve(settings)
+	if errors.Is(err, host.ErrDisk) {
+		return exit.Errorf(live.ExitDisk, "%w", err)
+	}
+	return err
+}
+
+// Prepare makes the live cells of a scenario ready for a caller that runs them itself. It can start the program again, so
+// the caller must print nothing before. The function done removes the temporary files.
+func Prepare(ctx context.Context, s *scenario.Scenario, allowCommands bool) (done func() error, err error) {
+	all := []*scenario.Scenario{s}
+	if err := newJob(ctx, Config{AllowCommands: allowCommands}).allowCommands(all, ""); err != nil {
+		return nil, err
+	}
+	for i := range s.Cells {
+		if why := unavailableReason(&s.Cells[i]); why != "" {
+			return nil, exit.Errorf(exit.Environment, "%s cannot run here: %s", s.Cells[i].System, why)
+		}
+	}
+	return prepareLive(all)
+}

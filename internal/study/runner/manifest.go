@@ -1,0 +1,122 @@
+package runner
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/system/catalog"
+	"raftzab/results"
+)
+
+// ScenarioFromManifest loads the scenario of stored results, with the flags of their run. It also returns the
+// shard of the run. The argument dir is used only in error messages.
+func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario, shard [2]int, err error) {
+	shard, errShard := parseShard(m.Shard)
+	options, err := optionsOf(m.Flags)
+	if err := cmp.Or(errShard, err); err != nil {
+		return nil, shard, exit.Errorf(exit.Usage, "%s was written by another version (%w); check out commit %s, or run the scenario again", filepath.Join(dir, "manifest.json"), err, m.Commit)
+	}
+	if err := CheckRegistered(dir, m); err != nil {
+		return nil, shard, err
+	}
+	options.Tables = m.Tables
+	load := func(o scenario.Options) (*scenario.Scenario, error) {
+		return scenario.LoadText(filepath.Join("experiments", m.Scenario+".toml"), []byte(m.Text), o)
+	}
+	s, err = load(options)
+	if err != nil {
+		return nil, shard, fmt.Errorf("the scenario in %s: %w", filepath.Join(dir, "manifest.json"), err)
+	}
+	s.Added = m.Added
+	stored := map[string]bool{}
+	for _, c := range m.Cells {
+		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = true
+	}
+	addCells(s, options, load, func(cell *run.Cell) bool { return stored[keyOf(cell)] }) // restore the cells that --keep-live added
+	return s, shard, nil
+}
+
+// addCells adds excluded live cells back to a scenario. A cell is excluded if --mode, --systems or --case
+// does not select it. The function wanted decides which of these cells are added. The result lists the names
+// of the added cells.
+func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Options) (*scenario.Scenario, error), wanted func(*run.Cell) bool) (added []string) {
+	if o.Mode == "" && o.Case == "" && len(o.Systems) == 0 {
+		return nil
+	}
+	unfiltered, err := load(scenario.Unfiltered(o))
+	if err != nil { // the excluded cells are invalid, so none is added
+		return nil
+	}
+	chosen := map[string]bool{}
+	for i := range s.Cells {
+		chosen[keyOf(&s.Cells[i])] = true
+	}
+	var cells []run.Cell
+	for _, c := range unfiltered.Cells {
+		if !chosen[keyOf(&c)] {
+			if c.Mode != run.Live || !wanted(&c) {
+				continue
+			}
+			added = append(added, c.String())
+		}
+		cells = append(cells, c)
+	}
+	if added != nil {
+		s.Cells, s.Tables = cells, unfiltered.Tables
+	}
+	return added
+}
+
+// cellKey returns a map key for a cell of a scenario.
+func cellKey(mode, caseName, system string, swept []results.Setting) string {
+	return analysis.ID{Mode: mode, Case: caseName, System: system, Swept: swept}.Key()
+}
+
+// IDOf returns the ID that a cell has in the results.
+func IDOf(c *run.Cell) analysis.ID {
+	return analysis.ID{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept}
+}
+
+func keyOf(c *run.Cell) string { return IDOf(c).Key() }
+
+// recordCell adds a cell to the manifest, and the cell's summary to the run information. The argument sum is
+// nil for a skipped cell.
+func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell *run.Cell, sum *run.Summary, origin *results.Origin) error {
+	settings, err := json.Marshal(cell.Settings)
+	if err != nil {
+		return fmt.Errorf("describing %s: %w", cell, err)
+	}
+	c := results.Cell{Mode: string(cell.Mode), Case: cell.Case, System: cell.System, Swept: cell.Swept, Switch: cell.Mode == run.Live && !cell.Loopback, Trials: cell.Trials, Settings: settings, Notes: system.NotesOf(cell), Own: system.OwnOn(&cell.Settings)}
+	if sum != nil {
+		if cell.Mode == run.Sim {
+			c.Rows = &sum.Rows
+		}
+		if system.Reproducible && cell.Mode == run.Sim {
+			c.Checksum = fmt.Sprintf("%016x", sum.Checksum)
+		}
+		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin, Violations: breachesOf(sum.Breaches)})
+		for _, v := range sum.Versions {
+			switch product := catalog.ProductOf(v.Of); {
+			case product != nil && product.Library != "": // the manifest already records library versions
+			case v.Of == "java":
+				info.Java = v.Is
+			case v.Of == "zookeeper":
+				info.ZooKeeper = v.Is
+			default:
+				if info.Servers == nil {
+					info.Servers = map[string]string{}
+				}
+				info.Servers[v.Of] = v.Is
+			}
+		}
+		info.Observed = append(info.Observed, sum.Observed...)
+	}
+	m.Cells = append(m.Cells, c)
+	return nil
+}

@@ -1,0 +1,261 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/exit"
+	"raftzab/results"
+)
+
+// A shard holds the results of one part of a run that was split with --shard.
+type shard struct {
+	*results.Data
+	dir string
+}
+
+// loadShards reads the shards in dirs, checks that they form one complete run, and sorts them by number.
+func loadShards(dirs []string) (shards []shard, err error) {
+	for _, dir := range dirs {
+		d, err := results.Load(dir)
+		switch {
+		case errors.Is(err, fs.ErrNotExist) && d != nil:
+			return nil, exit.Errorf(exit.Usage, "merge: %s: data files are missing (%w); run this shard again", dir, err)
+		case err != nil:
+			return nil, err
+		case len(d.Warnings) > 0:
+			return nil, exit.Errorf(exit.Usage, "merge: %s: %s; run this shard again", dir, d.Warnings[0])
+		case d.Manifest.Shard == "":
+			return nil, exit.Errorf(exit.Usage, "merge: %s has a whole run, not a shard; name folders written by raftzab run --shard i/n", dir)
+		case d.Manifest.Interrupted:
+			return nil, exit.Errorf(exit.Usage, "merge: the run of %s was interrupted; run the same command again to complete it", dir)
+		}
+		if err := checkSameBuild(dir, d); err != nil {
+			return nil, fmt.Errorf("merge: %w", err)
+		}
+		shards = append(shards, shard{d, dir})
+	}
+	first := &shards[0].Manifest
+	part, _ := parseShard(first.Shard)
+	dirOfShard := map[string]string{}
+	for _, s := range shards {
+		m := &s.Manifest
+		for _, field := range []struct{ what, a, b string }{
+			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", canonicalScenario(first.Text), canonicalScenario(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
+			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit}, {"declared programs", declaredVersions(shards[0].Data), declaredVersions(s.Data)},
+		} {
+			if field.a != field.b {
+				return nil, exit.Errorf(exit.Usage, "merge: %s and %s are not from the same run: they differ in the %s; name the shards of one run", shards[0].dir, s.dir, field.what)
+			}
+		}
+		if other, err := parseShard(m.Shard); err != nil || other[1] != part[1] {
+			return nil, exit.Errorf(exit.Usage, "merge: %s is shard %s and %s is shard %s; name the shards of one run", shards[0].dir, first.Shard, s.dir, m.Shard)
+		}
+		if duplicate, ok := dirOfShard[m.Shard]; ok {
+			return nil, exit.Errorf(exit.Usage, "merge: %s and %s are both shard %s; name only one of them", duplicate, s.dir, m.Shard)
+		}
+		dirOfShard[m.Shard] = s.dir
+	}
+	slices.SortFunc(shards, func(a, b shard) int {
+		x, _ := parseShard(a.Manifest.Shard)
+		y, _ := parseShard(b.Manifest.Shard)
+		return x[0] - y[0]
+	})
+	return shards, checkComplete(shards, part[1])
+}
+
+// checkComplete returns an error that names the first ranges of missing shards, out of n. The shards must be sorted.
+func checkComplete(shards []shard, n int) error {
+	const mostRanges = 10
+	var ranges []string
+	next := 0
+	for i := 0; i <= len(shards); i++ {
+		present := [2]int{n}
+		if i < len(shards) {
+			present, _ = parseShard(shards[i].Manifest.Shard)
+		}
+		if last := present[0]; last == next+1 {
+			ranges = append(ranges, fmt.Sprintf("%d/%d", last, n))
+		} else if last > next {
+			ranges = append(ranges, fmt.Sprintf("%d/%d to %d/%[2]d", next+1, n, last))
+		}
+		next = present[0] + 1
+	}
+	if ranges == nil {
+		return nil
+	}
+	if len(ranges) > mostRanges {
+		ranges = append(ranges[:mostRanges], "and others")
+	}
+	first, _, _ := strings.Cut(ranges[0], " ")
+	if n-len(shards) == 1 {
+		return exit.Errorf(exit.Usage, "merge: shard %s is missing; run it with --shard %[1]s and name its folder too", first)
+	}
+	return exit.Errorf(exit.Usage, "merge: %d shards are missing: %s; run each, as with --shard %s, and name their folders too",
+		n-len(shards), strings.Join(ranges, ", "), first)
+}
+
+// declaredVersions describes the versions and files of the declared programs in results.
+func declaredVersions(d *results.Data) (text string) {
+	for _, c := range d.Manifest.Cells {
+		text += fmt.Sprintln(d.Run.Servers[results.VersionKey(c.System)], d.Run.Servers[results.ChecksumKey(c.System)])
+	}
+	return text
+}
+
+// Merge combines the results of all shards of a run and writes them to c.Out. The output is the same as that
+// of a run without shards.
+func Merge(ctx context.Context, dirs []string, c Config) (err error) {
+	shards, err := loadShards(dirs)
+	if err != nil {
+		return err
+	}
+	j := newJob(ctx, c)
+	first := &shards[0].Manifest
+	s, _, err := ScenarioFromManifest(shards[0].dir, first)
+	if err != nil {
+		return err
+	}
+	finished, err := trialsByCell(shards)
+	if err != nil {
+		return err
+	}
+	dest, err := j.lock(s)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, dest.Close()) }()
+	if err := dest.SetAside(); err != nil {
+		return err
+	}
+	folder, err := dest.Stage()
+	if err != nil {
+		return err
+	}
+	j.flags = first.Flags
+	sr := j.newScenarioRun(s, folder)
+	sr.manifest.Commit, sr.manifest.Versions = first.Commit, first.Versions
+	sr.scenarioFS = owned.Dir(shards[0].dir)
+	mergeRuns(&sr.runInfo, shards)
+	sr.skipReason = func(cell *run.Cell) string {
+		for _, l := range sr.runInfo.LeftOut {
+			if l.Mode == string(cell.Mode) && l.System == cell.System && finished[keyOf(cell)] == nil {
+				return l.Reason
+			}
+		}
+		return ""
+	}
+	sr.loadFinished = func(index int, _ *outputs) (*finishedTrials, error) {
+		cell := &s.Cells[index]
+		k := finished[keyOf(cell)]
+		if k == nil || len(k.trials) != cell.Trials {
+			return nil, exit.Errorf(exit.Usage, "merge: trials of %s are missing in the shards; see the warnings in their run.json, and run them again", cell)
+		}
+		return k, nil
+	}
+	return sr.runAndCommit(dest)
+}
+
+// trialsByCell collects the trials of all shards. The keys of the map come from cellKey.
+func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) {
+	cells = map[string]*finishedTrials{}
+	for _, s := range shards {
+		resultOf := func(mode, caseName, system string, swept []results.Setting, trial int) *run.TrialResult {
+			key := cellKey(mode, caseName, system, swept)
+			if cells[key] == nil {
+				cells[key] = &finishedTrials{trials: map[int]*run.TrialResult{}}
+			}
+			t := cells[key].trials[trial]
+			if t == nil {
+				t = &run.TrialResult{}
+				cells[key].trials[trial] = t
+			}
+			return t
+		}
+		for _, r := range s.Trials {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Rows = append(t.Rows, r)
+		}
+		for _, r := range s.Reads {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Reads = append(t.Reads, r)
+		}
+		for _, r := range s.Windows {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Windows = append(t.Windows, r)
+		}
+		for _, r := range s.Timeline {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Moments = append(t.Moments, r)
+		}
+		// Histograms and checksums are stored per cell, not per trial. They are sums over all trials, so
+		// assigning the whole sum to the shard's first trial gives the same total.
+		part, _ := parseShard(s.Manifest.Shard)
+		for _, r := range s.Visible {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, part[0])
+			t.Visible = append(t.Visible, r)
+		}
+		for _, c := range s.Manifest.Cells {
+			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil && k.trials[part[0]] != nil && c.Checksum != "" {
+				k.trials[part[0]].Checksum, err = strconv.ParseUint(c.Checksum, 16, 64)
+				if err != nil {
+					return nil, exit.Errorf(exit.Usage, "merge: %s: %q is not a checksum; run this shard again", filepath.Join(s.dir, "manifest.json"), c.Checksum)
+				}
+			}
+		}
+		for _, c := range s.Run.Cells {
+			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil {
+				origin := s.OriginOf(&c)
+				session := results.Session{Seconds: c.Seconds, Live: c.Live, Origin: &origin}
+				for product, version := range origin.Versions {
+					session.Versions = append(session.Versions, [2]string{product, version})
+				}
+				k.sessions = append(k.sessions, session)
+				for _, b := range c.Violations {
+					if t := k.trials[b.Trial]; t != nil { // startCell sets the field Cell
+						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, Probed: b.Probed, What: b.What})
+					}
+				}
+			}
+		}
+	}
+	return cells, nil
+}
+
+// mergeRuns combines the run information of all shards into info. It adds a warning for each shard that ran
+// on a different machine than the first shard.
+func mergeRuns(info *results.Run, shards []shard) {
+	first := &shards[0].Run
+	info.Machine, info.Go, info.Java, info.ZooKeeper, info.Servers, info.Program, info.Started, info.Ended, info.Load, info.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false
+	info.File = first.File
+	for _, s := range shards {
+		r := &s.Run
+		if r.Started.Before(info.Started) {
+			info.Started = r.Started
+		}
+		if r.Ended.After(info.Ended) {
+			info.Ended = r.Ended
+		}
+		if r.Program != info.Program {
+			info.Program = "" // the shards come from different programs
+		}
+		if r.Machine != info.Machine {
+			info.Warnings = append(info.Warnings, fmt.Sprintf("shard %s ran on another machine: %+v", s.Manifest.Shard, r.Machine))
+		}
+		info.Dirty = info.Dirty || r.Dirty
+		info.Resumed, info.Observed, info.Warnings = append(info.Resumed, r.Resumed...), append(info.Observed, r.Observed...), append(info.Warnings, r.Warnings...)
+		for _, l := range r.LeftOut {
+			if !slices.Contains(info.LeftOut, l) {
+				info.LeftOut = append(info.LeftOut, l)
+			}
+		}
+	}
+}

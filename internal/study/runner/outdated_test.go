@@ -1,0 +1,64 @@
+package runner
+
+import (
+	"slices"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/stamp"
+	"raftzab/results"
+)
+
+// Live results of ZooKeeper are outdated if the version of Java or ZooKeeper changes.
+func TestNewZooKeeperOrJavaVersionOutdatesResults(t *testing.T) {
+	versions := run.Installed("zookeeper")
+	if versions == nil {
+		t.Skip("there is no ZooKeeper here")
+	}
+	const text = `title = "Live"
+question = "How long?"
+seed = 7
+[[run]]
+mode = "live"
+systems = ["zookeeper"]
+trials = 3
+[cluster]
+voters = 3
+`
+	t.Chdir(t.TempDir())
+	s, err := scenario.LoadText("live.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	j := newJob(t.Context(), Config{})
+	is := j.identity(s)
+	if is.Machine == nil || !slices.Equal(is.Versions, versions) {
+		t.Errorf("it is %+v, and there are %v", is, versions)
+	}
+	for what, c := range map[string]struct {
+		java, zookeeper string
+		unchanged       bool
+	}{
+		"the same":          {versions[0].Is, versions[1].Is, true},
+		"another Java":      {versions[0].Is + "1", versions[1].Is, false},
+		"another ZooKeeper": {versions[0].Is, "0", false},
+	} {
+		folder, err := results.Open(s.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := results.NewRun()
+		r.Program, r.Java, r.ZooKeeper = stamp.Program(), c.java, c.zookeeper
+		for i := range s.Cells {
+			x := &s.Cells[i]
+			r.Cells = append(r.Cells, results.CellRun{Mode: string(x.Mode), Case: x.Case, System: x.System, Swept: x.Swept, Rows: x.Trials * len(x.Passes())})
+		}
+		if err := folder.Finish(results.Manifest{Scenario: s.Name, Text: text, Seed: s.Seed}, r); err != nil {
+			t.Fatal(err)
+		}
+		if why := j.outdatedReason(s, s.Name); (why == "") != c.unchanged {
+			t.Errorf("%s: outdated because of %q", what, why)
+		}
+	}
+}

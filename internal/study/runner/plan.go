@@ -1,0 +1,116 @@
+package runner
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/stamp"
+	"raftzab/results"
+)
+
+// A cellPlan says what a run of its scenario does with a cell.
+type cellPlan struct {
+	action action
+	reason string // why the cell needs such a run; "" if the stored results have all that it would write
+}
+
+type action int
+
+const (
+	runCell  action = iota
+	keepCell        // take its trials from the stored results
+	skipCell        // it cannot run on this machine
+)
+
+// planCell compares a cell with the stored results, which can be nil.
+func (j *job) planCell(old *storedResults, s *scenario.Scenario, cell *run.Cell) (p cellPlan) {
+	const missing = "trials are missing"
+	if !canRun(cell) {
+		p.action = skipCell
+	}
+	if old == nil || old.cellRuns[keyOf(cell)] == nil {
+		isCell := func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System }
+		if old == nil || p.action != skipCell || !slices.ContainsFunc(old.Run.LeftOut, isCell) {
+			p.reason = missing
+		}
+		return p
+	}
+	ran := old.cellRuns[keyOf(cell)]
+	if !isReproducible(cell) {
+		origin := old.OriginOf(ran)
+		if j.Shard == "" && old.hasAllTrials(s, cell) && j.mayKeep(cell, origin) {
+			p.action = keepCell
+		}
+		if j.isReference() && p.action == runCell {
+			p.reason = cmp.Or(supersededReason(cell, origin), "trials are missing or changed")
+		} else if !j.isReference() && cell.Mode == run.Live && canRun(cell) {
+			p.reason = j.liveMismatch(cell, origin)
+		}
+	}
+	if p.reason == "" && ran.Rows != j.trialsOf(cell)*len(cell.Passes()) {
+		p.reason = missing
+	}
+	return p
+}
+
+// mayKeep reports whether a run takes over the complete stored trials of a cell that is not reproducible.
+func (j *job) mayKeep(cell *run.Cell, origin results.Origin) bool {
+	switch {
+	case programChanged(cell, origin):
+		return false
+	case cell.Mode == run.Live && !canRun(cell):
+		return true
+	case cell.Mode == run.Live && j.KeepLive:
+		return !codeChanged(cell.System, origin)
+	}
+	return j.isReference() && !j.Force && supersededReason(cell, origin) == ""
+}
+
+// liveMismatch says how stored live trials differ from those that would run here, or returns "".
+func (j *job) liveMismatch(cell *run.Cell, origin results.Origin) string {
+	switch {
+	case programChanged(cell, origin):
+		return "the program of " + cell.System + " or its files have changed"
+	case j.KeepLive:
+	case origin.Program != stamp.Program():
+		return "live trials made by another program"
+	case origin.Machine != thisMachine():
+		return "live trials made on another machine"
+	case !maps.Equal(origin.Versions, installedVersions(cell)):
+		return "live trials of other server versions"
+	}
+	return ""
+}
+
+var thisMachine = sync.OnceValue(func() results.Machine { return results.NewRun().Machine })
+
+// programChanged reports whether a cell has a declared program that can run, and that differs from the program
+// of stored trials.
+func programChanged(cell *run.Cell, origin results.Origin) bool {
+	p := cell.Settings.Declared
+	return p != nil && p.Allowed() && supersededReason(cell, origin) != ""
+}
+
+// supersededReason returns why a stored measurement of a cell is no longer valid, or "" if it is valid. A new
+// version of the product invalidates the measurement, but a new version of Java does not.
+func supersededReason(cell *run.Cell, origin results.Origin) (why string) {
+	if codeChanged(cell.System, origin) {
+		return "another build of the program with " + cell.System
+	}
+	if origin.Revision != revisionOf(cell) {
+		return "the measurement of " + cell.System + " was corrected"
+	}
+	for product, version := range installedVersions(cell) {
+		if was := origin.Versions[product]; product != "java" && was != "" && was != version {
+			if cell.Settings.Declared != nil {
+				return "the program or its files have changed"
+			}
+			return "another version of " + product
+		}
+	}
+	return ""
+}

@@ -1,0 +1,135 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/internal/study/store"
+	"raftzab/results"
+)
+
+// finishedTrials holds the trials of a cell that do not need to run again. They come from a journal, from
+// stored results or from shards.
+type finishedTrials struct {
+	trials   map[int]*run.TrialResult // by index among this process's trials
+	sessions []results.Session        // one record per earlier process that ran the cell
+}
+
+// resume makes the run continue from the journal of an interrupted run with the same identity.
+func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.JournalCell) {
+	n := 0
+	for index, e := range journaled {
+		n += len(e.Kept)
+		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && unavailableReason(&sr.s.Cells[index]) != ""
+	}
+	if n > 0 {
+		fmt.Fprintf(sr.Log, "continuing an interrupted run: %s already finished\n", FormatTrials(n))
+		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
+	}
+	sr.journal, sr.loadFinished = dest, func(index int, w *outputs) (*finishedTrials, error) {
+		return w.fromJournal(&sr.s.Cells[index], journaled[index])
+	}
+}
+
+// toJournal converts the result of the i-th trial to a journal entry.
+func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial {
+	k := results.JournalTrial{Index: i, Checksum: result.Checksum, Breaches: breachesOf(result.Breaches)}
+	for _, f := range w.files {
+		k.Rows = append(k.Rows, f.format(result))
+	}
+	return k
+}
+
+// breachesOf converts violations to the form in which they are stored.
+func breachesOf(violations []*run.Violation) (all []results.Breach) {
+	for _, b := range violations {
+		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Probed, What: b.What})
+	}
+	return all
+}
+
+// fromJournal parses the trials of a cell from the journal. The argument e is nil if the journal has no
+// trials of the cell.
+func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
+	k := &finishedTrials{trials: map[int]*run.TrialResult{}}
+	if e == nil {
+		return k, nil
+	}
+	k.sessions = e.Sessions
+	for _, entry := range e.Kept {
+		if err := checkLoaded(len(k.trials)); err != nil {
+			return nil, err
+		}
+		result := &run.TrialResult{Checksum: entry.Checksum}
+		for i, f := range w.files {
+			if i >= len(entry.Rows) {
+				return nil, fmt.Errorf("the journal of the interrupted run has a trial of %s without data; use --force to start from the beginning", cell)
+			}
+			if err := f.parse(entry.Rows[i], result); err != nil {
+				return nil, fmt.Errorf("cannot read the journal of the interrupted run; use --force to start from the beginning: %w", err)
+			}
+		}
+		for _, b := range entry.Breaches {
+			result.Breaches = append(result.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
+		}
+		k.trials[entry.Index] = result
+	}
+	return k, nil
+}
+
+// addToSummary adds the durations, live statistics, notes and versions of earlier sessions to a cell's
+// summary.
+func (k *finishedTrials) addToSummary(sum *run.Summary) {
+	for _, s := range k.sessions {
+		sum.Wall += time.Duration(s.Seconds * float64(time.Second))
+		sum.Live = s.Live.Plus(sum.Live)
+		sum.Observed = append(slices.Clone(s.Observed), sum.Observed...)
+		for _, v := range s.Versions {
+			sum.Versions = append(sum.Versions, run.Version{Of: v[0], Is: v[1]})
+		}
+	}
+}
+
+// originOf returns when and where the trials of a cell were measured. It returns nil if the trials are
+// reproducible. If they come from several sessions, it returns the origin of the first session.
+func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
+	if isReproducible(c.cell) {
+		return nil
+	}
+	for _, s := range c.finished.sessions {
+		if s.Origin != nil {
+			return s.Origin
+		}
+	}
+	origin := sr.origin
+	origin.Revision, origin.Versions = revisionOf(c.cell), installedVersions(c.cell)
+	for _, v := range sum.Versions {
+		origin.Versions[v.Of] = v.Is
+	}
+	return &origin
+}
+
+// newSession converts the summary of a cell to the record that ends the cell in the journal.
+func newSession(sum *run.Summary, origin *results.Origin) results.Session {
+	s := results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed, Origin: origin}
+	for _, v := range sum.Versions {
+		s.Versions = append(s.Versions, [2]string{v.Of, v.Is})
+	}
+	return s
+}
+
+// trialFailed reports whether a trial failed because of the machine or its servers. Such a trial must run
+// again.
+func trialFailed(result *run.TrialResult) bool {
+	return slices.ContainsFunc(result.Rows, func(row results.Trial) bool { return row.Outcome == results.Failed })
+}
+
+// FormatTrials formats a number of trials, as in "1 trial" or "3 trials".
+func FormatTrials(n int) string {
+	if n == 1 {
+		return "1 trial"
+	}
+	return fmt.Sprintf("%d trials", n)
+}

@@ -1,0 +1,222 @@
+// Package runner runs scenarios and writes their results folders. It keeps the journal, reuses earlier
+// results, and writes the manifest, the summary and the figures. It also merges shards, and verifies,
+// restores and confirms results.
+//
+// Start reading at Run in runner.go. The file scenario_run.go runs one scenario, and batch.go runs the
+// scenario's cells.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/internal/scenario"
+	"raftzab/internal/scenario/headline"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/progress"
+	"raftzab/internal/study/store"
+	"raftzab/results"
+)
+
+// The default folders for results, relative to the current folder.
+var (
+	OwnResults       = "results"                              // runs write here by default
+	ReferenceResults = filepath.Join(OwnResults, "reference") // the project's committed results
+)
+
+// A Config controls how scenarios run. Its fields match the flags of raftzab run.
+type Config struct {
+	Out      string           // parent folder of the scenarios' results folders
+	Jobs     int              // number of parallel simulated trials; 0 means one per core
+	Shard    string           // "i/n" runs only part i of n
+	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
+	Force    bool             // run scenarios even if their results are up to date
+	KeepLive bool             // keep stored live trials that have the same settings
+
+	AllowCommands bool // start the programs that the scenarios declare
+
+	Log      io.Writer // receives progress and warnings; can be nil
+	Verbose  bool      // log a line when a cell ends
+	Listener Listener  // can be nil
+	Terse    bool      // do not log why a scenario runs or is kept; for scenarios that a command has written
+
+	// AfterMain, if not nil, is called when the main scenarios have run and others follow. It receives the number
+	// and the expected time of the others.
+	AfterMain func(others int, expected time.Duration)
+
+	Expected time.Duration // first estimate of the whole time; 0 derives it from earlier results
+}
+
+// A Listener receives the results of each scenario. It gets the stored results of a scenario that does
+// not run again.
+type Listener interface {
+	// Measured is called after the last trial. The listener must not keep the rows, because their memory is
+	// needed to draw the figures.
+	Measured(*Measurement)
+	// Written is called after Measured, when the scenario's files are complete in the folder dir.
+	Written(dir string, hasFigures bool)
+}
+
+// A Measurement holds the results of a scenario.
+type Measurement struct {
+	Scenario    *scenario.Scenario
+	Several     bool // the call has other scenarios
+	Interrupted bool // the run has stopped before its last trial
+	Cells       []Cell
+	Data        *verdict.Data // the same rows as in Cells, for expressions
+	Verdicts    []results.Verdict
+	Compared    []results.Comparison
+
+	// Summaries replaces the rows if the stored data files are not read. Data is nil then.
+	Summaries []results.Summary
+}
+
+// A Cell is a measured cell: its settings and its rows.
+type Cell struct {
+	Spec *run.Cell
+	*analysis.Cell
+}
+
+// A job is one call of Run, Merge, Verify, Restore or Confirm.
+type job struct {
+	Config
+	ctx      context.Context
+	shard    [2]int              // Config.Shard, parsed for run.Options
+	flags    []string            // Config.Options as the flags that the manifest records
+	several  bool                // the call has more than one scenario with cells
+	reasons  map[string][]string // names of the scenarios that must run, by the reason for running
+	skipped  [][2]string         // systems that were already logged as skipped, with the reasons
+	progress *progress.Display
+	written  map[string]string   // results folder of each scenario, by name
+	added    map[string][]string // names of the cells from addKeptCells, by scenario
+}
+
+func newJob(ctx context.Context, c Config) *job {
+	if c.Log == nil {
+		c.Log = io.Discard
+	}
+	return &job{Config: c, ctx: ctx, flags: flagsOf(c.Options), reasons: map[string][]string{}, written: map[string]string{}, added: map[string][]string{}}
+}
+
+// Run runs the scenarios whose results are outdated, one after the other. It returns a map from scenario name
+// to results folder, even after an error. The map is nil only if c.Shard is invalid.
+func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs map[string]string, err error) {
+	j := newJob(ctx, c)
+	j.shard, err = parseShard(c.Shard)
+	if err != nil {
+		return nil, err
+	}
+	return j.written, j.run(scenarios)
+}
+
+func (j *job) run(scenarios []*scenario.Scenario) error {
+	if err := j.allowCommands(scenarios, otherSystems); err != nil {
+		return err
+	}
+	if err := j.checkSystems(scenarios); err != nil {
+		return err
+	}
+	j.several = len(slices.DeleteFunc(slices.Clone(scenarios), isEmpty)) > 1
+	outdated, errs := j.useStored(scenarios)
+	if len(outdated) == 0 {
+		return errs
+	}
+	return errors.Join(errs, j.runAll(outdated))
+}
+
+// useStored shows the results of the scenarios that need not run, and returns the other scenarios.
+func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Scenario, err error) {
+	if isRestarted() { // the parent process has shown all this
+		defer func(c Config) { j.Config = c }(j.Config)
+		j.Log, j.Listener = io.Discard, nil
+	}
+	j.logEmpty(scenarios)
+	var current []*scenario.Scenario
+	for _, s := range scenarios {
+		if isEmpty(s) {
+			continue
+		}
+		j.addKeptCells(s)
+		dir, why := j.dirOf(s), "--force"
+		if !j.Force {
+			why = j.outdatedReason(s, dir)
+		}
+		switch {
+		case why == "":
+			current = append(current, s)
+		case !j.Force && j.hasFullTier(s, dir):
+			fmt.Fprintf(j.Log, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
+		default:
+			j.reasons[why], outdated = append(j.reasons[why], s.Name), append(outdated, s)
+			continue
+		}
+		if len(s.Cells) > 0 {
+			err = errors.Join(err, j.refreshOutputs(s))
+			j.showStored(s)
+		}
+	}
+	j.logCurrent(current)
+	return outdated, err
+}
+
+// runAll locks the folders of all scenarios and then runs the scenarios.
+func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
+	if err := ReserveMemory(scenarios, j.Jobs, j.shard); err != nil {
+		return err
+	}
+	done, err := prepareLive(scenarios)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, done()) }()
+	var folders []*store.Run
+	defer func() { // unlock the folders of scenarios that did not start
+		for _, folder := range folders {
+			folder.Close()
+		}
+	}()
+	for _, s := range scenarios {
+		folder, err := j.lock(s)
+		if err != nil {
+			return err
+		}
+		folders = append(folders, folder)
+	}
+	j.announce(scenarios)
+	var errs error
+	for i, s := range scenarios {
+		if j.AfterMain != nil && i > 0 && headline.Is(scenarios[i-1].Name) && !headline.Is(s.Name) {
+			j.AfterMain(len(scenarios)-i, j.progress.Remaining())
+		}
+		j.progress.StartScenario(s)
+		err := j.runScenario(s, folders[0])
+		err = cmp.Or(err, folders[0].Close()) // a full disk causes both errors, so report only one
+		folders = folders[1:]
+		errs = errors.Join(errs, err)
+		if errors.Is(err, run.ErrInterrupted) {
+			how := "to continue, run the same command again"
+			if j.Force {
+				how += " without --force"
+			}
+			fmt.Fprintln(j.Log, how)
+			break
+		}
+	}
+	return errs
+}
+
+// dirOf returns the folder for the results of a scenario.
+func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s.Name) }
+
+// lock locks the results folder of a scenario. It fails if the run would overwrite a file of the user.
+func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
+	return store.Begin(j.dirOf(s), dataFiles(s), s.Figures(), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
+}

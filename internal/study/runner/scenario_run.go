@@ -1,0 +1,187 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	texts "raftzab"
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/stamp"
+	"raftzab/internal/study/store"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/safety"
+	"raftzab/results"
+)
+
+// A scenarioRun is the state of one scenario while it runs and writes its results.
+type scenarioRun struct {
+	*job
+	s      *scenario.Scenario
+	folder *results.Folder
+
+	skipReason   func(cell *run.Cell) string                         // returns why a cell cannot run here, or ""
+	loadFinished func(cell int, w *outputs) (*finishedTrials, error) // returns the finished trials; can be nil
+	journal      *store.Run                                          // receives finished trials; can be nil
+	selected     func(cell *run.Cell) bool                           // nil selects all cells
+
+	origin       results.Origin // origin of the trials that this process measures
+	scenarioFS   fs.FS          // folder of the scenario, with published values for figures
+	manifest     results.Manifest
+	runInfo      results.Run
+	writers      map[string]*outputs
+	nextPosition map[string]int // next free position in each trials file
+	measured     []Cell
+	data         verdict.Data
+	rowBytes     float64 // memory that all rows need when they are loaded for the figures
+	violations   []*run.Violation
+	evidence     map[string][]string // pages of the failed live trials, by system
+	trialErr     error               // failures of the machine or its servers, and interruptions
+	unresumable  bool                // the journal has trials of a system that cannot run here
+}
+
+// newScenarioRun returns a scenarioRun that writes to folder.
+func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scenarioRun {
+	source := stamp.Source()
+	sr := &scenarioRun{job: j, s: s, skipReason: unavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
+		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
+	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
+	sr.origin = results.Origin{Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
+	sr.scenarioFS, sr.evidence = texts.Beside(s.Path), map[string][]string{}
+	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {
+		sr.runInfo.File = path
+	}
+	for _, w := range s.Warnings() {
+		sr.runInfo.Observed = append(sr.runInfo.Observed, "warning: "+w.String())
+	}
+	return sr
+}
+
+// runScenario runs one scenario and writes its results. It skips the trials that the journal or the stored
+// results provide.
+func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
+	old := readStored(dest.Dir)
+	kept, err := j.keptTrials(old, s) // must precede Resume, which can move the stored results
+	if err != nil {
+		return err
+	}
+	journaled, err := dest.Resume(j.identity(s), j.Force)
+	if err != nil {
+		return err
+	}
+	folder, err := dest.Stage()
+	if err != nil {
+		return err
+	}
+	sr := j.newScenarioRun(s, folder)
+	sr.resume(dest, journaled)
+	sr.reuseStored(old, kept, journaled)
+	return sr.runAndCommit(dest)
+}
+
+// manyRows is the number of rows whose summary and figures take about a second.
+const manyRows = 5000
+
+// runAndCommit runs all cells, and then writes the data files, verdicts and figures.
+func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
+	err = sr.runCells()
+	if err == nil && sr.isReference() && !sr.manifest.Interrupted {
+		sr.manifest.Fingerprint, err = Fingerprint(sr.ctx, sr.s)
+	}
+	if err != nil {
+		sr.folder.Abandon()
+		return err
+	}
+	if sr.manifest.Interrupted && sr.rowBytes > manyRows*trialBytes {
+		fmt.Fprintln(sr.Log, "the trials have stopped; writing the results of the finished ones, which a second Ctrl-C skips")
+	}
+	verdicts := sr.analyze()
+	for _, v := range verdicts {
+		if v.Repeat == results.Bytes {
+			sr.manifest.Verdicts = append(sr.manifest.Verdicts, v)
+		} else {
+			sr.runInfo.Verdicts = append(sr.runInfo.Verdicts, v)
+		}
+	}
+	dir, hasFigures, err := sr.commit(dest)
+	if err != nil {
+		return err
+	}
+	if sr.Listener != nil {
+		sr.Listener.Written(dir, hasFigures)
+	}
+	return sr.reportOutcome()
+}
+
+// analyze compares live with simulated cells, judges the claims and calls the listener. Then it frees the
+// rows in memory, because the figures are drawn from the files.
+func (sr *scenarioRun) analyze() []results.Verdict {
+	var cells []*analysis.Cell
+	for _, c := range sr.measured {
+		cells = append(cells, c.Cell)
+	}
+	sr.runInfo.Compared = analysis.LiveVsSimulated(cells, sr.s.Seed)
+	sr.data.LeftOut = sr.runInfo.LeftOut
+	verdicts := Judge(sr.s.Rules, &sr.data, sr.s.Seed)
+	if sr.Listener != nil {
+		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Interrupted: sr.manifest.Interrupted,
+			Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
+	}
+	sr.data, sr.measured = verdict.Data{}, nil
+	return verdicts
+}
+
+// Judge returns the verdict of each rule.
+func Judge(rules []*verdict.Rule, data *verdict.Data, seed uint64) (all []results.Verdict) {
+	for _, r := range rules {
+		all = append(all, r.Judge(data, seed))
+	}
+	return all
+}
+
+// reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
+// was violated, or a trial failed.
+func (sr *scenarioRun) reportOutcome() error {
+	for _, b := range sr.violations {
+		fmt.Fprintln(sr.Log, b)
+	}
+	if sr.manifest.Interrupted {
+		return run.ErrInterrupted
+	}
+	var violated, failed error
+	if slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() }) {
+		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, explainKnownLoss(sr.violations, sr.runInfo.ZooKeeper))
+	}
+	if sr.trialErr != nil {
+		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
+	}
+	err := errors.Join(violated, failed)
+	switch {
+	case len(sr.evidence) == 0:
+	case err == nil: // only the last reads had no answer
+		fmt.Fprintln(sr.Log, sr.describeEvidence())
+	default:
+		err = fmt.Errorf("%w\n%s", err, sr.describeEvidence())
+	}
+	return err
+}
+
+// explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
+// Otherwise it returns "".
+func explainKnownLoss(violations []*run.Violation, zooKeeper string) string {
+	version := make([]int, 3)
+	_, err := fmt.Sscanf(zooKeeper, "%d.%d.%d", &version[0], &version[1], &version[2])
+	if err != nil || slices.Compare(version, []int{3, 9, 3}) >= 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
+		return catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live && strings.HasPrefix(b.What, safety.LostTitle)
+	}) {
+		return ""
+	}
+	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. Versions before 3.9.3 have known defects that cause this (ZOOKEEPER-4409, ZOOKEEPER-4785). The results are kept"
+}

@@ -1,0 +1,32 @@
+package runner
+
+import (
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/trial/safety"
+	"raftzab/results"
+)
+
+func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
+	for _, c := range []struct {
+		system, what, version string
+		known                 bool
+	}{
+		{"zookeeper", safety.LostTitle, "3.8.0", true},
+		{"mixed", safety.LostTitle, "3.9.2", true},
+		{"zookeeper", safety.LostTitle, "3.9.3", false},
+		{"zookeeper", safety.LostTitle, "3.10.0", false},
+		{"zookeeper", "the replies are not linearizable", "3.8.0", false},
+		{"zab", safety.LostTitle, "3.8.0", false},
+	} {
+		sr := &scenarioRun{job: newJob(t.Context(), Config{}), s: &scenario.Scenario{Name: "x"}, runInfo: results.Run{ZooKeeper: c.version},
+			violations: []*run.Violation{{Cell: &run.Cell{Mode: run.Live, System: c.system}, What: c.what}}}
+		if err := sr.reportOutcome(); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-4785") != c.known {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package runner
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/exit"
+	"raftzab/internal/study/store"
+	"raftzab/internal/system/declared"
+	"raftzab/results"
+)
+
+// A Split is the run of one scenario in shards, which other machines execute and merge. It reads their state
+// from a shared file system. Shards count from 1.
+type Split struct {
+	Scenario *scenario.Scenario
+	Shards   int
+	Dir      string // folder of the shards; each program, scenario text and set of flags has its own
+	Live     bool   // some trials use real processes
+
+	job *job
+	id  identity
+}
+
+// NewSplits divides each scenario into n shards. It omits scenarios of which the flags leave nothing.
+func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Config) (splits []*Split, err error) {
+	j := newJob(ctx, c)
+	if !c.AllowCommands { // otherwise the shards start the programs, and this machine need not have them
+		if err := j.allowCommands(scenarios, otherSystems); err != nil {
+			return nil, err
+		}
+	}
+	j.logEmpty(scenarios)
+	for _, s := range scenarios {
+		if len(s.Cells) == 0 {
+			continue
+		}
+		p := &Split{Scenario: s, Shards: n, job: j, id: j.identity(s)}
+		for i := range s.Cells {
+			cell := &s.Cells[i]
+			p.Live = p.Live || cell.Mode == run.Live
+			if cell.Mode == run.Live && cell.Trials < n {
+				return nil, exit.Errorf(exit.Usage, "%s has %d trials, so some of %d shards would lack this system, and machines would be compared with each other; use at most %[2]d shards, or more trials", cell, cell.Trials, n)
+			}
+		}
+		p.id.Machine, p.id.Versions = nil, nil // this machine runs no trials
+		text, _ := json.Marshal(p.id)          // an identity has only texts and numbers
+		for _, program := range s.Programs() {
+			_, checksum := program.Versions()
+			text = append(text, checksum...)
+		}
+		p.Dir = filepath.Join(j.dirOf(s), "shards", fmt.Sprintf("%d-%.8s", n, owned.Sum(text)))
+		if err := owned.Dir(j.dirOf(s)).CheckLinks("shards"); err != nil { // Slurm writes its logs there
+			return nil, err
+		}
+		splits = append(splits, p)
+	}
+	j.several = len(splits) > 1
+	return splits, nil
+}
+
+// Flags returns the flags of raftzab run that choose the trials.
+func (p *Split) Flags() (flags []string) {
+	for _, flag := range p.job.flags {
+		flags = append(flags, strings.Replace(flag, " ", "=", 1))
+	}
+	return flags
+}
+
+func (p *Split) dirOf(shard int) string {
+	return filepath.Join(p.Dir, strconv.Itoa(shard), p.Scenario.Name)
+}
+
+// Finished returns the number of shards that have ended without an interruption. Unlike Missing, it reads no
+// data files.
+func (p *Split) Finished() (n int) {
+	for shard := 1; shard <= p.Shards; shard++ {
+		if store.Finished(p.dirOf(shard)) {
+			n++
+		}
+	}
+	return n
+}
+
+// Missing returns the shards that lack trials. A system that can run in no shard is not missing.
+func (p *Split) Missing() (shards []int) {
+	stored, ran := make([]*storedResults, p.Shards), map[string]bool{}
+	for i := range stored {
+		stored[i] = p.read(p.dirOf(i+1), fmt.Sprintf("%d/%d", i+1, p.Shards))
+		if stored[i] != nil {
+			for key := range stored[i].cellRuns {
+				ran[key] = true
+			}
+		}
+	}
+	for i, old := range stored {
+		if old == nil || p.lacksTrials(old, [2]int{i, p.Shards}, ran) {
+			shards = append(shards, i+1)
+		}
+	}
+	return shards
+}
+
+// Merged reports whether the scenario's folder has the complete results.
+func (p *Split) Merged() bool {
+	old := p.read(p.job.dirOf(p.Scenario), "")
+	return old != nil && !p.lacksTrials(old, [2]int{}, nil) && p.samePrograms(old)
+}
+
+// samePrograms reports whether results are of the present declared programs. The nodes can have another
+// interpreter than this machine, so the checksum in the first shard also counts.
+func (p *Split) samePrograms(old *storedResults) bool {
+	first := readStored(p.dirOf(1))
+	return !slices.ContainsFunc(p.Scenario.Programs(), func(program *declared.Program) bool {
+		key := results.ChecksumKey(program.Name)
+		_, here := program.Versions()
+		return old.Run.Servers[key] != here && (first == nil || old.Run.Servers[key] != first.Run.Servers[key])
+	})
+}
+
+// read returns the results in dir. It returns nil unless they are finished, intact and of this run.
+func (p *Split) read(dir, shard string) *storedResults {
+	old, id := readStored(dir), p.id
+	id.Shard = shard
+	if old == nil || old.Manifest.Interrupted || !id.matches(old.Data) || !dataIntact(old.Data, dir) {
+		return nil
+	}
+	return old
+}
+
+// lacksTrials reports whether results lack trials of a shard. They may leave out a system, unless ran has the key
+// of one of its cells.
+func (p *Split) lacksTrials(old *storedResults, shard [2]int, ran map[string]bool) bool {
+	options := run.Options{Shard: shard}
+	return slices.ContainsFunc(p.Scenario.Cells, func(cell run.Cell) bool {
+		if c := old.cellRuns[keyOf(&cell)]; c != nil {
+			return c.Rows != options.Trials(&cell)*len(cell.Passes())
+		}
+		return ran[keyOf(&cell)] || !slices.ContainsFunc(old.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System })
+	})
+}
+
+// Show passes the merged results to the listener, and returns their folder. The error also reports violated
+// invariants.
+func (p *Split) Show() (dir string, err error) {
+	j, s := p.job, p.Scenario
+	err = j.refreshOutputs(s)
+	j.showStored(s)
+	old := readStored(j.dirOf(s))
+	if old == nil {
+		return j.dirOf(s), err
+	}
+	for _, l := range old.Run.LeftOut {
+		fmt.Fprintf(j.Log, "%s was skipped: %s\n", l.System, l.Reason)
+	}
+	for _, warning := range old.Run.Warnings {
+		fmt.Fprintf(j.Log, "warning: %s: %s\n", s.Name, warning)
+	}
+	if err == nil && old.Run.Violated > 0 {
+		err = exit.Errorf(exit.Violated, "%s: invariants were violated; see %s", s.Name, filepath.Join(old.dir, store.RunInfo))
+	}
+	return old.dir, err
+}

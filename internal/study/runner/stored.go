@@ -1,0 +1,125 @@
+package runner
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"raftzab/bench/run"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/store"
+	"raftzab/results"
+)
+
+// storedResults describes the results that are in a folder before a run starts. It does not hold the rows.
+type storedResults struct {
+	*results.Data
+	dir      string
+	cellRuns map[string]*results.CellRun // run information of each cell, by cellKey
+	settings map[string]json.RawMessage  // recorded settings of each cell, by cellKey
+
+	scenario func() *scenario.Scenario   // stored scenario; nil if this program rejects it
+	cells    func() map[string]*run.Cell // cells of the stored scenario, by cellKey
+	damaged  func() []string             // non-reproducible files that are missing or changed
+}
+
+// readStored describes the results in dir. It returns nil if the folder has no results that this program can
+// read.
+func readStored(dir string) *storedResults {
+	d, err := results.Describe(dir)
+	if err != nil {
+		return nil
+	}
+	o := &storedResults{Data: d, dir: dir, cellRuns: map[string]*results.CellRun{}, settings: map[string]json.RawMessage{}}
+	for i, c := range d.Run.Cells {
+		o.cellRuns[cellKey(c.Mode, c.Case, c.System, c.Swept)] = &d.Run.Cells[i]
+	}
+	for _, c := range d.Manifest.Cells {
+		o.settings[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
+	}
+	o.scenario = sync.OnceValue(func() *scenario.Scenario {
+		s, _, _ := ScenarioFromManifest(dir, &d.Manifest)
+		return s
+	})
+	o.cells = sync.OnceValue(func() map[string]*run.Cell {
+		cells := map[string]*run.Cell{}
+		if s := o.scenario(); s != nil {
+			for i := range s.Cells {
+				cells[keyOf(&s.Cells[i])] = &s.Cells[i]
+			}
+		}
+		return cells
+	})
+	o.damaged = sync.OnceValue(func() (names []string) {
+		for _, f := range d.Run.Files {
+			if sum, err := owned.Dir(dir).SHA256(f.Name); err != nil || sum != f.SHA256 {
+				names = append(names, f.Name)
+			}
+		}
+		return names
+	})
+	return o
+}
+
+// sameSettings reports whether a cell has the same settings as the stored cell, even if the scenario texts
+// differ. If a key did not exist when the results were stored, the key must have its default value.
+func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {
+	was := o.cells()[keyOf(cell)]
+	if was == nil || was.Seed != cell.Seed || was.Loopback != cell.Loopback || was.Turns != cell.Turns || was.Trials == cell.Trials && was.Boots != cell.Boots {
+		return false
+	}
+	for name, table := range o.Manifest.Tables {
+		if now, used := s.Tables[name]; used && now != table {
+			return false
+		}
+	}
+	now := jsonTree(cell.Settings)
+	return reflect.DeepEqual(jsonTree(was.Settings), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
+}
+
+func jsonTree(v any) (tree any) {
+	if text, err := json.Marshal(v); err != nil || json.Unmarshal(text, &tree) != nil {
+		return nil
+	}
+	return tree
+}
+
+// containsJSON reports whether the first JSON value has all fields of the second, with the same values. The
+// caller uses it to detect defaults that have changed since a run.
+func containsJSON(whole, part any) bool {
+	switch part := part.(type) {
+	case map[string]any:
+		fields, _ := whole.(map[string]any)
+		for name, value := range part {
+			if !containsJSON(fields[name], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		list, _ := whole.([]any)
+		return slices.EqualFunc(list, part, containsJSON)
+	}
+	return whole == part
+}
+
+// hasAllTrials reports whether the folder has all trials of a cell, intact and with the same settings. It
+// returns false for a reproducible cell, because such a cell is always simulated again.
+func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool {
+	if o == nil || isReproducible(cell) || o.Manifest.Shard != "" {
+		return false
+	}
+	ran, rows := o.cellRuns[keyOf(cell)], cell.Trials*len(cell.Passes())
+	if ran == nil || ran.Rows < rows || ran.Rows > rows && s.Histograms() { // a histogram cannot be reduced to fewer trials
+		return false
+	}
+	return o.sameSettings(s, cell) && !slices.ContainsFunc(o.damaged(), func(name string) bool { return strings.HasSuffix(name, fileSuffix(cell)) })
+}
+
+// HasManifest reports whether a folder has the results of a scenario.
+func HasManifest(dir string) bool {
+	return owned.Dir(dir).Exists(store.Manifest)
+}

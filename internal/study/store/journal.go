@@ -1,0 +1,133 @@
+package store
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+
+	"raftzab/internal/files/owned"
+	"raftzab/results"
+)
+
+// journalStart is the beginning of a journal's first line, which identifies the run.
+const journalStart = `{"program":`
+
+// HasJournal reports whether a folder has the journal of the run with this identity.
+func HasJournal(dir string, identity any) bool {
+	want, err := json.Marshal(identity)
+	head, _, readErr := readHead(owned.Dir(dir))
+	return err == nil && readErr == nil && bytes.Equal(head, want)
+}
+
+// readHead returns the first line of a journal, and reports whether more data follows.
+func readHead(dir owned.Dir) (head []byte, more bool, err error) {
+	file, err := dir.Open(Journal)
+	if err != nil {
+		return nil, false, err
+	}
+	defer file.Close()
+	r := bufio.NewReader(file)
+	head, err = r.ReadBytes('\n')
+	if err != nil && err != io.EOF {
+		return nil, false, err
+	}
+	_, end := r.ReadByte()
+	return bytes.TrimRight(head, "\n\x00"), end == nil, nil // a power failure can leave zeros
+}
+
+// Resume opens the journal of a run and returns the finished trials by cell. It also looks for the journal in
+// the folders of earlier runs. If the argument anew is true, the run starts from the beginning.
+func (r *Run) Resume(identity any, anew bool) (map[int]*results.JournalCell, error) {
+	if anew || !HasJournal(r.Dir, identity) {
+		if err := r.SetAside(); err != nil {
+			return nil, err
+		}
+		if !anew {
+			if err := r.restoreJournal(identity); err != nil {
+				return nil, r.unwritable(err)
+			}
+		}
+	}
+	earlier, _, err := r.folder.Journal(identity, false)
+	return earlier, err
+}
+
+// restoreJournal looks in the folders of earlier runs for journals with the given identity. It moves the
+// longest one back into the results folder.
+func (r *Run) restoreJournal(identity any) error {
+	longest, size := "", int64(0)
+	for _, journal := range r.files.Glob(Earlier + "/*/" + Journal) {
+		if info, err := r.files.Stat(journal); err == nil && info.Size() > size && HasJournal(r.path(path.Dir(journal)), identity) {
+			longest, size = journal, info.Size()
+		}
+	}
+	if longest == "" {
+		return nil
+	}
+	if err := r.moveFile(longest, Journal); err != nil {
+		return err
+	}
+	r.removeEmpty(path.Dir(longest))
+	r.removeEmpty(Earlier)
+	return nil
+}
+
+// SetAside moves the journal and the results of an unfinished run into the folder for earlier runs.
+func (r *Run) SetAside() error {
+	head, hasTrials, err := readHead(r.files)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return r.unwritable(err)
+	case !bytes.HasPrefix(head, []byte(journalStart)) && (hasTrials || !bytes.HasPrefix([]byte(journalStart), head)):
+		return &owned.ConflictError{Path: r.path(Journal)}
+	}
+	from, files := Unfinished, Files(r.path(Unfinished), nil)
+	if hasTrials && !files.Exists(Manifest) && isInterrupted(r.Dir) {
+		from, files = ".", Files(r.Dir, nil)
+	}
+	hasResults := files.Has(Manifest) && files.Exists(Manifest)
+	to := trash
+	if (hasTrials || hasResults && slices.ContainsFunc(existingFiles(files), isTrials)) && (!r.isReference() || r.hasLiveTrials()) {
+		to = r.nextEarlier()
+	}
+	var moves []move
+	if hasResults {
+		moves = movesOf(files, from, to)
+	}
+	if err == nil {
+		moves = append(moves, move{Journal, path.Join(to, Journal)})
+	}
+	if moves == nil {
+		return nil
+	}
+	if err := r.applyMoves(moves); err != nil {
+		return r.unwritable(err)
+	}
+	if to != trash {
+		r.notifyf("an unfinished run was moved to %s; the same command and program can continue it", r.path(to))
+	}
+	return nil
+}
+
+// hasLiveTrials reports whether the journal has a row of a live trial.
+func (r *Run) hasLiveTrials() bool {
+	text, _ := r.files.Read(Journal)
+	return bytes.Contains(text, []byte(",live,"))
+}
+
+func isInterrupted(dir string) bool {
+	d, err := results.Describe(dir)
+	return err == nil && d.Manifest.Interrupted
+}
+
+// Keep adds a finished trial to the journal.
+func (r *Run) Keep(cell int, k results.JournalTrial) error { return r.folder.Keep(cell, k) }
+
+// Note adds the end of a cell to the journal.
+func (r *Run) Note(cell int, s results.Session) error { return r.folder.Note(cell, s) }

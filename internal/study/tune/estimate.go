@@ -1,0 +1,157 @@
+package tune
+
+import (
+	"math"
+
+	"raftzab/bench/metric"
+	"raftzab/internal/study/analysis"
+	"raftzab/results"
+)
+
+// An Estimate is a number with the limits that the simulation leaves open. The limits of a sum are the sums of
+// the 95 % limits of its parts, because the parts share their seeds.
+type Estimate struct {
+	Value float64 `json:"value"`
+	Low   float64 `json:"low"`
+	High  float64 `json:"high"`
+}
+
+func exactly(x float64) Estimate { return Estimate{x, x, x} }
+
+func (e Estimate) plus(o Estimate) Estimate {
+	return Estimate{e.Value + o.Value, e.Low + o.Low, e.High + o.High}
+}
+
+// times returns the product of two estimates that are not negative.
+func (e Estimate) times(o Estimate) Estimate {
+	return Estimate{e.Value * o.Value, e.Low * o.Low, e.High * o.High}
+}
+
+const z95 = 1.96
+
+// meanOf returns the mean of some values, with its interval.
+func meanOf(values []float64) Estimate {
+	mean, squares := metric.Sample(values).Mean(), 0.0
+	for _, x := range values {
+		squares += (x - mean) * (x - mean)
+	}
+	n := float64(len(values))
+	margin := z95 * math.Sqrt(squares/max(1, n-1)/n)
+	return Estimate{mean, max(0, mean-margin), mean + margin}
+}
+
+// countOf returns a count of independent events with its interval, by Byar's approximation.
+func countOf(n float64) Estimate {
+	limit := func(k, z float64) float64 { return k * math.Pow(1-1/(9*k)+z/(3*math.Sqrt(k)), 3) }
+	e := Estimate{Value: n, High: limit(n+1, z95)}
+	if n > 0 {
+		e.Low = max(0, limit(n, -z95))
+	}
+	return e
+}
+
+// An estimator computes the response of one candidate. Its times are seconds.
+type estimator struct {
+	*plan
+	*candidate
+	cells    map[string]*analysis.Cell
+	unstable bool
+}
+
+// seconds returns a time of a trial. A trial that reached its limit counts with that limit.
+func (e *estimator) seconds(x results.Number) float64 {
+	if math.IsNaN(float64(x)) {
+		e.unstable = true
+		return e.patience(e.setting).Seconds()
+	}
+	return float64(x) / 1000
+}
+
+// outage returns the mean time from a failure of the given kind until a write succeeds.
+func (e *estimator) outage(kind string) (mean Estimate) {
+	for i, at := range e.placements {
+		var values []float64
+		for _, row := range e.cells[e.caseName(kind, i)].Select(true) {
+			values = append(values, e.seconds(row.OutageMS))
+		}
+		mean = mean.plus(meanOf(values).times(exactly(at.weight)))
+	}
+	return mean
+}
+
+// untilWrite returns by how much the mean outage exceeds the time to a new leader in the first placement.
+// Trials with a pause have only that placement, and no writes.
+func (e *estimator) untilWrite(outage float64) float64 {
+	var values []float64
+	for _, row := range e.cells[e.caseName("power-off", 0)].Select(false) {
+		values = append(values, e.seconds(row.ElectMS))
+	}
+	return outage - meanOf(values).Value
+}
+
+// afterPause returns the probability that the i-th length of a pause causes an election, and the mean time from
+// the start of such a pause to the new leader. That time is NaN if there was no election.
+func (e *estimator) afterPause(i int) (probability Estimate, elect float64) {
+	rows := e.cells[e.caseName("pause", i)].Rows
+	var times []float64
+	for _, row := range rows {
+		if row.Outcome == results.Censored || !math.IsNaN(float64(row.ElectMS)) {
+			times = append(times, e.seconds(row.ElectMS))
+		}
+	}
+	limits := metric.ClopperPearson(len(times), len(rows), 0.95)
+	return Estimate{float64(len(times)) / float64(len(rows)), limits.Low, limits.High}, metric.Sample(times).Mean()
+}
+
+// fromNetwork returns the elections per day without any fault. If the simulation had none, the upper limit is
+// the lower of the simulation's and the calculated one.
+func (e *estimator) fromNetwork() Estimate {
+	bound := e.networkBound(e.setting, e.usual())
+	if e.idle == 0 {
+		return Estimate{High: bound}
+	}
+	var changes []float64
+	for _, row := range e.cells[e.caseName("idle", 0)].Rows {
+		changes = append(changes, float64(row.LeaderChanges))
+	}
+	n, mean := float64(len(changes)), meanOf(changes)
+	count := countOf(math.Round(mean.Value * n))
+	count.Low, count.High = min(count.Low, mean.Low*n), max(count.High, mean.High*n) // elections can come in bursts
+	rate := count.times(exactly(secondsPerDay / (n * e.idle.Seconds())))
+	if rate.Value == 0 {
+		rate.High = min(rate.High, bound)
+	}
+	return rate
+}
+
+// A response says how a candidate reacts to each kind of event. It does not depend on how often the events occur.
+// Its times are seconds.
+type response struct {
+	*candidate
+	unstable      bool
+	silent, crash Estimate   // outage after a failure
+	network       Estimate   // elections per day without any fault
+	deposed       []Estimate // for each length of a pause, the probability of an election
+	outages       []float64  // for each length of a pause, the mean outage if there is an election
+}
+
+// respond summarizes the trials of a candidate.
+func (p *plan) respond(k *candidate, cells map[string]*analysis.Cell) *response {
+	e := &estimator{plan: p, candidate: k, cells: cells}
+	r := &response{candidate: k, silent: e.outage("power-off"), network: e.fromNetwork()}
+	r.crash = r.silent
+	if p.product.isZab() {
+		r.crash = e.outage("crash")
+	}
+	untilWrite := e.untilWrite(r.silent.Value)
+	for i := range k.pauses {
+		probability, elect := e.afterPause(i)
+		outage := max(0, elect+untilWrite)
+		if math.IsNaN(elect) {
+			outage = r.silent.Value
+		}
+		r.deposed, r.outages = append(r.deposed, probability), append(r.outages, outage)
+	}
+	r.unstable = e.unstable
+	return r
+}

@@ -1,0 +1,178 @@
+package tune
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftzab/bench/random"
+	"raftzab/internal/scenario/measured"
+	"raftzab/protocols"
+)
+
+// readSources reads the values of a flag. Each is a file, or except for --ping a time or a distribution.
+func (c *conditions) readSources(flag string, values []string, purpose measured.Purpose) (all []source, err error) {
+	for i, value := range values {
+		if slices.Contains(values[:i], value) {
+			continue
+		}
+		s, err := c.readSource(flag, value, purpose)
+		if err != nil {
+			return nil, fmt.Errorf("--%s: %w", flag, err)
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
+
+func (c *conditions) readSource(flag, value string, purpose measured.Purpose) (source, error) {
+	var d random.Distribution
+	err := d.UnmarshalText([]byte(value))
+	switch name, _, isCall := strings.Cut(value, "("); {
+	case purpose == measured.Delay:
+	case err == nil:
+		s := newSource(d)
+		c.describe(flag, "median %s; 1 in 1,000 is above %s", formatTime(s.quantile(0.5)), formatTime(s.quantile(0.999)))
+		return s, nil
+	case isNumber(value):
+		return source{}, fmt.Errorf("%s has no unit; write for instance %[1]sms", value)
+	case isCall && name != "samples" && strings.HasSuffix(value, ")"):
+		return source{}, err
+	}
+	return c.readFile(flag, value, purpose)
+}
+
+func isNumber(s string) bool {
+	_, err := strconv.ParseFloat(s, 64)
+	return err == nil
+}
+
+// readFile reads the measurements that a flag names, as FILE or as samples(FILE, NAME).
+func (c *conditions) readFile(flag, value string, purpose measured.Purpose) (s source, err error) {
+	ref, ok, err := measured.ParseReference(value)
+	if err != nil {
+		return s, err
+	}
+	if !ok {
+		ref = measured.Reference{File: value}
+	}
+	text, err := measured.ReadFile(ref.File)
+	if err != nil {
+		return s, err
+	}
+	samples, err := measured.Read(ref, text, purpose)
+	if err != nil {
+		return s, err
+	}
+	c.describe(flag, "%v", samples)
+	c.addRemarks(samples.Description)
+	if samples.Values != nil {
+		c.readMetrics(samples, text)
+	}
+	ref.File = c.copyFile(flag, ref.File, text)
+	s = newSource(samples.Distribution)
+	s.text, s.samples = ref.String(), samples
+	return s, nil
+}
+
+// copyFile adds a file to the output folder, and returns its name there.
+func (c *conditions) copyFile(flag, path, text string) string {
+	name := "inputs/" + flag + "/" + filepath.Base(path)
+	for i := 2; c.files[name] != nil; i++ {
+		name = fmt.Sprintf("inputs/%s/%d-%s", flag, i, filepath.Base(path))
+	}
+	c.files[name] = []byte(text)
+	return name
+}
+
+func (c *conditions) addRemarks(d measured.Description) {
+	for _, text := range d.Warnings {
+		c.warnf("%s.", text)
+	}
+	for _, text := range d.Notes {
+		c.notef("%s: %s.", d.File, text)
+	}
+}
+
+// slowest combines several sources. Each percentile of the result is the longest that any of them has.
+func (c *conditions) slowest(flag string, all []source) source {
+	if len(all) == 1 {
+		return all[0]
+	}
+	const total = 1e12
+	table, left := []byte("time_ns,frequency\n"), int64(total)
+	var times []protocols.Time
+	var counts []int64
+	for x := time.Microsecond; left > 0 && x < day; x += x / 100 {
+		longer := int64(0)
+		for _, s := range all {
+			longer = max(longer, int64(math.Round(total*s.above(x))))
+		}
+		if longer < left {
+			table = fmt.Appendf(table, "%d,%d\n", x, left-longer)
+			times, counts, left = append(times, toTime(x)), append(counts, left-longer), longer
+		}
+	}
+	c.describe(flag, "the slowest of these %d is used, at each percentile", len(all))
+	return newSource(random.NewMeasured(measured.Reference{File: c.copyFile(flag, "slowest.csv", string(table))}.String(), times, counts))
+}
+
+const peerProbes = "etcd_network_peer_round_trip_time_seconds_count"
+
+var etcdVersion = regexp.MustCompile(`etcd_server_version\{.*server_version="(3\.\d+)`)
+
+// readMetrics takes what else a page of /metrics shows: the period of its counts, etcd's version, and the elections.
+// Of several pages, the one with the longest period gives the elections.
+func (c *conditions) readMetrics(s *measured.Samples, text string) {
+	if m := etcdVersion.FindStringSubmatch(text); m != nil {
+		c.present.version = m[1]
+	}
+	if peers := len(s.Values[peerProbes]); peers >= c.voters {
+		c.warnf("%s has round trips to %d peers, but tune simulates %d voters; check --servers.", s.File, peers, c.voters)
+	}
+	s.Period = c.uptime(s)
+	changes, days := s.Values["etcd_server_leader_changes_seen_total"], s.Period.Hours()/24
+	switch {
+	case changes == nil || c.Given["elections"]:
+	case len(changes) > 1 || days == 0 || !(changes[0] >= 0 && changes[0] < 1e9):
+		c.warnf("%s counts changes of the leader, but does not show in which period; write their rate with --elections.", s.File)
+	case c.observed == nil || days > c.observed.days:
+		c.observed = &rate{max(0, changes[0]-1), days} // the first leader counts as a change
+	}
+}
+
+// uptime returns for how long a server had run when its metrics were saved, or 0 if that is unknown.
+func (c *conditions) uptime(s *measured.Samples) time.Duration {
+	const longest = 20 * daysPerYear * secondsPerDay
+	started, collected := s.Values["process_start_time_seconds"], s.Values["go_memstats_last_gc_time_seconds"]
+	if len(started) != 1 {
+		return 0
+	}
+	if len(collected) == 1 && collected[0] > started[0]+600 && collected[0] < started[0]+longest { // Go collects at least every two minutes
+		return time.Duration(collected[0]-started[0]) * time.Second
+	}
+	seconds, sign := longest, ""
+	consider := func(limit float64, what string) {
+		if limit >= 1 && limit < seconds {
+			seconds, sign = limit, what
+		}
+	}
+	if info, err := os.Stat(s.File); err == nil {
+		consider(float64(info.ModTime().Unix())-started[0], "the date of the file")
+	}
+	if probes := s.Values[peerProbes]; probes != nil { // at least one in 30 s
+		consider(30*slices.Max(probes), "its count of round trips")
+	}
+	if sign == "" {
+		return 0
+	}
+	uptime := time.Duration(seconds) * time.Second
+	c.warnf("%s does not say when it was saved. By %s, it covers at most %s, so its rates can be too low.", s.File, sign, formatTime(uptime))
+	return uptime
+}

@@ -1,0 +1,142 @@
+package tune
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/effective"
+)
+
+// A product is a value of the flag --for. Its name is also that of the simulated system.
+type product struct {
+	name, title string
+	live        string        // system that --live runs
+	readMode    string        // default read mode
+	shortest    time.Duration // shortest timeout that is tried
+	status      string        // command that shows the role of a server; "" if the product runs only in scenarios
+	logs        string        // where its logs show the cause of an election
+}
+
+var products = []product{
+	{"etcd", "etcd/raft with the options of the etcd server", "etcd-server", "readindex", 200 * ms, "etcdctl endpoint status --cluster",
+		`"slow fdatasync" (disk), "send out heartbeat on time" (disk or pauses) and "peer became inactive" (network)`},
+	{"zookeeper", "a model of ZooKeeper, which runs none of its code", "zookeeper", "local", 500 * ms, "zkServer.sh status",
+		`"fsync-ing the write ahead log" (disk), "Detected pause in JVM" (pauses) and "Connection reset" (network)`},
+	{name: "raft", title: "this project's Raft", live: "raft", readMode: "readindex", shortest: 200 * ms},
+	{name: "zab", title: "this project's Zab", live: "zab", readMode: "local", shortest: 200 * ms},
+}
+
+// Products returns the values of Options.For.
+func Products() (names []string) {
+	for _, p := range products {
+		names = append(names, p.name)
+	}
+	return names
+}
+
+func (p *product) isZab() bool { return catalog.Of(p.name).Protocol == "zab" }
+
+// A setting holds the values that tune varies.
+type setting struct {
+	timeout   time.Duration // Raft: minimum election timeout. Zab: tickTime times syncLimit
+	heartbeat time.Duration // Zab: half of tickTime
+	syncLimit int
+	initLimit int
+}
+
+func zabSetting(tick time.Duration, syncLimit, initLimit int) setting {
+	return setting{tick * time.Duration(syncLimit), tick / 2, syncLimit, initLimit}
+}
+
+func (s setting) tick() time.Duration { return 2 * s.heartbeat }
+
+// defaultSetting returns the setting that the product has without a configuration.
+func (p *product) defaultSetting() setting {
+	d := catalog.Of(p.name).Defaults
+	if p.isZab() {
+		return zabSetting(d.Tick, d.SyncLimit, d.InitLimit)
+	}
+	return setting{timeout: d.ElectionMin, heartbeat: d.Heartbeat}
+}
+
+// timeouts lists the candidates, in ms. All products accept them.
+var timeouts = []time.Duration{200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000, 7000, 10_000, 20_000}
+
+// minRoundTrips is the shortest timeout that is tried, in round trips between the most distant voters.
+const minRoundTrips = 5
+
+// settings returns the present setting and the candidates, by rising timeout.
+func (c *conditions) settings() []setting {
+	all := []setting{c.present.setting}
+	for _, t := range timeouts {
+		t *= ms
+		s := c.withTimeout(t)
+		isNew := !slices.ContainsFunc(all, func(o setting) bool { return o.timeout == s.timeout })
+		if isNew && t >= max(c.product.shortest, minRoundTrips*c.roundTrip) && s.timeout <= maxHeartbeats*s.heartbeat {
+			all = append(all, s)
+		}
+	}
+	slices.SortFunc(all, func(a, b setting) int { return cmp.Compare(a.timeout, b.timeout) })
+	return all
+}
+
+// withTimeout returns the setting for a timeout. A shorter timeout has at least ten heartbeats. The simulation
+// cannot choose their number, because a heartbeat costs nothing there.
+//
+// ZooKeeper's tick never grows, because a session must last at least two ticks.
+func (c *conditions) withTimeout(t time.Duration) setting {
+	present := c.present.setting
+	switch {
+	case c.product.isZab() && t < present.timeout:
+		return c.withTick(min(present.tick(), t/5), t)
+	case c.product.isZab():
+		return c.withTick(present.tick(), t)
+	}
+	switch beat := present.heartbeat; {
+	case beat < t/50:
+		return setting{timeout: t, heartbeat: t / 50}
+	case beat <= t/10 && t%beat == 0:
+		return setting{timeout: t, heartbeat: beat}
+	}
+	return setting{timeout: t, heartbeat: t / 10}
+}
+
+// withTick returns a setting of Zab with at least the given timeout. Its initLimit lasts no less than at present.
+func (c *conditions) withTick(tick, timeout time.Duration) setting {
+	init := max(timeout, c.present.tick()*time.Duration(c.present.initLimit))
+	return zabSetting(tick, ticksIn(timeout, tick), ticksIn(init, tick))
+}
+
+// ticksIn returns the least number of ticks that last at least d.
+func ticksIn(d, tick time.Duration) int { return int((d + tick - 1) / tick) }
+
+// timerRange returns how long a follower waits for its leader, at least and at most.
+func (p *product) timerRange(s setting) (least, most time.Duration) {
+	switch {
+	case p.isZab():
+		return s.timeout, s.timeout
+	case p.name == "etcd": // the first tick can follow directly after the leader's message
+		least, most = effective.EtcdTimeout(s.timeout, s.heartbeat)
+		return least - s.heartbeat, most
+	}
+	return s.timeout, 2 * s.timeout
+}
+
+// keys returns a setting as keys of a scenario. The arguments least and most are the range of Raft's timeout.
+func (p *product) keys(s setting, least, most time.Duration) string {
+	if p.isZab() {
+		return fmt.Sprintf("\"zab.tick\" = \"%v\"\n\"zab.sync_limit\" = %d\n\"zab.init_limit\" = %d\n", s.tick(), s.syncLimit, s.initLimit)
+	}
+	return fmt.Sprintf("\"raft.election_timeout\" = \"%v-%v\"\n\"raft.heartbeat\" = \"%v\"\n", least, most, s.heartbeat)
+}
+
+// describe returns a setting in the product's terms.
+func (p *product) describe(s setting) string {
+	if p.isZab() {
+		return fmt.Sprintf("tickTime %d ms, syncLimit %d, initLimit %d", s.tick()/ms, s.syncLimit, s.initLimit)
+	}
+	return fmt.Sprintf("election timeout %d ms, heartbeat %d ms", s.timeout/ms, s.heartbeat/ms)
+}

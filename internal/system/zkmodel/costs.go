@@ -1,0 +1,64 @@
+// Package zkmodel is a model of a ZooKeeper server for the simulator. It wraps this project's Zab, and adds
+// the time that ZooKeeper's processes and connections need when the leader changes.
+//
+// The model only delays inputs, refuses connections and refuses requests. So all guarantees of Zab hold.
+// It has no costs for the start of a JVM, for garbage collection, or for single reads and writes.
+package zkmodel
+
+import (
+	"raftzab/bench/random"
+	"raftzab/protocols"
+)
+
+// The costs of ZooKeeper 3.8.0. The field ModelMachine in internal/system/catalog names the machine on which they were
+// measured. They come from the crashes of three servers in results/reference, which
+// docs/reference/zookeeper-model.md lists. "Step n" is the n-th median in "observed" of run.json. The
+// comments give the range over these cells.
+var (
+	// exitTime lasts from the kill of a JVM until its connections close. It is constant, because all peers
+	// see the same end. Source: step 1, 9-35 ms.
+	exitTime = cost(23, 0)
+
+	// shutdownTime lasts from the loss of the leader until a learner looks for a new one. Source: step 2,
+	// 7-17 ms. The spread is fitted to the share of repeated votes.
+	shutdownTime = cost(12, 0.25)
+
+	// notificationTime is the time that a notification spends in the threads of sender and receiver. It is
+	// fitted to the share of repeated votes: 20 % on loopback, and 1 % with a delay of 5 ms.
+	notificationTime = cost(3, 0.3)
+
+	// electionLateness is added to each timer of the election. It is fitted to the rest of vote_ms.
+	electionLateness = cost(11, 0)
+
+	// listenTime lasts from the victory until the leader accepts connections. Source: step 3, 10-23 ms.
+	listenTime = cost(15, 0.3)
+
+	// dialTime lasts from the end of the election until a learner first dials. Source: step 4, without the
+	// retry and the round trips.
+	dialTime = cost(8, 0.3)
+
+	// epochTime is the work for each of FOLLOWERINFO, LEADERINFO and NEWLEADER, without the fsync. Source: a
+	// third of step 5 without its five messages, 6-13 ms.
+	epochTime = cost(8, 0.3)
+
+	// startTime is the time that a server needs to start its service. Source: step 6, 13-33 ms.
+	startTime = cost(19, 0.3)
+
+	// sessionTime is the work until a client has its session back. Source: outage_ms minus elect_ms on
+	// loopback, without the wait for the next probe.
+	sessionTime = cost(10, 0.3)
+)
+
+// cores is the number of cores that the servers shared on that machine.
+const cores = 2
+
+// draw returns a random cost. After the leader has failed, all other voters work at the same time. If they
+// outnumber the cores, their work takes longer in proportion.
+func (r *Replica) draw(d *random.Distribution) Time {
+	return d.Draw(r.rng) * Time(max(cores, r.voters-1)) / cores
+}
+
+// cost returns a lognormal distribution with a median in milliseconds.
+func cost(median protocols.Time, sigma float64) *random.Distribution {
+	return &random.Distribution{Shape: random.Lognormal, A: median * 1_000_000, Sigma: sigma}
+}

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+
+	"raftzab/bench/metric"
+	"raftzab/bench/run"
+	"raftzab/experiments"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
+	"raftzab/results"
+)
+
+// predictionsFile stores the simulated medians. The simulated trials are not stored.
+const predictionsFile = "predictions.json"
+
+// A prediction is the simulated result of a cell.
+type prediction struct {
+	Median      *float64 `json:"median_ms"` // nil if the median is censored
+	Fingerprint string   `json:"fingerprint"`
+}
+
+// predict simulates the cells that have live results in dir, and stores the predictions there. The argument
+// trials replaces the scenarios' number of trials, unless it is 0.
+func predict(ctx context.Context, dir string, trials int) error {
+	all := map[string]prediction{}
+	for _, m := range measuredCells(dir) {
+		fmt.Fprintf(os.Stderr, "simulating %s\n", m.name)
+		p, err := m.simulate(ctx, trials)
+		if err != nil {
+			return fmt.Errorf("%s: %w", m.name, err)
+		}
+		all[m.name] = p
+	}
+	if len(all) == 0 {
+		return fmt.Errorf("%s has no live results; run make agreement", dir)
+	}
+	text, err := json.MarshalIndent(all, "", " ")
+	if err != nil {
+		return err
+	}
+	return owned.WriteAtomic(filepath.Join(dir, predictionsFile), append(text, '\n'))
+}
+
+func readPredictions(dir string) (all map[string]prediction, err error) {
+	text, err := os.ReadFile(filepath.Join(dir, predictionsFile))
+	if err != nil {
+		return nil, err
+	}
+	err = json.Unmarshal(text, &all)
+	return all, err
+}
+
+func (c *cell) loadSimulated(trials int) (*experiments.Scenario, error) {
+	return experiments.LoadText(c.name+".toml", c.scenario(), experiments.Options{Mode: "sim", Trials: trials})
+}
+
+func (c *cell) simulate(ctx context.Context, trials int) (p prediction, err error) {
+	s, err := c.loadSimulated(trials)
+	if err != nil {
+		return p, err
+	}
+	rows := &analysis.Cell{}
+	sum, err := run.Run(ctx, &s.Cells[0], run.Options{Ended: func(_ int, t *run.TrialResult) {
+		for _, row := range t.Rows {
+			rows.Add(&row)
+		}
+	}})
+	if err != nil {
+		return p, err
+	}
+	if sum.Counts[results.Violated] > 0 {
+		return p, errors.New("an invariant was violated; for details, pass the cell's scenario file to raftzab run --mode sim")
+	}
+	if median := c.sample(rows).Median(); !math.IsInf(median, 1) {
+		p.Median = &median
+	}
+	p.Fingerprint, err = c.fingerprint(ctx)
+	return p, err
+}
+
+// fingerprint returns a text that changes with the scenario and with its simulated results. The results of
+// hashicorp are not reproducible, so its revision in the catalog represents them.
+func (c *cell) fingerprint(ctx context.Context) (string, error) {
+	s, err := c.loadSimulated(0)
+	if err != nil {
+		return "", err
+	}
+	trials, err := runner.Fingerprint(ctx, s)
+	revision := catalog.Of(c.system).Revision(false, c.fault != "")
+	return owned.Sum(fmt.Appendf(c.scenario(), "%s %d", trials, revision))[:16], err
+}
+
+// sample returns the cell's quantity in the given trials. It uses the rows with probing clients, because live
+// trials have these clients too. A trial without a value counts as slower than all others: its writes failed.
+func (c *cell) sample(rows *analysis.Cell) metric.Paired {
+	column := results.ColumnOf(c.quantity)
+	var values []float64
+	var trials []int
+	for _, row := range rows.Select(true) {
+		x := analysis.Value(row, &column)
+		if math.IsNaN(x) {
+			x = math.Inf(1)
+		}
+		values, trials = append(values, x), append(trials, row.Trial)
+	}
+	return metric.NewPaired(values, rows.Units.Of(trials))
+}

@@ -1,0 +1,192 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	_ "embed"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/files/owned"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
+	"raftzab/plots/marks"
+	"raftzab/results"
+)
+
+// tolerance is the share of the live median by which a prediction may differ.
+const tolerance = 0.2
+
+// pageIntroduction is the text above the tables.
+//
+//go:embed page.md
+var pageIntroduction string
+
+// A comparison holds the simulated and the live median of a cell.
+type comparison struct {
+	measured
+	marks.Prediction
+}
+
+// factor returns the larger median divided by the smaller one. It returns +Inf if a median is censored.
+func (c comparison) factor() float64 {
+	if math.IsInf(c.Simulated, 1) || math.IsInf(c.Live, 1) {
+		return math.Inf(1)
+	}
+	return max(c.Simulated, c.Live) / min(c.Simulated, c.Live)
+}
+
+func (c comparison) withinTolerance() bool { return math.Abs(c.Simulated/c.Live-1) <= tolerance }
+
+// agrees reports whether the prediction is within the tolerance or inside the live interval. An interval
+// without an upper end does not count, because it would confirm any slow prediction.
+func (c comparison) agrees() bool {
+	return c.withinTolerance() || !math.IsInf(c.Interval.High, 1) && c.Interval.Contains(c.Simulated)
+}
+
+// compare pairs the live results in dir with the stored predictions, in the order of the cells.
+func compare(dir string) (all []comparison, err error) {
+	predictions, err := readPredictions(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range measuredCells(dir) {
+		p, ok := predictions[m.name]
+		if !ok {
+			return nil, fmt.Errorf("%s has no prediction; run make agreement", m.name)
+		}
+		live := m.sample(m.rows)
+		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(), Interval: analysis.NoInterval, Test: m.test}}
+		if p.Median != nil {
+			c.Simulated = *p.Median
+		}
+		if len(live.Sample) >= results.LeastForInterval {
+			c.Interval = live.MedianInterval(0.95, 1)
+		}
+		all = append(all, c)
+	}
+	return all, nil
+}
+
+// reportFiles returns the figure, the shares and the page, by path. It needs only the stored results in dir.
+func reportFiles(dir, page string) (map[string][]byte, error) {
+	all, err := compare(dir)
+	if err != nil {
+		return nil, err
+	}
+	var points []marks.Prediction
+	for _, c := range all {
+		points = append(points, c.Prediction)
+	}
+	var shares bytes.Buffer
+	for _, row := range sharesTable(all) {
+		fmt.Fprintln(&shares, strings.Join(row, ","))
+	}
+	files := map[string][]byte{
+		page:                             []byte(pageIntroduction + "\n## Shares\n\n" + markdown(sharesTable(all)) + "\n## Cells\n\n" + markdown(cellsTable(all))),
+		filepath.Join(dir, "shares.csv"): shares.Bytes(),
+	}
+	for _, format := range []string{"svg", "png"} {
+		image, err := marks.DrawAgreement(points, tolerance, format)
+		if err != nil {
+			return nil, err
+		}
+		files[filepath.Join(dir, "agreement."+format)] = image
+	}
+	return files, nil
+}
+
+func writeReport(dir, page string) error {
+	files, err := reportFiles(dir, page)
+	for path, text := range files {
+		err = cmp.Or(err, owned.WriteAtomic(path, text))
+	}
+	return err
+}
+
+// sharesTable returns a header, and a row for each set that has results.
+func sharesTable(all []comparison) [][]string {
+	rows := [][]string{{"set", "cells", "close", "agree", "percent", "far"}}
+	for _, name := range []string{"development", "test"} {
+		var cells, near, agree, far int
+		for _, c := range all {
+			if c.test != (name == "test") {
+				continue
+			}
+			cells++
+			if c.withinTolerance() {
+				near++
+			}
+			if c.agrees() {
+				agree++
+			}
+			if c.factor() > 2 {
+				far++
+			}
+		}
+		if cells > 0 {
+			rows = append(rows, strings.Fields(fmt.Sprint(name, " ", cells, near, agree, 100*agree/cells, far)))
+		}
+	}
+	return rows
+}
+
+// cellsTable returns a header, and a row for each cell. The largest difference comes first.
+func cellsTable(all []comparison) [][]string {
+	rows := [][]string{{"cell", "system", "servers", "network", "timeout, ms", "fault; writes", "quantity", "live, ms", "simulated, ms", "simulated / live", "agrees", "cause"}}
+	for _, c := range slices.SortedStableFunc(slices.Values(all), func(a, b comparison) int { return cmp.Compare(b.factor(), a.factor()) }) {
+		network := fmt.Sprintf("%v ms ± %d %%", float64(c.delay)/float64(ms), c.jitter)
+		if c.loss > 0 {
+			network += fmt.Sprintf(", %.2g %% loss", 100*c.loss)
+		}
+		if c.bandwidth > 0 {
+			network += fmt.Sprintf(", %d Mbit/s", c.bandwidth)
+		}
+		live, ratio, agrees, cause := formatMS(c.Live), "", "**no**", causes[c.name]
+		if !math.IsNaN(c.Interval.Low) {
+			live += fmt.Sprintf(" (%s-%s)", formatMS(c.Interval.Low), formatMS(c.Interval.High))
+		}
+		if !math.IsInf(c.factor(), 1) {
+			ratio = fmt.Sprintf("%.2f", c.Simulated/c.Live)
+		}
+		if c.agrees() {
+			agrees = "yes"
+		}
+		if c.factor() > 2 {
+			cause = cmp.Or(cause, "not shown")
+		}
+		rows = append(rows, []string{
+			fmt.Sprintf("[%s](../../results/reference/agreement/%[1]s.toml)", c.name),
+			strings.TrimSpace(catalog.Of(c.system).Title + " " + c.version), strconv.Itoa(c.voters), network,
+			fmt.Sprintf("%d-%d", c.timeout.Milliseconds(), 2*c.timeout.Milliseconds()), c.event, "`" + c.quantity + "`",
+			live, formatMS(c.Simulated), ratio, agrees, cause,
+		})
+	}
+	return rows
+}
+
+func formatMS(x float64) string {
+	switch {
+	case math.IsInf(x, 0):
+		return "∞"
+	case x < 100:
+		return fmt.Sprintf("%.1f", x)
+	}
+	return fmt.Sprintf("%.0f", x)
+}
+
+// markdown formats a table whose first row is the header.
+func markdown(rows [][]string) string {
+	var text strings.Builder
+	for i, row := range rows {
+		fmt.Fprintf(&text, "| %s |\n", strings.Join(row, " | "))
+		if i == 0 {
+			fmt.Fprintf(&text, "%s|\n", strings.Repeat("|---", len(row)))
+		}
+	}
+	return text.String()
+}

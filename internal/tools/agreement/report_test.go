@@ -1,0 +1,134 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/metric"
+	"raftzab/internal/files/owned"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/plots/marks"
+	"raftzab/results"
+)
+
+var update = flag.Bool("update", false, "write the page and the figure from the stored results")
+
+func TestReferenceIsUpToDate(t *testing.T) {
+	t.Chdir("../../..")
+	if _, err := os.Stat(referenceDir); errors.Is(err, fs.ErrNotExist) {
+		t.Skip("there are no live results; run make agreement")
+	}
+	if *update {
+		if err := writeReport(referenceDir, referencePage); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	predictions, err := readPredictions(referenceDir)
+	if err != nil {
+		t.Fatalf("%v; run make agreement", err)
+	}
+	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+		p, ok := predictions[c.name]
+		if !ok && c.test {
+			continue
+		}
+		if now, err := c.fingerprint(t.Context()); err != nil || now != p.Fingerprint {
+			t.Fatalf("the prediction of %s is missing or outdated (error: %v); run make agreement", c.name, err)
+		}
+	}
+	files, err := reportFiles(referenceDir, referencePage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, want := range files {
+		// The bytes of a PNG depend on Go's version. The SVG shows the same figure.
+		if got, _ := os.ReadFile(path); filepath.Ext(path) != ".png" && owned.Sum(got) != owned.Sum(want) {
+			t.Errorf("%s is outdated; run make golden", path)
+		}
+	}
+}
+
+func TestCheckWarnsOfEachCause(t *testing.T) {
+	t.Chdir("../../..")
+	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+		all, err := scenario.Load([]string{filepath.Join(referenceDir, c.name+".toml")}, scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if advice := all[0].Advice().Error(); causes[c.name] != "" && !strings.Contains(advice, `mode = "live"`) {
+			t.Errorf("%s: the advice is %q", c.name, advice)
+		}
+	}
+}
+
+func TestTablesCountAndOrderTheCells(t *testing.T) {
+	inf, cells := math.Inf(1), developmentSet.draw()
+	var all []comparison
+	for i, c := range []struct {
+		simulated, live, low, high float64
+		agrees                     bool
+	}{
+		{119, 100, 99, 101, true},
+		{121, 100, 99, 101, false},
+		{79, 100, 99, 101, false},
+		{150, 100, 90, 160, true},
+		{300, 100, 90, inf, false},
+		{inf, inf, 90, inf, false},
+		{25, 100, 90, 110, false},
+	} {
+		all = append(all, comparison{measured{cell: cells[i]}, marks.Prediction{Simulated: c.simulated, Live: c.live, Interval: metric.Interval{Low: c.low, High: c.high}}})
+		if all[i].agrees() != c.agrees {
+			t.Errorf("%v: agrees is %v", c, !c.agrees)
+		}
+	}
+	all[0].test = true
+	want := [][]string{{"development", "6", "0", "1", "16", "3"}, {"test", "1", "1", "1", "100", "0"}}
+	if got := sharesTable(all)[1:]; !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("the shares are %q, want %q", got, want)
+	}
+	var ratios []string
+	for _, row := range cellsTable(all)[1:] {
+		ratios = append(ratios, row[len(row)-3])
+	}
+	if want := []string{"", "0.25", "3.00", "1.50", "0.79", "1.21", "1.19"}; !slices.Equal(ratios, want) {
+		t.Errorf("the ratios are %q, want %q", ratios, want)
+	}
+}
+
+func TestTrialsWithoutAValueCountAsSlowest(t *testing.T) {
+	rows := &analysis.Cell{}
+	for i, latency := range []results.Number{10, results.None, 30} {
+		rows.Add(&results.Trial{Trial: i, Outcome: results.OK, CommitP50: latency})
+	}
+	if got := (&cell{quantity: "commit_p50_ms"}).sample(rows).Median(); got != 30 {
+		t.Errorf("the median is %v, want 30", got)
+	}
+}
+
+func TestEachKindOfCellHasASimulatedValue(t *testing.T) {
+	seen := map[string]bool{}
+	for _, c := range developmentSet.draw() {
+		if c.loss > 0 || seen[c.quantity] {
+			continue
+		}
+		p, err := c.simulate(t.Context(), 3)
+		if err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		if p.Median != nil && *p.Median > 0 { // single cells can be censored
+			seen[c.quantity] = true
+		}
+	}
+	if len(seen) != 5 {
+		t.Errorf("simulated only %v", seen)
+	}
+}

@@ -1,0 +1,6 @@
+// Package tools groups the programs for maintainers. They may import everything, and no package imports them.
+//
+//	agreement  make agreement: drawn scenarios, simulated against live
+//	release    the HTML manual and the licences, for make dist
+//	sourcesum  the checksum of the source text
+package tools

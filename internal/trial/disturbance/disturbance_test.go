@@ -1,0 +1,55 @@
+package disturbance
+
+import (
+	"path/filepath"
+	"testing"
+
+	"raftzab/results"
+)
+
+func TestTheRuleUsesLatenessWithTheSwitchAndPressureWithout(t *testing.T) {
+	const closedLoop, openLoop = `{"Workload": {"Clients": 4}}`, `{"Workload": {"Clients": 4, "Rate": 100}}`
+	for _, c := range []struct {
+		settings       string
+		late, pressure results.Number
+		want           bool
+	}{
+		{`{}`, 7, 0.1, true},
+		{`{}`, 5, 0.95, false},
+		{`{}`, results.None, 0.7, true},
+		{`{}`, results.None, 0.5, false},
+		{`{}`, results.None, results.None, false},
+		{openLoop, results.None, 0.7, true},
+		{closedLoop, results.None, 0.95, false},
+		{closedLoop, 7, 0.95, true},
+		{`{"Columns": ["writes_lost"]}`, 7, 0.95, false},
+	} {
+		rule := RuleOf(&results.Cell{Settings: []byte(c.settings)})
+		if got := rule.Reason(&results.Trial{LateMS: c.late, Pressure: c.pressure}); (got != "") != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+// docs/live.md states these shares.
+func TestTheRuleSeparatesTheStoredCellsOfABusyMachine(t *testing.T) {
+	for pattern, want := range map[string]int{"test-??": 94, "cell-??": 5} {
+		dirs, _ := filepath.Glob("../../../results/reference/agreement/" + pattern)
+		disturbed, all := 0, 0
+		for _, dir := range dirs {
+			d, err := results.Load(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for i := range d.Trials {
+				if RuleOf(&d.Manifest.Cells[0]).Reason(&d.Trials[i]) != "" {
+					disturbed++
+				}
+			}
+			all += len(d.Trials)
+		}
+		if all == 0 || (100*disturbed+all/2)/all != want {
+			t.Errorf("%s: %d of %d trials are disturbed, want %d %%", pattern, disturbed, all, want)
+		}
+	}
+}
