@@ -1,5 +1,6 @@
 // Package fault describes faults, but does not inject them. A Fault has known targets and is ready for a
 // driver to apply. A Plan is one [[fault]] section of a scenario. Package run decides when its faults begin and end.
+// The file kind.go has the table of kinds, and target.go the rules that choose servers.
 package fault
 
 import (
@@ -134,4 +135,15 @@ func (f Fault) String() string {
 		return fmt.Sprintf("%v %v, disk emptied", f.Kind, f.Nodes)
 	}
 	return fmt.Sprintf("%v %v", f.Kind, f.Nodes)
+}
+
+// A Plan is a scheduled fault whose targets are not yet resolved.
+type Plan struct {
+	At       protocols.Time // time since the start of the trial
+	For      protocols.Time // duration until the fault is undone; 0 means forever
+	Fault    Fault          // the fields of the fault that are known in advance
+	Target   Target         // rule that selects the nodes for Fault.Nodes
+	From, To Target         // rules for Fault.From and Fault.To; To defaults to all other nodes
+	Both     bool           // the fault also affects the reverse direction
+	Ready    bool           // the fault waits until all servers are active
 }

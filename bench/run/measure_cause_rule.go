@@ -9,8 +9,9 @@ type suspect struct {
 	isRepair bool
 	effect   effect
 
-	// The field background is true for a background fault, and for any suspect that spares the leader. It is false with
-	// measure = true; other faults are then no suspects at all.
+	// The field background is true for the faults of faultstate.InBackground, such as stall, flap, chaos and transfer. A
+	// suspect that spares the leader counts like them. A fault with the key measure = true is the only suspect, and never
+	// in the background.
 	background bool
 
 	since      Time // when it began
@@ -30,8 +31,8 @@ const (
 // paused or cut off still counts as one.
 type situation struct {
 	leader          NodeID
-	reachesMajority bool
-	timeout         Time
+	reachesMajority bool // by the faults in force; it decides the effect
+	timeout         Time // the maximum election timeout
 
 	ended             bool // a fault that is not in the background has ended a leadership
 	endedInBackground bool // a background fault has done so
@@ -44,7 +45,7 @@ type situation struct {
 // leader has stayed healthy for two timeouts after its end.
 func countsInstead(earlier, later *suspect, s situation) bool {
 	switch {
-	case s.ended, s.endedInBackground && later.background: // the first fault that ends a leadership counts
+	case s.ended, s.endedInBackground && later.background: // only a background failover can be replaced
 		return false
 	case earlier == nil, earlier.background && !later.background: // background faults come last
 		return true

@@ -1,5 +1,5 @@
 // Package marks draws figures from the data of a scenario. Package figure computes the numbers. Each mark
-// (type of figure) turns the numbers into an image with a caption.
+// (type of figure) turns the numbers into an image with a caption. The table of marks is in build.go.
 package marks
 
 import (

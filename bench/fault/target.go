@@ -211,14 +211,3 @@ func asList(id protocols.NodeID) []protocols.NodeID {
 	}
 	return []protocols.NodeID{id}
 }
-
-// A Plan is a scheduled fault whose targets are not yet resolved.
-type Plan struct {
-	At       protocols.Time // time since the start of the trial
-	For      protocols.Time // duration until the fault is undone; 0 means forever
-	Fault    Fault          // the fields of the fault that are known in advance
-	Target   Target         // rule that selects the nodes for Fault.Nodes
-	From, To Target         // rules for Fault.From and Fault.To; To defaults to all other nodes
-	Both     bool           // the fault also affects the reverse direction
-	Ready    bool           // the fault waits until all servers are active
-}
