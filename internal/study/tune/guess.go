@@ -79,7 +79,7 @@ func uncertainPauseRate(shortest time.Duration) uncertainty {
 
 func uncertainPauses(q Question) uncertainty {
 	const factor = 2
-	most := FormatRate(usualPauses.above(time.Second/factor)*float64(day/usualPauseEvery))
+	most := FormatRate(usualPauses.above(time.Second/factor) * float64(day/usualPauseEvery))
 	return uncertainty{q, "%s unrecorded pauses above 1 s", [2]string{"0", most}, func(g *guess, end int) { g.otherPauses = factor * end }}
 }
 

@@ -73,7 +73,7 @@ func TestWrongInputsAreRefusedWithTheirCause(t *testing.T) {
 	for want, flags := range map[string][]string{
 		"write one of etcd, zookeeper":          {"for", "consul"},
 		"fewer than 3 voters":                   {"servers", "2"},
-		"for instance --servers 3":          {"config", file(t, "command:\n- --initial-cluster=a=https://a:2380")},
+		"for instance --servers 3":              {"config", file(t, "command:\n- --initial-cluster=a=https://a:2380")},
 		"other text precedes the setting":       {"for", "zab", "config", file(t, "dataDir=d\n+ tickTime=700")},
 		"\"6\" is not a rate":                   {"elections", "6"},
 		"no timeout rules out all":              {"max-elections", "0/year"},
