@@ -30,6 +30,32 @@ type Reads struct {
 	VisibleP99   Number    `csv:"visible_p99_ms" unit:"ms" doc:"99th percentile of the same"`
 }
 
+// A Region is one row of a regions file. It describes the reads of one trial at the servers of one region.
+type Region struct {
+	Scenario     string    `csv:"scenario" doc:"as in the trials file, like all columns except region"`
+	Case         string    `csv:"case"`
+	Mode         string    `csv:"mode"`
+	System       string    `csv:"system"`
+	Swept        []Setting `csv:"*" doc:"one column per swept key"`
+	Trial        int       `csv:"trial"`
+	Seed         uint64    `csv:"seed"`
+	Region       string    `csv:"region" doc:"region of the server that answered; of a failed read the region of the last server asked"`
+	Reads        Number    `csv:"reads"`
+	Failed       Number    `csv:"reads_failed"`
+	P50          Number    `csv:"read_p50_ms" unit:"ms"`
+	P99          Number    `csv:"read_p99_ms" unit:"ms"`
+	Stale        Number    `csv:"stale" doc:"share of stale reads"`
+	VersionsMost Number    `csv:"k_max"`
+	TimeP99      Number    `csv:"t_p99_ms" unit:"ms"`
+	TimeMost     Number    `csv:"t_max_ms" unit:"ms"`
+}
+
+// NewRegion returns a row that has the values of t.
+func NewRegion(t *Trial, name string) Region {
+	return Region{t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed, name,
+		t.Reads, t.ReadsFailed, t.ReadP50, t.ReadP99, t.Stale, t.VersionsMost, t.TimeP99, t.TimeMost}
+}
+
 // A Window is one row of a windows file. It counts the operations that ended in one time window of a trial.
 type Window struct {
 	Scenario string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`

@@ -74,7 +74,7 @@ func Open(dir string) (*Folder, error) {
 }
 
 // tempFileName matches the temporary files that a killed run leaves.
-var tempFileName = regexp.MustCompile(`^((trials|reads|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
+var tempFileName = regexp.MustCompile(`^((trials|reads|regions|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
 
 // TrialsName returns the name of the trials file of a system in a mode.
 func TrialsName(mode, system string) string { return trialsPrefix + mode + "-" + system + ".csv" }
@@ -87,6 +87,11 @@ func (f *Folder) Trials(mode, system string, swept []string, requested ...string
 // Reads creates the reads file of a system in a mode.
 func (f *Folder) Reads(mode, system string, swept []string) (*Writer[Reads], error) {
 	return addWriter[Reads](f, readsPrefix+mode+"-"+system+".csv", mode, system, swept)
+}
+
+// Regions creates the regions file of a system in a mode.
+func (f *Folder) Regions(mode, system string, swept []string) (*Writer[Region], error) {
+	return addWriter[Region](f, regionsPrefix+mode+"-"+system+".csv", mode, system, swept)
 }
 
 // Windows creates the windows file (a time series) of a system in a mode.
@@ -213,6 +218,7 @@ func (f *Folder) removeOthers(earlier *Data, names []string) error {
 const (
 	trialsPrefix     = "trials-"
 	readsPrefix      = "reads-"
+	regionsPrefix    = "regions-"
 	windowsPrefix    = "windows-"
 	timelinePrefix   = "timeline-"
 	histogramsPrefix = "histograms-"

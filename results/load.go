@@ -23,6 +23,7 @@ type Data struct {
 	Run      Run
 	Trials   []Trial      // rows of the files in the manifest, then of the files in run.json
 	Reads    []Reads      // ordered like Trials
+	Regions  []Region     // ordered like Trials
 	Windows  []Window     // ordered like Trials
 	Timeline []Moment     // ordered like Trials
 	Visible  []Visibility // ordered like Trials
@@ -140,6 +141,8 @@ func (d *Data) Read(dir string, files []File) error {
 		switch {
 		case strings.HasPrefix(file.Name, readsPrefix):
 			err = appendRows(&d.Reads, path, text)
+		case strings.HasPrefix(file.Name, regionsPrefix):
+			err = appendRows(&d.Regions, path, text)
 		case strings.HasPrefix(file.Name, windowsPrefix):
 			err = appendRows(&d.Windows, path, text)
 		case strings.HasPrefix(file.Name, timelinePrefix):

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/internal/system/catalog"
 )
 
@@ -86,7 +87,7 @@ func (c *Cell) Forwards() bool {
 	if c.Own != nil {
 		return c.Own.Forwards
 	}
-	return catalog.Of(c.System).Forwards
+	return catalog.Of(c.System).Forwards || c.System == "etcd" && stored.Decode(c.Settings).Raft.Forward
 }
 
 // Uses reports whether a scenario key applies to the cell. Keys in the sections [raft] and [zab] apply only

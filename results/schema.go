@@ -66,7 +66,8 @@ func headerOf[T any](swept []string, requested ...string) []string {
 
 // Dictionary returns Markdown tables that describe the columns of all data files and of summaries.
 func Dictionary() string {
-	return dictionary[Trial]() + "\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() + "\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
+	return dictionary[Trial]() + "\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
+		"\nColumns of `regions-…` files:\n\n" + dictionary[Region]() + "\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
 		"\nColumns of `timeline-…` files:\n\n" + dictionary[Moment]() + "\nColumns of `histograms-…` files:\n\n" + dictionary[Visibility]() +
 		"\nColumns of `summary.csv.gz`:\n\n" + dictionary[Summary]()
 }
@@ -115,6 +116,9 @@ func (t *Trial) Value(name string) any { return value(t, trialFields, t.Swept, n
 // Value is like [Trial.Value].
 func (r *Reads) Value(name string) any { return value(r, readsFields, r.Swept, name) }
 
+// Value is like [Trial.Value].
+func (r *Region) Value(name string) any { return value(r, regionFields, r.Swept, name) }
+
 func value[T any](row *T, indexes map[string]int, swept []Setting, name string) any {
 	i, ok := indexes[name]
 	if !ok {
@@ -137,7 +141,7 @@ func value[T any](row *T, indexes map[string]int, swept []Setting, name string) 
 	}
 }
 
-var trialFields, readsFields = fieldIndexes[Trial](), fieldIndexes[Reads]()
+var trialFields, readsFields, regionFields = fieldIndexes[Trial](), fieldIndexes[Reads](), fieldIndexes[Region]()
 
 // fieldIndexes maps the column names of row type T to field indexes.
 func fieldIndexes[T any]() map[string]int {

@@ -3,8 +3,11 @@
 package results
 
 import (
+	"fmt"
 	"math"
 	"reflect"
+	"slices"
+	"strings"
 )
 
 // A Setting is a swept key and its value in a cell, as text without quotes. The value is empty if the key
@@ -148,7 +151,7 @@ type Trial struct {
 	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" summary:"8" label:"rounds that a lone candidate lost" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
 	Outside        Number    `csv:"outside" asked:"observe" is:"added" label:"servers that do not serve" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
 	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed" label:"leaders that stayed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
-	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, from which elect_ms and its phases count; see [Rules of faults](faults.md)"`
+	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, from which elect_ms and its phases count; see [Rules of faults](faults.md). If idle_faults has the same number, this fault never began, and statistics leave the trial out"`
 	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed" label:"faults without effect" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
 	Safety         string    `csv:"safety" asked:"live" doc:"result of the [checks from outside](invariants.md#live-trials), with probes or clients: passed, violated, or lost (a write was lost, and the scenario has the column writes_lost). The check was incomplete with unanswered (no last reads) and too_large (too many operations). Only in files of live trials"`
 	CheckedOps     Number    `csv:"checked_ops" asked:"live" label:"checked operations" doc:"successful operations that these checks examined. Only in files of live trials"`
@@ -157,6 +160,11 @@ type Trial struct {
 	Installed      Number    `csv:"snapshots_installed" asked:"columns" is:"observed" summary:"42" label:"snapshots installed" doc:"snapshots that servers received from a leader and loaded, in the whole trial; empty without cluster.snapshot_entries"`
 	StaleTime      Number    `csv:"stale_time_ms" unit:"ms" asked:"columns" is:"observed" summary:"43" label:"time for which followers return the old value (ms)" doc:"mean time after the acknowledgement of a write during which a new read at a follower or observer still returns an older value. It is [estimated](../measurement.md#stale-time) from the replies to clients, so use its mean over the trials. Needs [workload] with a rate and random arrivals. Empty if no key was both written and read at such a server."`
 	LagMean        Number    `csv:"apply_lag_mean_ms" unit:"ms" asked:"columns" is:"observed" summary:"44" label:"lag of followers, over all writes (ms)" doc:"simulated raft, zab and etcd, with [workload]: as apply_lag_p50_ms, but the mean; empty if apply_lag_max_ms is"`
+}
+
+// LacksFault reports whether the trial waited in vain for the target of its fault. Statistics leave such a trial out.
+func (t *Trial) LacksFault() bool {
+	return t.Outcome == Censored && math.IsNaN(float64(t.ElectMS)) && slices.Contains(strings.Fields(t.IdleFaults), fmt.Sprint(t.Cause))
 }
 
 // NewTrial returns a row without measurements.

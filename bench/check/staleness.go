@@ -42,6 +42,9 @@ type Staleness struct {
 	OldestStart func() protocols.Time
 	CanBeRead   func(key uint32, first, last uint64) bool
 
+	// Group is optional. It returns further measurements, in which the reads at a server count too.
+	Group func(server protocols.NodeID) *Reads
+
 	now       protocols.Time
 	keys      []keyVersions
 	recent    increaseLog
@@ -121,7 +124,17 @@ func (s *Staleness) write(o *workload.Operation) {
 }
 
 func (s *Staleness) read(o *workload.Operation) {
-	r := &s.cells[o.Role][o.Mode]
+	s.count(&s.cells[o.Role][o.Mode], o)
+	if s.Group != nil {
+		s.count(s.Group(o.Node), o)
+	}
+	if o.Outcome == bench.OK {
+		s.addSighting(o)
+	}
+}
+
+// count adds a read to the measurements r.
+func (s *Staleness) count(r *Reads, o *workload.Operation) {
 	switch o.Outcome {
 	case bench.Refused:
 		r.Refused++
@@ -164,7 +177,6 @@ func (s *Staleness) read(o *workload.Operation) {
 			r.NotOwn++
 		}
 	}
-	s.addSighting(o)
 }
 
 // The history of a key's acknowledgements is complete if it has fewer than maxAckedSteps steps.

@@ -267,7 +267,8 @@ func (s *Schedule) endFault(number int, undo Fault) (ends []Fault) {
 	ended := s.active[i]
 	kind := ended.fault.category()
 	s.active = slices.Delete(s.active, i, i+1)
-	if !slices.ContainsFunc(s.active, func(x activeFault) bool { return x.fault.category() == kind }) || ended.hasUnknownGroups() || slices.ContainsFunc(s.active, activeFault.hasUnknownGroups) {
+	if !slices.ContainsFunc(s.active, func(x activeFault) bool { return x.fault.category() == kind }) ||
+		ended.hasUnknownGroups() || slices.ContainsFunc(s.active, activeFault.hasUnknownGroups) {
 		return []Fault{undo}
 	}
 	n := s.voters + s.observers

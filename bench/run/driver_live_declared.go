@@ -123,7 +123,7 @@ func (s *Settings) whyLeaderIsNeeded() string {
 		places = append(places, s.Workload.Attach)
 	}
 	switch {
-	case slices.Contains(places, "leader"), slices.Contains(places, "followers"):
+	case slices.Contains(places, "leader"), slices.Contains(places, "followers"), slices.Contains(places, "nearest-follower"):
 		return "attach depends on the leader"
 	case s.Observe == 0:
 		return "a trial without observe ends with a new leader"

@@ -41,7 +41,7 @@ func (h *trialHandler) countsForRecovery(e *faultstate.Event) bool {
 		return e.Owner == chosen || e.IsRepair() && !e.Private
 	}
 	isRepaired := func(f FaultSpec) bool {
-		return f.Kind.Has(fault.Repairs) || f.For > 0 && (f.Kind.Has(fault.Stops|fault.Cuts) || f.Kind == fault.Pause)
+		return f.Kind.Has(fault.Repairs) || f.For > 0 && (f.Kind.Has(fault.Cuts) || halts(f.Kind))
 	}
 	all := h.cell.Settings.Faults
 	return !all[e.Owner].Kind.Has(fault.Repeats) || !slices.ContainsFunc(all, isRepaired)

@@ -1,12 +1,10 @@
 package run
 
 import (
-	"math/rand/v2"
 	"slices"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/trial/faultstate"
-	"raftzab/protocols"
 )
 
 // A planSource begins the faults of a scenario, and ends them when their duration is over.
@@ -15,12 +13,14 @@ type planSource struct {
 	heartbeat Time          // time between two heartbeats of the leader
 	plans     []pendingPlan // faults that have not begun, in order of time
 	events    []timedEvent  // ends of faults, and second directions, in order of time
+	pickedAt  Time          // the last instant at which pickTogether ran
 }
 
 type pendingPlan struct {
 	fault.Plan
 	owner   int
-	retryAt Time // time of the next attempt, if the plan is waiting
+	retryAt Time         // time of the next attempt, if the plan is waiting
+	picked  *fault.Fault // the fault with the targets of this instant, if it has companions
 
 	// A fault with a phase waits for the leader's first heartbeat after its time. It is then delayed by a
 	// random share of the heartbeat interval.
@@ -94,6 +94,7 @@ func (s *planSource) duePlan(now, sent Time, v fault.View) (pendingPlan, bool) {
 		if p.dueAt() > now {
 			continue
 		}
+		s.pickTogether(now, v)
 		f, ok := s.resolve(i, v)
 		if !ok {
 			p.retryAt = now + retryInterval
@@ -110,6 +111,27 @@ func (s *planSource) duePlan(now, sent Time, v fault.View) (pendingPlan, bool) {
 	return pendingPlan{}, false
 }
 
+// pickTogether chooses the targets of all plans that can begin now, if there are several. It does so once per instant.
+func (s *planSource) pickTogether(now Time, v fault.View) {
+	if s.pickedAt == now {
+		return
+	}
+	s.pickedAt = now
+	var due []*pendingPlan
+	waits, halted := false, false
+	for i := range s.plans {
+		p := &s.plans[i]
+		p.picked = nil
+		waits = waits || p.At <= now && p.Ready && (halted || !s.targets.allServe(v))
+		if !waits && p.At <= now && !p.awaitsHeartbeat && !p.Fault.Kind.Has(fault.Repairs) {
+			due, halted = append(due, p), halted || halts(p.Fault.Kind)
+		}
+	}
+	if len(due) > 1 {
+		s.targets.pickTogether(due, v)
+	}
+}
+
 // resolve chooses the targets of the i-th plan. It reports false if the plan must wait. All plans before
 // the i-th are waiting.
 func (s *planSource) resolve(i int, v fault.View) (fault.Fault, bool) {
@@ -119,7 +141,13 @@ func (s *planSource) resolve(i int, v fault.View) (fault.Fault, bool) {
 	if behindReady && !isRepair || p.Ready && !s.targets.allServe(v) {
 		return fault.Fault{}, false
 	}
-	f, ok := s.targets.pick(&p.Plan, v)
+	if p.picked != nil {
+		return *p.picked, true
+	}
+	if !isRepair && slices.ContainsFunc(s.plans, func(o pendingPlan) bool { return o.picked != nil }) {
+		return fault.Fault{}, false // it must not take their servers
+	}
+	f, ok := s.targets.pick(&p.Plan, v, companions{})
 	tooEarly := ok && isRepair && i > 0 && !s.targets.hasEffect(f, p.Both, v) // it may be meant for a waiting fault
 	return f, ok && !tooEarly
 }
@@ -144,79 +172,4 @@ func (s *planSource) begin(p *pendingPlan, now Time) faultstate.Event {
 func reversed(f fault.Fault) fault.Fault {
 	f.From, f.To = f.To, f.From
 	return f
-}
-
-// A targetPicker chooses the servers that a fault hits.
-type targetPicker struct {
-	members *protocols.Members
-	rng     *rand.Rand
-	state   *faultstate.State
-}
-
-// The constant maxDraws limits the attempts to find a random target on which a fault has an effect. The
-// constant maxEmptyDraws is lower, because a fault without any target tries again every millisecond.
-const (
-	maxDraws      = 256
-	maxEmptyDraws = 24
-)
-
-// pick returns the fault of a plan with its servers. It reports false if there are no suitable servers now.
-func (t *targetPicker) pick(p *fault.Plan, v fault.View) (chosen fault.Fault, found bool) {
-	draws := 1
-	if isRandom(p.Target) || isRandom(p.From) || isRandom(p.To) {
-		draws = maxDraws
-	}
-	needsVoter := p.Fault.Kind == fault.Partition || p.Fault.Kind == fault.Transfer
-	for n := 0; n < draws && (found || n < maxEmptyDraws); n++ {
-		f := p.Fault
-		if p.Target.Who != fault.Nobody {
-			f.Nodes = p.Target.In(t.members, v, t.rng)
-		}
-		if p.From.Who != fault.Nobody {
-			f.From = p.From.In(t.members, v, t.rng)
-			f.To = t.receivers(p.To, f.From, v)
-		}
-		switch {
-		case p.Target.Who != fault.Nobody && len(f.Nodes) == 0, p.From.Who != fault.Nobody && (len(f.From) == 0 || len(f.To) == 0):
-			return chosen, found
-		case len(f.From) == 1 && slices.Equal(f.From, f.To): // a server has no link to itself
-		case needsVoter && len(f.Nodes) > 0 && !t.members.IsVoter(f.Nodes[0]):
-		case t.hasEffect(f, p.Both, v):
-			return f, true
-		case !found:
-			chosen, found = f, true
-		}
-	}
-	return chosen, found
-}
-
-// hasEffect reports whether a fault would change something now. The argument both adds the opposite direction.
-func (t *targetPicker) hasEffect(f fault.Fault, both bool, v fault.View) bool {
-	if f.Kind == fault.Transfer {
-		return f.Nodes[0] != fault.LeaderOf(t.members, v)
-	}
-	back := reversed(f)
-	return t.state.WouldChange(&f) || both && t.state.WouldChange(&back)
-}
-
-func isRandom(t fault.Target) bool {
-	return slices.Contains([]fault.Who{fault.Follower, fault.Random, fault.Minority, fault.Majority, fault.Observer}, t.Who)
-}
-
-// receivers resolves the key "to". Without the key, the receivers are all servers except the senders.
-func (t *targetPicker) receivers(to fault.Target, from []NodeID, v fault.View) (ids []NodeID) {
-	if to.Who != fault.Nobody {
-		return to.In(t.members, v, t.rng)
-	}
-	return slices.DeleteFunc(t.members.All(), func(id NodeID) bool { return slices.Contains(from, id) })
-}
-
-// allServe reports whether all servers are running and active.
-func (t *targetPicker) allServe(v fault.View) bool {
-	for _, id := range t.members.All() {
-		if status, up := v.Status(id); !up || !status.Active {
-			return false
-		}
-	}
-	return true
 }

@@ -58,7 +58,7 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 	fs.cell, fs.trial, fs.roles, fs.renumber = c, trial, nil, s.Cluster.LeaderFirst
 	fs.resetState(s)
 	fs.targets = targetPicker{&fs.members, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
-	fs.plans = planSource{&fs.targets, s.Raft.Heartbeat.Time(), fs.plans.plans[:0], fs.plans.events[:0]}
+	fs.plans = planSource{targets: &fs.targets, heartbeat: s.Raft.Heartbeat.Time(), plans: fs.plans.plans[:0], events: fs.plans.events[:0]}
 	fs.repeating, fs.spans = fs.repeating[:0], fs.spans[:0]
 	for i := range s.Faults {
 		spec := &s.Faults[i]

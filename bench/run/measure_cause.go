@@ -252,7 +252,8 @@ func (c *causeTracker) isDone() bool {
 	m := c.failover
 	switch {
 	case m.begun:
-		measured := m.activeAt != 0 && (c.trial.figure16 == nil || m.allHeard()) && (!c.trial.probed || c.outage.ended) && (!c.trial.awaitStepDown || m.steppedDownAt != 0)
+		measured := m.activeAt != 0 && (c.trial.figure16 == nil || m.allHeard()) &&
+			(!c.trial.probed || c.outage.ended) && (!c.trial.awaitStepDown || m.steppedDownAt != 0)
 		return measured && !c.awaitsForeground()
 	case c.trial.probed && c.awaitsWrite():
 		return false

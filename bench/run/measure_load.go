@@ -23,6 +23,7 @@ type loadMeter struct {
 	system      bench.System
 	stale       *check.Staleness
 	staleTime   staleTimeMeter    // nil unless the scenario asks for its column
+	regions     *regionMeter      // nil if the servers have no regions
 	visible     *check.Visibility // nil if the servers do not report applied entries
 	from        Time              // start of the measured period: the end of the warm-up
 	to          Time              // end of the measured period; 0 until it is known
@@ -90,7 +91,14 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
 	population := s.workloadConfig(h.failover.protocol)
-	population.Forwards = h.cell.facts().Forwards
+	population.Forwards = h.cell.facts().Forwards || s.Raft.Forward && h.cell.System == "etcd"
+	if max(population.Attach, *population.Writers) >= workload.Nearest {
+		population.RoundTrips = &workload.RoundTrips{Readers: s.RoundTrips(s.Readers), Writers: s.RoundTrips(s.Writers)}
+	}
+	if s.Cluster.Regions != nil {
+		m.regions = newRegionMeter(s.Cluster.Regions)
+		m.stale.Group = func(id NodeID) *check.Reads { return &m.regions.of[id].staleness }
+	}
 	m.clients = workload.New(population, clientAPI{h}, m)
 	if h.cell.Mode == Sim {
 		m.stale.OldestStart = m.clients.OldestStart
@@ -113,6 +121,7 @@ func (m *loadMeter) reset(h *trialHandler) bool {
 	}
 	m.stale.Reset()
 	clear(m.staleTime)
+	m.regions.reset()
 	if m.visible != nil {
 		m.visible.Reset()
 	}
@@ -182,6 +191,7 @@ func (m *loadMeter) Record(o *workload.Operation) {
 	m.byKind[kind].add(o)
 	if kind == reading {
 		m.readsByRole[o.Role].add(o)
+		m.regions.add(o)
 	}
 }
 
@@ -280,10 +290,8 @@ func (m *loadMeter) report(row *results.Trial) {
 	if m.to <= m.from {
 		return
 	}
-	r, w := &m.byKind[reading], &m.byKind[writing]
-	row.Reads, row.ReadsFailed = results.Number(r.answered()), results.Number(r.failed())
+	w := &m.byKind[writing]
 	row.Writes, row.WritesFailed = results.Number(w.answered()), results.Number(w.failed())
-	row.ReadP50, row.ReadP99 = r.quantile(0.5), r.quantile(0.99)
 	row.CommitP50, row.CommitP99 = w.quantile(0.5), w.quantile(0.99)
 	m.reportPaths(row)
 	row.ResumeP50, row.ResumeMost = m.resumeTimes()
@@ -292,18 +300,26 @@ func (m *loadMeter) report(row *results.Trial) {
 	for role := range protocols.Observer + 1 {
 		all.Add(m.stale.Reads(role, mode))
 	}
-	if n := results.Number(all.Completed); n > 0 {
-		row.Stale, row.VersionsMost, row.TimeMost = results.Number(all.Stale)/n, results.Number(all.MostBehind), milliseconds(all.MostLate)
-	}
-	if all.Completed >= minForP99 {
-		row.TimeP99 = results.Number(all.Late(0.99))
-	}
+	reportReads(row, &m.byKind[reading], &all)
 	row.StaleTime = m.staleTime.mean(m.stale, mode, m.to-m.from)
 	if m.visible != nil {
 		curve := m.visible.Lags(protocols.Follower).Curve()
 		row.LagMean = meanOf(curve)
 		row.LagP5, row.LagP50 = results.Number(curve.Quantile(0.05)), results.Number(curve.Quantile(0.5))
 		row.LagP95, row.LagMost = results.Number(curve.Quantile(0.95)), results.Number(curve.Quantile(1))
+	}
+}
+
+// reportReads fills the columns on the number, latency and staleness of reads.
+func reportReads(row *results.Trial, r *operationStats, all *check.Reads) {
+	row.Reads, row.ReadsFailed = results.Number(r.answered()), results.Number(r.failed())
+	row.ReadP50, row.ReadP99 = r.quantile(0.5), r.quantile(0.99)
+	row.Stale, row.VersionsMost, row.TimeP99, row.TimeMost = results.None, results.None, results.None, results.None
+	if n := results.Number(all.Completed); n > 0 {
+		row.Stale, row.VersionsMost, row.TimeMost = results.Number(all.Stale)/n, results.Number(all.MostBehind), milliseconds(all.MostLate)
+	}
+	if all.Completed >= minForP99 {
+		row.TimeP99 = results.Number(all.Late(0.99))
 	}
 }
 

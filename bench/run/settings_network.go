@@ -71,6 +71,20 @@ func (s *Settings) clientSites() (sites []network.Site, of []uint8) {
 	return sites, of
 }
 
+// RoundTrips returns the mean round trip between each server and the writers or the readers, by the server's number.
+func (s *Settings) RoundTrips(side Side) []Time {
+	cfg := networkConfig(s)
+	if side.Delay != nil || side.Region != "" {
+		cfg.Clients, cfg.Beside = side.Delay, s.firstServerIn(side.Region)
+	}
+	trips := make([]Time, cfg.Nodes+1)
+	for id := NodeID(1); int(id) <= cfg.Nodes; id++ {
+		to, from := cfg.ClientLinks(id)
+		trips[id] = to.Delay.Mean() + from.Delay.Mean()
+	}
+	return trips
+}
+
 // firstServerIn returns the first server of a region, or None if the region's name is "".
 func (s *Settings) firstServerIn(region string) NodeID {
 	if region == "" {

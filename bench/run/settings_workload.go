@@ -35,10 +35,10 @@ func (w *Workload) complete(protocol string) {
 	}
 	d := workload.Default()
 	w.ReadMode = cmp.Or(w.ReadMode, "local")
-	w.Attach = cmp.Or(w.Attach, "any")
 	if w.OfLeader() {
-		w.Attach = "leader"
+		w.Attach = cmp.Or(w.Attach, "leader")
 	}
+	w.Attach = cmp.Or(w.Attach, "any")
 	w.FindLeader = cmp.Or(w.FindLeader, findLeaderNames[workload.Known])
 	w.Keys, w.ValueSize, w.Timeout = cmp.Or(w.Keys, d.Keys), cmp.Or(w.ValueSize, int(d.ValueSize)), cmp.Or(w.Timeout, Duration(d.Timeout))
 	if w.Rate > 0 {
@@ -65,7 +65,8 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 
 // parseAttach converts a value of the scenario key "attach" to a workload.Attach.
 func parseAttach(name string) workload.Attach {
-	names := []string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers"}
+	names := []string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers",
+		workload.Nearest: "nearest", workload.NearestFollower: "nearest-follower", workload.NearestObserver: "nearest-observer"}
 	return workload.Attach(slices.Index(names, name))
 }
 

@@ -17,7 +17,7 @@ import (
 var etcdSystem = &System{
 	ignores: etcdIgnores,
 	notes:   etcdNotes,
-	check:   checkHeartbeat, complete: completeEtcd,
+	check:   checkEtcd, complete: completeEtcd,
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
 			cfg := etcdConfig(s.forNode(id))
@@ -31,6 +31,13 @@ func init() { register("etcd", etcdSystem) }
 
 var etcdIgnores = map[string]string{
 	"raft.commit_notice": "it always tells followers of a commit at once",
+}
+
+func checkEtcd(mode Mode, s *Settings) []Unsupported {
+	if s.Raft.Forward && s.Network.Channel == datagram {
+		return []Unsupported{{"raft.forward", `datagrams could repeat a write; remove it, or write channel = "stream" in [network]`}}
+	}
+	return checkHeartbeat(mode, s)
 }
 
 func etcdNotes(s *Settings) []string {
@@ -51,7 +58,7 @@ func etcdConfig(s *Settings) etcdraft.Config {
 	return etcdraft.Config{
 		ElectionTimeout: etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()},
 		Heartbeat:       x.Heartbeat.Time(),
-		PreVote:         isTrue(x.PreVote), CheckQuorum: isTrue(x.CheckQuorum),
+		PreVote:         isTrue(x.PreVote), CheckQuorum: isTrue(x.CheckQuorum), Forward: x.Forward,
 		Window: cmp.Or(x.Window, etcdraft.DefaultWindow),
 	}
 }

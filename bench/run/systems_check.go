@@ -43,6 +43,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"network.channel", mode == Sim && x.Network.Channel == datagram},
 		{"node", len(x.Nodes) > 0},
 		{"raft.candidate_timeout", r.CandidateTimeout != Range{}},
+		{"raft.forward", r.Forward},
 		{"raft.disconnect_timeout", r.Disconnect != Range{}},
 		{"raft.check_quorum", r.CheckQuorum != nil && !*r.CheckQuorum},
 		{"raft.clock_drift", r.ClockDrift > 0},

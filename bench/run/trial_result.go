@@ -14,6 +14,7 @@ import (
 type TrialResult struct {
 	Rows     []results.Trial
 	Reads    []results.Reads
+	Regions  []results.Region `json:",omitempty"`
 	Windows  []results.Window
 	Moments  []results.Moment
 	Visible  []results.Visibility // histograms; only their sums over the cell are written to files
@@ -23,7 +24,7 @@ type TrialResult struct {
 
 // add appends the rows of o to t. It ignores Checksum and Breaches.
 func (t *TrialResult) add(o *TrialResult) {
-	t.Rows, t.Reads = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...)
+	t.Rows, t.Reads, t.Regions = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...), append(t.Regions, o.Regions...)
 	t.Windows, t.Moments, t.Visible = append(t.Windows, o.Windows...), append(t.Moments, o.Moments...), append(t.Visible, o.Visible...)
 }
 
@@ -83,9 +84,7 @@ func (h *trialHandler) resultRow() results.Trial {
 	}
 	if !h.isDone() {
 		row.Outcome = results.Censored
-		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval && h.currentLeader() == protocols.None {
-			row.Leader = 0 // a fault is due but still waits for a leader
-		}
+		h.reportWaitingFault(row)
 	}
 	if h.describeReadViolation() != "" {
 		row.Outcome = results.Violated
@@ -93,15 +92,27 @@ func (h *trialHandler) resultRow() results.Trial {
 	return *row
 }
 
+// reportWaitingFault marks a trial that has reached its limit because a fault still waits for its target.
+func (h *trialHandler) reportWaitingFault(row *results.Trial) {
+	waiting, next := h.scheduler.plans.plans, h.scheduler.Next()
+	switch {
+	case h.failover.begun || next == 0 || next > h.now-h.base+pollInterval:
+	case h.currentLeader() == protocols.None:
+		row.Leader = 0
+	case len(waiting) > 0 && !h.cause.hasBackgroundRow && !h.recovery.inProgress():
+		row.Cause = results.Number(waiting[0].owner) // see results.Trial.LacksFault
+	}
+}
+
 // clientRows returns the trial's rows on reads, time series and visibility. The given row identifies the
 // trial.
 func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	result.Moments = h.timeline.rows(row)
-	if h.load == nil {
+	if h.load == nil || row.LacksFault() {
 		return result
 	}
 	w := &h.cell.Settings.Workload
-	result.Reads, result.Windows = h.load.readRows(row, w.mode()), h.load.windowRows(row)
+	result.Reads, result.Regions, result.Windows = h.load.readRows(row, w.mode()), h.load.regions.rows(row), h.load.windowRows(row)
 	if w.Batches > 0 {
 		result.Visible = h.load.visibilityRows(row, w.mode(), row.Trial*w.Batches/h.cell.Trials)
 	}

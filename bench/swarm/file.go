@@ -213,7 +213,8 @@ func (d *document) toStory(p *problemList) *Story {
 		Payload: cmp.Or(d.Clients.Payload, putSize), Keys: cmp.Or(d.Clients.Keys, keys)}
 	p.addIf(!slices.Contains(Systems, d.System), "system", -1, "there is no %q; there are %v", d.System, Systems)
 	p.addIf(s.Voters < 1 || s.Voters > maxNodes, "cluster.voters", -1, "%d; write a number from 1 to %d", s.Voters, maxNodes)
-	p.addIf(s.Learners < 0 || s.Voters+s.Learners > maxNodes, "cluster.observers", -1, "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
+	p.addIf(s.Learners < 0 || s.Voters+s.Learners > maxNodes, "cluster.observers", -1,
+		"%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
 	p.addIf(s.Images < 0, "cluster.images", -1, "%d; write how many entries are between two images, or 0", s.Images)
 	p.addIf(s.End <= s.Heal || s.End > maxDuration, "end", -1, "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
 	for _, x := range []struct {

@@ -15,7 +15,7 @@ type Cell struct {
 	Swept              []results.Setting
 }
 
-// A row is a row of a trials file or a reads file.
+// A row is a row of a trials file, a reads file or a regions file.
 type row interface {
 	Value(column string) any // see results.Trial.Value
 }
@@ -32,8 +32,9 @@ func (c *Cell) String() string { return analysis.ID(*c).String() }
 type Data struct {
 	LeftOut []results.LeftOut // systems that could not run
 
-	cells map[string]*analysis.Cell
-	reads map[string][]results.Reads
+	cells   map[string]*analysis.Cell
+	reads   map[string][]results.Reads
+	regions map[string][]row
 }
 
 // Add adds rows in any order, without copying them. Rows of failed trials have no measurements.
@@ -62,10 +63,24 @@ func (d *Data) AddReads(rows ...results.Reads) {
 	}
 }
 
+// AddRegions adds rows of regions files in any order.
+func (d *Data) AddRegions(rows ...results.Region) {
+	if d.regions == nil {
+		d.regions = map[string][]row{}
+	}
+	for _, r := range rows {
+		id := (&Cell{r.Mode, r.Case, r.System, r.Swept}).String()
+		d.regions[id] = append(d.regions[id], &r)
+	}
+}
+
 // rowsOf returns the rows of cell c that r reads, normally one for each trial. Some trials ran twice, with
 // and without probing clients. Both rows of these trials are returned if a condition uses the column
 // "probed".
 func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
+	if r.byRegion() {
+		return d.regions[c.String()]
+	}
 	if r.reads {
 		reads := d.reads[c.String()]
 		for i := range reads {
@@ -79,7 +94,9 @@ func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 		trials = cell.Select(r.probed)
 	}
 	for _, t := range trials {
-		rows = append(rows, t)
+		if !t.LacksFault() {
+			rows = append(rows, t)
+		}
 	}
 	return rows
 }
@@ -131,7 +148,7 @@ func (s *Scope) valueCombinations(keys []string) (all [][]results.Setting) {
 // Distinct returns the distinct values of a column in a cell, sorted as text. If the argument reads is true,
 // the values come from the reads file instead of the trials file.
 func (d *Data) Distinct(c *Cell, column string, reads bool) (values []string) {
-	for _, t := range d.rowsOf(c, &rowSelector{reads: reads}) {
+	for _, t := range d.rowsOf(c, &rowSelector{reads: reads, where: []Condition{{columns: []string{column}}}}) {
 		v := t.Value(column)
 		if x, ok := v.(results.Number); ok && x != x {
 			continue

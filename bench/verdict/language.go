@@ -14,6 +14,7 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/types"
 
+	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
@@ -40,12 +41,35 @@ type rowSelector struct {
 	where  []Condition
 	probed bool // whether to use the run with probing clients if a trial ran twice
 	reads  bool // whether to use the reads file instead of the trials file
+
+	columns []string // all columns that the expression reads, without its conditions
+}
+
+// byRegion reports whether a condition names a region. The rows then come from the regions file.
+func (r *rowSelector) byRegion() bool {
+	return slices.ContainsFunc(r.where, func(w Condition) bool { return slices.Contains(w.columns, "region") })
+}
+
+// checkRegions returns an error if r needs a column that is not measured for each region.
+func (r *rowSelector) checkRegions() error {
+	if !r.byRegion() {
+		return nil
+	}
+	names := r.columns
+	for _, w := range r.where {
+		names = slices.Concat(names, w.columns)
+	}
+	if r.reads || slices.ContainsFunc(names, func(name string) bool { return new(results.Region).Value(name) == nil }) {
+		return fmt.Errorf("%s is not measured by region; use reads, reads_failed, read_p50_ms, read_p99_ms, stale, k_max, t_p99_ms or t_max_ms", r.text)
+	}
+	return nil
 }
 
 // A Column is a numeric measure of a system's trials.
 type Column struct {
 	rowSelector
 	value func(t row) float64 // returns NaN if the row lacks the value
+	rank  func(t row) float64 // the value in comparisons; see analysis.Rank
 }
 
 // A Truth is a boolean column. Its value for a trial is 1 (true), 0 (false) or NaN (missing).
@@ -64,8 +88,9 @@ type Field string
 type Condition struct {
 	text     string
 	test     func(t row) bool
-	perTrial bool // the condition can differ between trials of one cell
-	probed   bool // the condition uses the column "probed"
+	perTrial bool     // the condition can differ between trials of one cell
+	probed   bool     // the condition uses the column "probed"
+	columns  []string // the columns that it reads, if it can differ between trials
 	// exclusive names a column in the condition that exists only in the trials file or only in the reads
 	// file. It is empty if there is no such column.
 	exclusive string
@@ -82,9 +107,12 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 	for _, name := range slices.Concat(header, readsHeader) {
 		env[name] = Field(name)
 	}
+	if s.Regions {
+		env["region"] = Field("region")
+	}
 	for _, c := range s.index.kinds {
 		for _, k := range c.Swept {
-			addSweptKey(env, strings.Split(k.Key, "."), Field(k.Key))
+			addSweptKey(env, strings.FieldsFunc(systemIdentifier(k.Key), func(r rune) bool { return strings.ContainsRune(".[]", r) }), Field(k.Key))
 		}
 	}
 	trial, readsRow := &results.Trial{}, &results.Reads{}
@@ -122,8 +150,9 @@ func systemIdentifier(system string) string {
 // newColumn returns the named column as a Column if it is numeric, and as Words otherwise. The sample row
 // determines the column's type.
 func newColumn(of rowSelector, name string, sample row) any {
+	of.columns = []string{name}
 	if _, number := sample.Value(name).(results.Number); number {
-		return Column{of, columnReader(name)}
+		return Column{of, columnReader(name, analysis.Value), columnReader(name, analysis.Rank)}
 	}
 	return Words{of, name}
 }
@@ -132,12 +161,7 @@ func newColumn(of rowSelector, name string, sample row) any {
 // part: fault[0].kind is stored as fault["0"].kind.
 func addSweptKey(env map[string]any, path []string, f Field) {
 	for len(path) > 1 {
-		name, index, indexed := strings.Cut(strings.TrimSuffix(path[0], "]"), "[")
-		env = subMap(env, name)
-		if indexed {
-			env = subMap(env, index)
-		}
-		path = path[1:]
+		env, path = subMap(env, path[0]), path[1:]
 	}
 	env[path[0]] = f
 }
@@ -183,6 +207,7 @@ var comparisons = []comparison{
 // names in env.
 func languageOptions(env map[string]any) []expr.Option {
 	o := []expr.Option{expr.Env(typesOf(env)),
+		expr.Patch(indexesAsKeys{}),
 		expr.DisableAllBuiltins(),  // the builtins work on lists and strings, which rules do not use
 		expr.DisableShortCircuit(), // evaluate both operands, to record all numbers and check all names
 	}
@@ -211,6 +236,17 @@ func languageOptions(env map[string]any) []expr.Option {
 	return append(o, expr.Patch(theoryCalls{}), expr.Patch(clearCallTypes{}))
 }
 
+// indexesAsKeys turns fault[0] into fault["0"]; see addSweptKey.
+type indexesAsKeys struct{}
+
+func (indexesAsKeys) Visit(node *ast.Node) {
+	if member, ok := (*node).(*ast.MemberNode); ok {
+		if index, ok := member.Property.(*ast.IntegerNode); ok {
+			ast.Patch(&member.Property, &ast.StringNode{Value: strconv.Itoa(index.Value)})
+		}
+	}
+}
+
 // clearCallTypes clears the cached type of each call. Package expr then checks the call again, after
 // resolving the overloaded operators in the arguments.
 type clearCallTypes struct{}
@@ -230,7 +266,7 @@ func (clearCallTypes) ShouldRepeat() bool { return false }
 func (c *comparison) apply(p ...any) (any, error) {
 	switch a := p[0].(type) {
 	case Column:
-		b, of := number(p[1]), a.value
+		b, of := number(p[1]), a.rank
 		a.text += " " + c.sign + " " + formatNumber(b)
 		a.value = func(t row) float64 { return truthValue(of(t), func(x float64) bool { return c.holds(x, b) }) }
 		return Truth(a), nil
@@ -255,7 +291,7 @@ func (c *comparison) applyText(p ...any) (any, error) {
 	switch a := p[0].(type) {
 	case Words:
 		a.text += " " + c.sign + " " + strconv.Quote(want)
-		return Truth{a.rowSelector, func(t row) float64 {
+		return Truth{rowSelector: a.rowSelector, value: func(t row) float64 {
 			text, _ := t.Value(a.name).(string)
 			if text == "" && want != "" && !isCensoredWithProbes(t) {
 				return math.NaN()
@@ -287,7 +323,10 @@ func (f Field) condition(sign, value string, of func(v any) bool) Condition {
 	name := string(f)
 	inTrials, inReads := new(results.Trial).Value(name) != nil, new(results.Reads).Value(name) != nil
 	c := Condition{text: name + " " + sign + " " + value, test: func(t row) bool { return of(t.Value(name)) },
-		perTrial: (inTrials || inReads) && name != "case" && name != "mode" && name != "system", probed: name == "probed"}
+		perTrial: (inTrials || inReads || name == "region") && name != "case" && name != "mode" && name != "system", probed: name == "probed"}
+	if c.perTrial {
+		c.columns = []string{name}
+	}
 	if inTrials != inReads {
 		c.exclusive, c.reads = name, inReads
 	}
@@ -314,6 +353,7 @@ func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) 
 			a.exclusive, a.reads = b.exclusive, b.reads
 		}
 		a.text, a.perTrial, a.probed = "("+a.text+" "+sign+" "+b.text+")", a.perTrial || b.perTrial, a.probed || b.probed
+		a.columns = slices.Concat(a.columns, b.columns)
 		a.test = func(t row) bool { return both(of(t), b.test(t)) }
 		return a, nil
 	case Truth:
@@ -321,6 +361,7 @@ func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) 
 		if err := a.checkSameTrials(b.rowSelector); err != nil {
 			return nil, err
 		}
+		a.columns = slices.Concat(a.columns, b.columns)
 		a.text = formatOperand(a.text, sign) + " " + sign + " " + formatOperand(b.text, sign)
 		a.value = func(t row) float64 {
 			x, y := of(t), b.value(t)
@@ -387,7 +428,7 @@ func (r *rowSelector) condition(x any) (Condition, error) {
 		if x.system != r.system || x.reads != r.reads {
 			return Condition{}, fmt.Errorf("%s and %s are of other trials; join columns of one system and one file", r, x.rowSelector)
 		}
-		return Condition{text: x.text, test: func(t row) bool { return x.value(t) == 1 }, perTrial: true}, nil
+		return Condition{text: x.text, test: func(t row) bool { return x.value(t) == 1 }, perTrial: true, columns: x.columns}, nil
 	}
 	return Condition{}, fmt.Errorf("where takes conditions, for instance rounds > 1, and not a %T", x)
 }

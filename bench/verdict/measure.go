@@ -50,6 +50,9 @@ type Value struct {
 	N        int // number of trials in the smallest sample of the expression
 	Censored int // largest number of censored trials in a sample
 
+	// These count the trials that are left out: censored trials without the value, and trials whose fault never began.
+	Unfinished, WithoutFault int `json:",omitempty"`
+
 	Warning string `json:",omitempty"` // as in results.Summary, about any median in the expression
 }
 
@@ -112,6 +115,22 @@ func (m *Measure) Fits(column bool) error {
 	return nil
 }
 
+// FitsRegions returns an error if the measure cannot be split by region.
+func (m *Measure) FitsRegions() error {
+	if !m.scope.Regions {
+		return errors.New("a split by region needs cluster.regions, and reads in [workload]")
+	}
+	series := &Series{System: m.scope.Cells[0].System, Settings: []results.Setting{{Key: "region"}}}
+	got, err := expr.Run(m.program, newEnvironment(m.scope, &evaluation{scope: m.scope, dry: true, series: series}))
+	if err != nil {
+		return errors.New(explainError(err, m.text, m.scope))
+	}
+	if column, ok := got.(Column); ok {
+		return column.checkRegions()
+	}
+	return nil
+}
+
 // runProgram evaluates the expression for a series.
 func (m *Measure) runProgram(d *Data, s *Series, seed uint64) (any, error) {
 	if m.program == nil {
@@ -144,7 +163,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	if !ok {
 		return Value{X: number(got)}, nil
 	}
-	v := Value{X: x.value, N: x.n, Warning: x.warning}
+	v := Value{X: x.value, N: x.n, Warning: x.warning, Unfinished: x.e.unfinished, WithoutFault: x.e.withoutFault}
 	for i := range x.samples {
 		v.Censored = max(v.Censored, x.samples[i].Sample.Censored())
 	}
@@ -227,7 +246,7 @@ func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, 
 		r.system, r.bare, r.text, r.probed = s.System, true, name, r.probed || s.Probed
 		for _, set := range s.Settings {
 			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
-			if !s.isCellKey(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials) {
+			if !s.isCellKey(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials || set.Key == "region") {
 				r.where = append(
 					r.where,
 					Field(set.Key).condition("==", set.Value, func(v any) bool { return fmt.Sprint(v) == set.Value }),

@@ -31,6 +31,8 @@ type evaluation struct {
 	unseeded *evaluation
 	dryFalse bool // comparisons in a dry evaluation give false instead of true
 
+	unfinished, withoutFault int // as in Value
+
 	numbers     []results.Evidence
 	positions   map[string]int // in numbers, by expression
 	firstNumber string         // expression in the first comparison, without the prefix for Rule.Each
@@ -62,11 +64,11 @@ type Statistic struct {
 }
 
 // columnReader returns a function that reads a numeric column from a row.
-func columnReader(name string) func(t row) float64 {
+func columnReader(name string, read func(*results.Trial, *results.Column) float64) func(t row) float64 {
 	column := results.ColumnOf(name)
 	return func(t row) float64 {
 		if trial, ok := t.(*results.Trial); ok {
-			return analysis.Value(trial, &column)
+			return read(trial, &column)
 		}
 		return float64(t.Value(name).(results.Number))
 	}
@@ -92,6 +94,10 @@ func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
 func (e *evaluation) collectSample(r rowSelector, of func(t row) float64) (metric.Paired, error) {
 	var values []float64
 	var units []int
+	unfinished, withoutFault := 0, 0
+	if err := r.checkRegions(); err != nil {
+		return metric.Paired{}, err
+	}
 	cells := e.selectCells(r)
 	switch {
 	case len(cells) == 0:
@@ -101,15 +107,20 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) float64) (metri
 	}
 	for _, c := range cells {
 		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
+		withoutFault += e.data.trialsOf(c).Count((*results.Trial).LacksFault)
 		counted := map[int]bool{}
 		var trials []int
 		for _, t := range e.data.rowsOf(c, &r) {
 			x, trial := of(t), int(t.Value("trial").(results.Number))
+			selected := !slices.ContainsFunc(r.where, func(w Condition) bool { return w.perTrial && !w.test(t) })
 			if math.IsNaN(x) {
+				if selected && t.Value("outcome") == string(results.Censored) {
+					unfinished++
+				}
 				continue
 			}
 			counted[trial] = true
-			if !slices.ContainsFunc(r.where, func(w Condition) bool { return w.perTrial && !w.test(t) }) {
+			if selected {
 				values, trials = append(values, x), append(trials, trial)
 			}
 		}
@@ -126,6 +137,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) float64) (metri
 			return metric.Paired{}, e.data.tooFewTrials(c, len(counted), e.minTrials)
 		}
 	}
+	e.unfinished, e.withoutFault = max(e.unfinished, unfinished), max(e.withoutFault, withoutFault)
 	if len(values) == 0 {
 		return metric.Paired{}, &missingError{fmt.Sprintf("no trial is in %s%s", r, e.combinationText())}
 	}

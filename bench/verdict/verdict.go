@@ -49,6 +49,7 @@ type Scope struct {
 	Cells   []Cell
 	Columns []string // optional columns of the scenario
 	Reads   bool     // the scenario has a reads file
+	Regions bool     // the scenario has a regions file
 	Watched bool     // all trials run for a fixed time, set by the scenario key "observe"
 
 	index  *cellIndex

@@ -1,6 +1,10 @@
 package workload
 
 import (
+	"cmp"
+	"slices"
+	"sort"
+
 	"raftzab/bench/fault"
 	"raftzab/protocols"
 )
@@ -14,7 +18,12 @@ func (p *Population) needsLeader(session uint32) bool {
 // moveSession assigns a session to another server after a request has failed at the server from. It does
 // nothing if the session has already left that server.
 func (p *Population) moveSession(session uint32, from NodeID) {
-	if s := &p.sessions[session]; s.node == from && !p.cfg.Stay {
+	switch s := &p.sessions[session]; {
+	case s.node != from || p.cfg.Stay:
+	case p.wantsNearest(session):
+		order := p.byDistance(session)
+		s.node, s.returnAt = order[(slices.Index(order, from)+1)%len(order)], p.now+p.cfg.Timeout
+	default:
 		p.attachSession(session, from%NodeID(p.cfg.Voters+p.cfg.Observers)+1)
 		if s.node == from && p.needsLeader(session) { // the failed server is the known leader
 			s.node = from%NodeID(p.cfg.Voters) + 1
@@ -22,11 +31,56 @@ func (p *Population) moveSession(session uint32, from NodeID) {
 	}
 }
 
+// wantsNearest reports whether the operations of a session begin at the nearest server of some kind.
+func (p *Population) wantsNearest(session uint32) bool {
+	return p.cfg.attachOf(isWriter(session)) >= Nearest && (!p.needsLeader(session) || p.cfg.Finding == Each)
+}
+
+// byDistance returns the servers that suit a session, beginning with the nearest.
+func (p *Population) byDistance(session uint32) []NodeID {
+	trips, leader := p.cfg.RoundTrips.Readers, fault.LeaderOf(&p.members, p.service)
+	if isWriter(session) {
+		trips = p.cfg.RoundTrips.Writers
+	}
+	ids := slices.DeleteFunc(p.members.All(), func(id NodeID) bool { return !p.suits(p.cfg.attachOf(isWriter(session)).Among(), id, leader) })
+	slices.SortStableFunc(ids, func(a, b NodeID) int { return cmp.Compare(trips[a], trips[b]) })
+	equallyNear := sort.Search(len(ids), func(i int) bool { return trips[ids[i]] > trips[ids[0]] })
+	own := int(session) / sessionsPerClient % equallyNear
+	ids[0], ids[own] = ids[own], ids[0]
+	return ids
+}
+
+// returnToNearest moves a session that has left its nearest server to the nearest one that serves. Without this, a single
+// election would scatter the clients over all regions for the rest of the trial.
+func (p *Population) returnToNearest(session uint32) {
+	s := &p.sessions[session]
+	s.returnAt = p.now + p.cfg.Timeout
+	for i, id := range p.byDistance(session) {
+		if status, up := p.service.Status(id); up && status.Active {
+			s.node = id
+			if i == 0 {
+				s.returnAt = 0
+			}
+			return
+		}
+	}
+}
+
+// suits reports whether a server is among Any, Followers or Observers.
+func (p *Population) suits(place Attach, id, leader NodeID) bool {
+	voter := p.members.IsVoter(id)
+	return place == Any || place == Observers && !voter || place == Followers && voter && (id != leader || len(p.members.Voters) == 1)
+}
+
 // attachSession assigns a session to the first suitable server, starting at the server id. The choice may
 // depend on the current leader. If there is no leader, every voter is equally suitable.
 func (p *Population) attachSession(session uint32, id NodeID) {
 	if p.cfg.Stay {
 		p.sessions[session].node = id
+		return
+	}
+	if p.wantsNearest(session) {
+		p.sessions[session].node = p.byDistance(session)[0]
 		return
 	}
 	leader := fault.LeaderOf(&p.members, p.service)
@@ -38,14 +92,13 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 		return
 	}
 	for range all {
-		voter := p.members.IsVoter(id)
 		switch {
 		case place == Leader, p.needsLeader(session) && !startsAtPlace:
-			if voter {
+			if p.members.IsVoter(id) {
 				s.node = id
 				return
 			}
-		case place == Any, place == Observers && !voter, place == Followers && voter && (id != leader || p.cfg.Voters == 1):
+		case p.suits(place, id, leader):
 			s.node = id
 			return
 		}

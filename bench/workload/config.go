@@ -16,7 +16,20 @@ const (
 	Leader                  // the current leader
 	Followers               // the voters other than the leader
 	Observers               // the servers without a vote
+
+	// These choose the server with the shortest round trip. Equally near servers share the sessions.
+	Nearest
+	NearestFollower
+	NearestObserver
 )
+
+// Among returns the servers from which a chooses: Any, Leader, Followers or Observers.
+func (a Attach) Among() Attach {
+	return [...]Attach{Any, Leader, Followers, Observers, Nearest: Any, NearestFollower: Followers, NearestObserver: Observers}[a]
+}
+
+// RoundTrips holds the mean round trip between the clients and each server, by the server's number.
+type RoundTrips struct{ Readers, Writers []Time }
 
 // Finding is the method by which a client finds the leader. It applies to requests that must go to the
 // leader.
@@ -37,19 +50,20 @@ type Config struct {
 	Clients int
 	// Rate is the planned number of operations per second, of all clients together. Zero selects a closed
 	// loop, in which each client sends its next operation after the reply to the previous operation.
-	Rate      float64
-	Poisson   bool               // operations start at random times instead of even intervals
-	Reads     float64            // share of reads
-	Mode      protocols.ReadMode // mode of the reads
-	Attach    Attach             // servers for read sessions; also the default for Writers
-	Writers   *Attach            // servers for write sessions; used only if Forwards is set
-	Finding   Finding
-	Stay      bool // each client has one server for the whole trial; overrides Attach, Writers and Finding
-	Keys      int
-	Skew      float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
-	ValueSize uint32  // size of a written value in bytes
-	Timeout   Time    // time until a client abandons an operation and closes its connection
-	Monotonic bool    // requests carry the newest state seen by the session (Request.Seen)
+	Rate       float64
+	Poisson    bool               // operations start at random times instead of even intervals
+	Reads      float64            // share of reads
+	Mode       protocols.ReadMode // mode of the reads
+	Attach     Attach             // servers for read sessions; also the default for Writers
+	Writers    *Attach            // servers for write sessions; used only if Forwards is set
+	RoundTrips *RoundTrips        // needed to find the nearest server
+	Finding    Finding
+	Stay       bool // each client has one server for the whole trial; overrides Attach, Writers and Finding
+	Keys       int
+	Skew       float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
+	ValueSize  uint32  // size of a written value in bytes
+	Timeout    Time    // time until a client abandons an operation and closes its connection
+	Monotonic  bool    // requests carry the newest state seen by the session (Request.Seen)
 }
 
 // Default returns a configuration of ten clients that write in a closed loop.
@@ -72,7 +86,8 @@ func (c *Config) Validate() error {
 	check(c.Keys >= 1, "%d keys; there is at least one", c.Keys)
 	check(c.Skew >= 0 && !math.IsInf(c.Skew, 0), "a skew of %g", c.Skew)
 	check(c.Timeout > 0, "a time-out of %d ns", c.Timeout)
-	check(c.Attach != Observers && c.attachOf(true) != Observers || c.Observers > 0, "sessions attach to observers, and there is none")
+	check(max(c.Attach, c.attachOf(true)) < Nearest || c.RoundTrips != nil, "sessions attach to the nearest server, and there are no round trips")
+	check(c.Attach.Among() != Observers && c.attachOf(true).Among() != Observers || c.Observers > 0, "sessions attach to observers, and there is none")
 	return errors.Join(errs...)
 }
 

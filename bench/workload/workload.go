@@ -54,6 +54,7 @@ type client struct {
 
 type session struct {
 	node        NodeID
+	returnAt    Time              // when to try the nearest server again, or 0
 	seq         uint32            // number of the last request; not reused while the servers run
 	seen        protocols.EntryID // highest Reply.At so far
 	first, last int32             // ends of the linked list of pending operations, or noSlot
@@ -246,6 +247,9 @@ func (p *Population) startOp(client uint32, due, now Time) {
 		p.deadlines, p.expired = p.deadlines[:copy(p.deadlines, p.deadlines[p.expired:])], 0
 	}
 	p.deadlines = append(p.deadlines, deadline{now + p.cfg.Timeout, p.serial, slot})
+	if at := p.sessions[session].returnAt; at != 0 && at <= now {
+		p.returnToNearest(session)
+	}
 	p.submitOp(now, slot, p.sessions[session].node)
 }
 

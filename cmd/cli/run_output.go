@@ -43,9 +43,9 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	p.before.Reset()
 	p.after.Reset()
 	if !p.isBuiltIn() {
-		defer printIdleFaults(&p.before, m, "warning")
+		defer printFaultWarnings(&p.before, m, "warning")
 	} else if !p.isBrief() { // the user has nothing to correct, but the fact belongs beside the numbers
-		defer printIdleFaults(&p.before, m, "note")
+		defer printFaultWarnings(&p.before, m, "note")
 	}
 	defer printSafety(&p.before, m, p.isBrief())
 	if p.isBrief() {
@@ -138,6 +138,21 @@ func formatOneLine(m *runner.Measurement) string {
 	return line
 }
 
+// printFaultWarnings says where faults did not act alike in all trials. Each message begins with the label.
+func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
+	printIdleFaults(out, m, label)
+	n, example := 0, ""
+	for _, c := range slices.Backward(m.Cells) {
+		if k := len(c.Disagreeing()); k > 0 {
+			n, example = n+k, c.ID.String()
+		}
+	}
+	if n > 0 {
+		printWrapped(out, fmt.Sprintf("%s: each trial ran with and without probing writes. In %d of them the leader stayed in only one of the two runs, "+
+			"for instance in %s. The election is taken from the run that had one, and outage_ms from the run with writes", label, n, example))
+	}
+}
+
 // printIdleFaults names each fault that had no effect in some trials. Each message begins with the label.
 func printIdleFaults(out io.Writer, m *runner.Measurement, label string) {
 	numFaults := 0
@@ -152,7 +167,7 @@ func printIdleFaults(out io.Writer, m *runner.Measurement, label string) {
 				example = c.ID.String()
 			}
 			if i < len(c.Spec.Settings.Faults) {
-				idle, total = idle+n, total+len(c.Select(false))
+				idle, total = idle+n, total+c.Count(func(*results.Trial) bool { return true })
 			}
 		}
 		if idle > 0 {

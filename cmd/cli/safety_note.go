@@ -115,7 +115,8 @@ func (c *coverage) lacks() (all []string) {
 
 // describeTried says what some trials had.
 func describeTried(operations, leaderChanges int, faults []string) string {
-	return fmt.Sprintf("%d operations were checked. Faults: %s. Changes of leader seen: %d.", operations, cmp.Or(strings.Join(faults, ", "), "none"), leaderChanges)
+	return fmt.Sprintf("%d operations were checked. Faults: %s. Changes of leader seen: %d.",
+		operations, cmp.Or(strings.Join(faults, ", "), "none"), leaderChanges)
 }
 
 // printWeakness says whether the trials could hardly have shown a violation. If a scenario declares programs, only their

@@ -54,7 +54,7 @@ func storedMedian(text string, summaries []results.Summary) (verdict.Value, erro
 // dataColumns computes the data columns of the table. If verbose is false, it stops when the columns fill a
 // line. If data is nil, the numbers come from the summaries.
 func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
-	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads()}
+	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Regions: s.Regions()}
 	for _, r := range t.rows {
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
 	}
@@ -102,7 +102,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 				continue
 			}
 			c.texts[i] = withModesSign(formatEstimate(v.X, v.Interval), v.Warning)
-			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
+			n[i], censored[i] = max(n[i], v.N+v.Unfinished), max(censored[i], v.Censored, v.Unfinished)
 			sizes[len(all)][i] = v.N
 		}
 		mean := x.asMean()
@@ -121,7 +121,8 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 // countColumns returns the columns that count the trials of each cell. It also marks each number in all that only
 // some trials have. The argument sizes holds the number of these trials, by column and row.
 func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]int) []column {
-	counts := []column{{header: "n"}, {header: "censored"}, {header: "stayed"}, {header: "no leader"}, {header: "outside"}, {header: "violated"}, {header: "failed"}}
+	counts := []column{{header: "n"}, {header: "censored"}, {header: "stayed"}, {header: "no leader"}, {header: "no fault"},
+		{header: "outside"}, {header: "violated"}, {header: "failed"}}
 	for i, r := range t.rows {
 		stayed, trials := 0, r.Select(false) // the rows that elect_ms comes from
 		for _, t := range trials {
@@ -137,7 +138,7 @@ func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]i
 		leaderless := r.Count(func(t *results.Trial) bool { return t.Leader == 0 })
 		outside := r.Count(func(t *results.Trial) bool { return t.Outside > 0 })
 		violated := r.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
-		for j, count := range []int{n[i], censored[i], stayed, leaderless, outside, violated, r.Failed} {
+		for j, count := range []int{n[i], censored[i], stayed, leaderless, r.Count((*results.Trial).LacksFault), outside, violated, r.Failed} {
 			text := ""
 			if count > 0 && j == 0 {
 				text = formatTrialCount(count, r.Disturbed)
@@ -196,7 +197,8 @@ const disturbedNote = "!: other work on this machine disturbed trials, so times 
 
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
-	"censored":  "trials that reached the time limit; they count as longer than all others",
+	"censored":  "trials that reached the time limit; their times count as longer than all others",
+	"no fault":  "trials whose fault found no target; they are left out",
 	"stayed":    "trials in which the leader stayed, so no election was measured",
 	"no leader": "trials without a leader before the fault, so no election was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",

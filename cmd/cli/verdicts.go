@@ -113,6 +113,7 @@ func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	data := verdict.Data{LeftOut: d.Run.LeftOut}
 	data.Add(d.Trials...)
 	data.AddReads(d.Reads...)
+	data.AddRegions(d.Regions...)
 	return runner.Judge(rules, &data, d.Manifest.Seed), nil
 }
 

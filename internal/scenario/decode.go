@@ -102,6 +102,9 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 		d.decodeSection(n, v, section, path)
 	case v.Kind() == reflect.Slice:
 		list, ok := n.value.([]*node)
+		if _, isText := n.value.(string); isText && section == "figure.by" {
+			list, ok = []*node{n}, true
+		}
 		if !ok && isList(v.Type()) {
 			d.fail(n, path, "%s is not a list of sections; write [[%s]] and its keys below it", n.describe(), path)
 			return

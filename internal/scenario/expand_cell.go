@@ -133,7 +133,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 		v.checkQuota()
 	}
 	unsupported := append(v.checkSupported(cell.World(), s), v.checkIgnoredKeys(s, cell.Swept, x.f.fromManifest)...)
-	v.checkForwarding(facts)
+	v.checkPlaces(facts)
 	for _, u := range s.Ineffective(&cell.Settings) {
 		v.warnIgnored(u.Key, "does not apply to "+s.Name+": "+u.Reason)
 	}

@@ -28,6 +28,8 @@ const (
 // sections precedes a row for all sections.
 var foreignKeys = []foreignName{
 	// Names whose meaning depends on the section.
+	{"node", "fsync disk", "", `one server gets a slow disk from a [[fault]] with kind = "disk", target and fsync`},
+	{"node", "delay loss bandwidth latency", "", "the links of one server get their own values from a [[link]] with from and to"},
 	{"fault", "type action nemesis f toxic name", "fault.kind", ""},
 	{"fault", "node nodes server servers targets selector mode pods victim who", "fault.target", ""},
 	{"fault", "duration length timeout until end recoverAfter", "fault.for", ""},

@@ -46,7 +46,8 @@ func (f *source) compileRules(o Options) {
 		x = withoutFlags.expansion
 	}
 	cells := x.f.scenario.Cells
-	scope := verdict.Scope{Cells: x.allCells, Columns: x.f.scenario.Asked(), Reads: x.f.scenario.Reads(), Watched: !slices.ContainsFunc(cells, func(c run.Cell) bool { return c.Settings.Observe == 0 })}
+	scope := verdict.Scope{Cells: x.allCells, Columns: x.f.scenario.Asked(), Reads: x.f.scenario.Reads(), Regions: x.f.scenario.Regions(),
+		Watched: !slices.ContainsFunc(cells, func(c run.Cell) bool { return c.Settings.Observe == 0 })}
 	for i, fig := range x.doc.Figures {
 		path := element("figure", i)
 		for _, p := range fig.Check(scope) {

@@ -38,7 +38,8 @@ type Scenario struct {
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
-	AllPartitions string // swept key that has all partitions as its values, or ""
+	WithoutRegions bool   // an old run is repeated that had no regions file
+	AllPartitions  string // swept key that has all partitions as its values, or ""
 
 	inputs   []Input
 	skipped  []results.Skipped
@@ -87,6 +88,11 @@ func needsColumn(cell *run.Cell, c *results.Column) bool {
 // Reads reports whether some cell has clients that read. If so, the results have a reads file.
 func (s *Scenario) Reads() bool {
 	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Reads > 0 })
+}
+
+// Regions reports whether clients read at servers with regions. If so, the results have a regions file.
+func (s *Scenario) Regions() bool {
+	return !s.WithoutRegions && slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Reads > 0 && c.Settings.Cluster.Regions != nil })
 }
 
 // Windows reports whether some cell records a time series. If so, the results have a windows file.

@@ -111,13 +111,6 @@ func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting, fro
 	return unsupported
 }
 
-// checkForwarding warns if writers are attached to servers that cannot forward writes to the leader.
-func (v *validator) checkForwarding(facts *catalog.System) {
-	if place := v.s.Writers.Attach; place != "" && place != "leader" && !facts.Forwards {
-		v.warnIgnored("writers.attach", "has no effect on "+facts.Name+": it does not forward writes, so its writers connect to the leader")
-	}
-}
-
 // warnIgnored warns that a key has no effect on the cell.
 func (v *validator) warnIgnored(key, why string) {
 	v.ignoredKeys = append(v.ignoredKeys, key+" "+why)

@@ -1,9 +1,14 @@
 package scenario
 
 import (
+	"cmp"
+	"fmt"
 	"math"
+	"slices"
+	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/system/catalog"
 )
 
 // checkWorkload checks the settings of clients. A workload needs clients, an observation time, and servers
@@ -39,9 +44,11 @@ func (v *validator) checkWorkload() {
 		switch path, place := key[0], key[1]; {
 		case w.Stay && place != "" && place != "any":
 			v.fail(path, "cannot be combined with workload.stay, which uses all servers; remove one of them")
-		case w.OfLeader() && path != "writers.attach" && place != "" && place != "leader":
+		case w.ReadMode == "readindex" && !s.Raft.Forward && path != "writers.attach" && place != "" && place != "leader":
+			v.fail(path, `reads of mode "readindex" are served only by the leader; write "leader", or remove it, or set forward = true in [etcd]`)
+		case w.OfLeader() && w.ReadMode != "readindex" && path != "writers.attach" && place != "" && place != "leader":
 			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
-		case place == "observers" && s.Cluster.Observers == 0 && v.d.isValid("cluster"):
+		case strings.Contains(place, "observer") && s.Cluster.Observers == 0 && v.d.isValid("cluster"):
 			v.fail(path, "there are no observers; set cluster.observers, or write \"any\"")
 		}
 	}
@@ -50,6 +57,54 @@ func (v *validator) checkWorkload() {
 	}
 	if s.Staged() {
 		v.fail("workload.clients", "cannot be combined with cluster.behind or phase, because clients would make the logs equal; remove one of them")
+	}
+}
+
+// checkPlaces warns of clients whose servers are probably not the intended ones.
+func (v *validator) checkPlaces(facts *catalog.System) {
+	s, forwards := v.s, facts.Forwards || v.s.Raft.Forward
+	if place := s.Writers.Attach; place != "" && place != "leader" && !forwards {
+		v.warnIgnored("writers.attach", "has no effect on "+facts.Name+": it does not forward writes, so its writers connect to the leader")
+	}
+	if s.Workload.Reads > 0 {
+		v.checkDistance("readers", s.Readers)
+	}
+	if s.Workload.Clients > 0 && s.Workload.Reads < 1 && forwards {
+		v.checkDistance("writers", s.Writers)
+	}
+}
+
+// checkDistance warns if the readers or writers have a region but pass a nearer server, or want the nearest but have no region.
+func (v *validator) checkDistance(name string, side run.Side) {
+	s := v.s
+	place, placeKey := side.Attach, name+".attach"
+	if place == "" {
+		place, placeKey = s.Workload.Attach, "workload.attach"
+	}
+	region, regionKey := side.Region, name+".region"
+	if region == "" && side.Delay == nil {
+		region, regionKey = s.Clients.Region, "clients.region"
+	}
+	if strings.HasPrefix(place, "nearest") && region == "" {
+		v.r.warn(v.originOf(placeKey), fmt.Sprintf("the %s have no place; write region in [%[1]s] or [clients], and regions in [cluster]", name))
+	}
+	better := map[string]string{"": "nearest", "any": "nearest", "followers": "nearest-follower", "observers": "nearest-observer"}[place]
+	if region == "" || better == "" || s.Workload.Stay || place == "" && s.Workload.OfLeader() {
+		return
+	}
+	if place == "" {
+		placeKey = regionKey
+	}
+	trips := s.RoundTrips(side)[1:]
+	switch place {
+	case "followers":
+		trips = trips[:s.Cluster.Voters]
+	case "observers":
+		trips = trips[s.Cluster.Voters:]
+	}
+	if len(trips) > 0 && slices.Min(trips) < slices.Max(trips) {
+		v.r.warn(v.originOf(placeKey), fmt.Sprintf("some %s pass a nearer server, because attach = %q uses the servers of all regions; "+
+			"write attach = %q in [%[1]s] to prevent this", name, cmp.Or(place, "any"), better))
 	}
 }
 

@@ -96,15 +96,36 @@ type Case struct {
 func Read(text string) (f File, err error) {
 	var scenario struct {
 		File
-		Title string `toml:"title"`
+		Title   string `toml:"title"`
+		Figures []struct {
+			Figure
+			By nameList `toml:"by"`
+		} `toml:"figure"`
 	}
 	if _, err := toml.Decode(text, &scenario); err != nil {
 		return File{}, fmt.Errorf("cannot read the scenario: %w", err)
 	}
-	for i := range scenario.Figures {
-		scenario.Figures[i].Title = cmp.Or(scenario.Figures[i].Title, scenario.Title)
+	f = scenario.File
+	for _, x := range scenario.Figures {
+		x.Title, x.Figure.By = cmp.Or(x.Title, scenario.Title), x.By
+		f.Figures = append(f.Figures, x.Figure)
 	}
-	return scenario.File, nil
+	return f, nil
+}
+
+// nameList is a list in which a single name needs no brackets.
+type nameList []string
+
+func (n *nameList) UnmarshalTOML(value any) error {
+	list, ok := value.([]any)
+	if !ok {
+		list = []any{value}
+	}
+	*n = nameList{}
+	for _, x := range list {
+		*n = append(*n, fmt.Sprint(x))
+	}
+	return nil
 }
 
 // Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
@@ -135,8 +156,9 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	} else if (f.Y == "") == (f.Measures == nil) {
 		addProblem("y", `needs either y or measures; write for instance y = "median(elect_ms)", or measures for several numbers`)
 	}
-	varied := append([]string{"system", "mode", "case", "leader", "role"}, sweptKeys(s)...)
-	for _, d := range slices.Concat([]string{f.X, f.Panel}, f.By) {
+	varied := append([]string{"system", "mode", "case", "leader", "role", "region"}, sweptKeys(s)...)
+	used := slices.Concat([]string{f.X, f.Panel}, f.By)
+	for _, d := range used {
 		if d != "" && !slices.Contains(varied, d) {
 			key := "by"
 			if d == f.X {
@@ -147,6 +169,9 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			addProblem(key, "%q does not vary in this scenario; write one of %s", d, strings.Join(varied, ", "))
 		}
 	}
+	if f.hasOwnData() && slices.Contains(used, "region") {
+		addProblem("mark", "%s cannot be split by region; use another mark", f.Mark)
+	}
 	for i, text := range f.expressions() {
 		key := "y"
 		if f.Measures != nil {
@@ -155,6 +180,9 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		m, err := verdict.CompileMeasure(text, s)
 		if err == nil {
 			err = m.Fits(f.Mark == CDF || f.Mark == Phases)
+		}
+		if err == nil && slices.Contains(used, "region") {
+			err = m.FitsRegions()
 		}
 		if err != nil {
 			addProblem(key, "%v", err)

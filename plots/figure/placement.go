@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/stored"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
@@ -92,6 +93,14 @@ func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 		return possibleLeaders(s.cells[c].Settings)
 	case key == "role" && s.planned:
 		return []string{"leader", "follower", "candidate", "observer"}
+	case key == "region":
+		read := s.rows.Distinct(c, key, false)
+		for _, name := range stored.Decode(s.cells[c].Settings).Cluster.Regions {
+			if (s.planned || slices.Contains(read, name)) && !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+		return all
 	case key == "leader":
 		return s.rows.Distinct(c, key, false)
 	case key == "role":

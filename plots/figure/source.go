@@ -40,6 +40,7 @@ func NewSource(d *results.Data, file File) *Source {
 	}
 	s.rows.Add(d.Trials...)
 	s.rows.AddReads(d.Reads...)
+	s.rows.AddRegions(d.Regions...)
 	return s
 }
 
@@ -50,7 +51,9 @@ func ScopeOf(d *results.Data) verdict.Scope {
 	for i := range d.Manifest.Cells {
 		c := &d.Manifest.Cells[i]
 		s.Cells = append(s.Cells, verdict.Cell{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept})
-		s.Watched = s.Watched && milliseconds(stored.Decode(c.Settings).Observe) > 0
+		set := stored.Decode(c.Settings)
+		s.Watched = s.Watched && milliseconds(set.Observe) > 0
+		s.Regions = s.Regions || set.Cluster.Regions != nil && set.Workload.Reads > 0
 	}
 	return s
 }

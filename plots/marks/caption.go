@@ -58,6 +58,9 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	if name := onlySystem(cells); !strings.Contains(f.Title+f.Caption, name) { // No legend names a single system.
 		c.addf("System: %s", name)
 	}
+	for _, note := range placeNotes(cells) {
+		c.addf("%s", note)
+	}
 	c.addf("%s", f.WritersNote(placed))
 	var where []string
 	add := func(format, key string) {
@@ -70,6 +73,7 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 		servers = "%s voters"
 	}
 	add(servers, "cluster.voters")
+	add("observers: %s", "cluster.observers")
 	if delay := delayOf(cells); delay != "" {
 		where = append(where, delay)
 	}
@@ -203,6 +207,8 @@ type tally struct {
 	censored       float64  // the highest share of censored trials
 	censoredSeries []string // labels
 
+	unfinished, withoutFault int // the most trials that a value leaves out; see verdict.Value
+
 	// These say whether any value has an interval, has too few trials for one, is infinite, or shows single trials.
 	intervals, tooFew, arrows, singles bool
 }
@@ -231,6 +237,7 @@ func tallyOf(p *chart, withoutCensored bool) *tally {
 					t.arrows, v.Censored = true, 0
 				}
 				add(s, v.N, v.Censored)
+				t.unfinished, t.withoutFault = max(t.unfinished, v.Unfinished), max(t.withoutFault, v.WithoutFault)
 				t.singles, t.intervals, t.tooFew = t.singles || x.Trials != nil, t.intervals || v.Interval != nil, t.tooFew || v.N < results.LeastForInterval
 			}
 		}
@@ -282,6 +289,8 @@ func (c *caption) addStatistics(p *chart, t *tally, w wording) {
 		which += " of " + strings.Join(t.censoredSeries, " and ")
 	}
 	addIf(t.censored > 0, which+" reached the time limit"+w.censored)
+	addIf(t.unfinished > 0, fmt.Sprintf("Trials that reached the time limit are left out, up to %s per value", formatCount(t.unfinished)))
+	addIf(t.withoutFault > 0, fmt.Sprintf("Trials whose fault found no target are left out, up to %s per value", formatCount(t.withoutFault)))
 	c.addModes(p)
 }
 

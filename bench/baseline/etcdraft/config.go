@@ -24,7 +24,8 @@ type Config struct {
 	Heartbeat       protocols.Time // interval between a leader's heartbeats
 	PreVote         bool
 	CheckQuorum     bool
-	Window          int // maximum number of MsgApp in flight per server; 0 means DefaultWindow
+	Forward         bool // a follower forwards proposals and reads of mode ReadIndex; it needs streams
+	Window          int  // maximum number of MsgApp in flight per server; 0 means DefaultWindow
 }
 
 // Validate returns all problems of c in one error.
@@ -84,7 +85,7 @@ func (c Config) libraryConfig(storage raft.Storage) *raft.Config {
 		MaxInflightMsgs:           cmp.Or(c.Window, DefaultWindow),
 		PreVote:                   c.PreVote,
 		CheckQuorum:               c.CheckQuorum,
-		DisableProposalForwarding: true,
+		DisableProposalForwarding: !c.Forward,
 		Logger:                    discardLogger{},
 	}
 }

@@ -25,7 +25,7 @@ const (
 	AppResp
 	Heartbeat
 	HeartbeatResp
-	otherKind // any other type; never sent
+	forwarded // MsgProp, MsgReadIndex and MsgReadIndexResp
 	AppData
 	AppDataResp
 	PreVote
@@ -34,7 +34,7 @@ const (
 	Kinds // number of kinds
 )
 
-var kindNames = [Kinds]string{"MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "other",
+var kindNames = [Kinds]string{"MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "forwarded request",
 	"MsgApp with commands", "MsgAppResp to commands", "MsgPreVote", "MsgPreVoteResp", "MsgTimeoutNow"}
 
 // KindName returns the name of a message kind, for statistics.
@@ -42,7 +42,9 @@ func KindName(kind uint8) string { return kindNames[kind] }
 
 // ElectionKind reports whether messages of the given kind count as election traffic. It returns false only
 // for messages with client commands and for their responses.
-func ElectionKind(kind uint8) bool { return kind != AppData && kind != AppDataResp }
+func ElectionKind(kind uint8) bool {
+	return kind != AppData && kind != AppDataResp && kind != forwarded
+}
 
 // Kind returns the kind of m, for statistics.
 func (m Message) Kind() uint8 {
@@ -72,7 +74,7 @@ func (m Message) Kind() uint8 {
 	case pb.MsgTimeoutNow:
 		return TimeoutNow
 	}
-	return otherKind
+	return forwarded
 }
 
 // The header size and the entry size are the same as in package raft, whose messages have the same fields. So
@@ -108,7 +110,7 @@ func (m Message) String() string {
 // hasCommands reports whether es contains a client command.
 func hasCommands(es []*pb.Entry) bool {
 	for _, e := range es {
-		if len(e.GetData()) > 0 {
+		if len(e.GetData()) >= commandSize { // the entry in a MsgReadIndex is shorter
 			return true
 		}
 	}
@@ -129,7 +131,7 @@ func encode(b []byte, c *protocols.Command) []byte {
 }
 
 func decode(b []byte, c *protocols.Command) {
-	if len(b) == 0 {
+	if len(b) < commandSize {
 		return
 	}
 	le := binary.LittleEndian

@@ -14,7 +14,7 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 	for again := !r.blockedOnFsync(now); again && r.lib.HasReady(); {
 		again = false
 		rd := r.lib.Ready()
-		wasLeader := r.role == raft.StateLeader
+		wasLeader, oldLeader, oldTerm := r.role == raft.StateLeader, r.leader, r.term
 		r.updateState(now, &rd, out)
 		for _, m := range rd.Messages { // writes come first, because other messages depend on them
 			if m.GetTo() == raft.LocalAppendThread {
@@ -34,12 +34,13 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 		if c := rd.HardState.GetCommit(); c > r.commit {
 			r.advanceCommit(c, out)
 		}
-		if wasLeader && r.role != raft.StateLeader {
-			out.Abandoned = true
-			r.reads.ids, r.reads.asked = r.reads.ids[:0], 0
+		// With forwarding, requests wait while there is no leader. The next leader may never have got them.
+		foundLeader := r.leader != protocols.None && (r.leader != oldLeader || r.term != oldTerm)
+		if r.cfg.Forward && foundLeader || !r.cfg.Forward && wasLeader && r.role != raft.StateLeader {
+			r.abandon(out)
 		}
 		r.permitReads(rd.ReadStates, out)
-		again = r.requestReadIndex() || again
+		again = r.requestReadIndex(now) || again
 	}
 	out.Wake = r.electionAt
 	if r.role == raft.StateLeader {

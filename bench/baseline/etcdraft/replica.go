@@ -154,9 +154,10 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	r.handleReady(now, false, out)
 }
 
-// Propose appends the commands as one proposal. A server that is not the leader refuses them.
+// Propose appends the commands as one proposal. A server that is not the leader refuses or forwards them.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	refused := r.lib.BasicStatus().RaftState != raft.StateLeader // r.role may be out of date during a long fsync
+	leads := r.lib.BasicStatus().RaftState == raft.StateLeader // r.role may be out of date during a long fsync
+	refused := !leads && !r.cfg.Forward
 	if !refused {
 		es := make([]*pb.Entry, len(commands))
 		for i := range commands {
@@ -165,7 +166,7 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 		if r.blockedOnFsync(now) { // the library may batch these entries before handleAppend adds their payloads
 			r.arena.addPayloads(es)
 		}
-		refused = r.lib.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(uint64(r.cfg.ID)), Entries: es}) != nil
+		refused = r.lib.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(uint64(r.cfg.ID)), Entries: es}) != nil && leads
 	}
 	if refused {
 		for i := range commands {

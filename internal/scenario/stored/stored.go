@@ -16,8 +16,11 @@ type Settings struct {
 		From, To []int
 		Delay    string
 	}
-	Raft struct{ ElectionTimeout, Heartbeat string }
-	Zab  struct {
+	Raft struct {
+		ElectionTimeout, Heartbeat string
+		Forward                    bool
+	}
+	Zab struct {
 		Tick      string
 		SyncLimit int
 	}
@@ -27,8 +30,8 @@ type Settings struct {
 		Rate, Reads                          float64
 		ReadMode, Attach, FindLeader, Window string
 	}
-	Writers struct{ Attach string }
-	Faults  []struct {
+	Clients, Writers, Readers struct{ Attach, Region, Delay string }
+	Faults                    []struct {
 		Target string
 		Groups [][]int
 	}

@@ -1,11 +1,13 @@
 // Package analysis turns the rows of trials into samples, and compares samples.
 //
-// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Two
+// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Three
 // rules apply:
 //
 //  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
-//     from the row with probes. Every other column comes from the row without them. See Cell.Select.
-//  2. A value that a censored trial did not reach counts as larger than all others. See Value.
+//     from the row with probes. Every other column comes from the row without them, unless the leader was
+//     replaced only with probes. See Cell.Select.
+//  2. A time that a censored trial did not reach counts as larger than all others. See Value.
+//  3. A trial whose fault never began is left out.
 package analysis
 
 import (
@@ -52,23 +54,56 @@ func (c *Cell) Add(row *results.Trial) {
 	c.probed, c.unprobed = c.probed || row.Probed, c.unprobed || !row.Probed
 }
 
-// Select returns one row for each trial. A trial that ran twice has one row with probing clients and one
-// without. The argument probed chooses between these two rows.
-func (c *Cell) Select(probed bool) (rows []*results.Trial) {
-	if !c.probed || !c.unprobed {
-		return c.Rows
-	}
+// Select returns one row for each trial in which the fault began. A trial that ran twice has one row with probing
+// clients and one without. The argument probed chooses between these two rows. But a fault such as a hung disk
+// deposes only a leader that has writes. Then only the row with probes has the election, and it is chosen.
+func (c *Cell) Select(probed bool) []*results.Trial {
+	rows, differing := make([]*results.Trial, 0, len(c.Rows)), c.Disagreeing()
 	for _, row := range c.Rows {
-		if row.Probed == probed {
+		withProbes := probed
+		if other := differing[row.Trial]; other != nil && other.LeaderStayed == 0 {
+			withProbes = true
+		}
+		if (row.Probed == withProbes || !c.probed || !c.unprobed) && !row.LacksFault() {
 			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-// Value returns the value of a numeric column in a row. It returns +Inf if the trial was censored before
-// the value was complete, and NaN if the trial does not measure it.
+// Disagreeing returns the trials in which the leader stayed either only with probes or only without them. It maps the
+// number of each trial to its row with probes.
+func (c *Cell) Disagreeing() map[int]*results.Trial {
+	if !c.probed || !c.unprobed {
+		return nil
+	}
+	stayed, rows := map[int]int{}, map[int]*results.Trial{}
+	for _, row := range c.Rows {
+		if row.LeaderStayed == 1 {
+			stayed[row.Trial]++
+		}
+	}
+	for _, row := range c.Rows {
+		if row.Probed && stayed[row.Trial] == 1 {
+			rows[row.Trial] = row
+		}
+	}
+	return rows
+}
+
+// Value returns the value of a numeric column in a row. It returns +Inf for a time that a censored trial did not
+// reach, and NaN if the trial has no value for another reason.
 func Value(row *results.Trial, column *results.Column) float64 {
+	x := Rank(row, column)
+	if math.IsInf(x, 1) && column.Unit != "ms" {
+		return math.NaN()
+	}
+	return x
+}
+
+// Rank is like Value, but for a comparison such as rounds > 1. It also returns +Inf for the counts of an election that
+// did not end. Otherwise a share would lose exactly the worst trials.
+func Rank(row *results.Trial, column *results.Column) float64 {
 	x := float64(row.Value(column.Name).(results.Number))
 	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
 		return x
@@ -76,7 +111,7 @@ func Value(row *results.Trial, column *results.Column) float64 {
 	if row.Declared == 1 && !results.SeenFromOutside(column.Name) {
 		return x
 	}
-	if column.Lasting || math.IsNaN(float64(row.ElectMS)) {
+	if column.Lasting || math.IsNaN(float64(row.ElectMS)) && (column.Unit == "ms" || !column.Observed) {
 		return math.Inf(1)
 	}
 	return x // the election ended, so NaN means that the system lacks this column

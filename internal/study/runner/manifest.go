@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
@@ -33,7 +35,10 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 	if err != nil {
 		return nil, shard, fmt.Errorf("the scenario in %s: %w", filepath.Join(dir, "manifest.json"), err)
 	}
-	s.Added = m.Added
+	has := func(prefix string) bool {
+		return slices.ContainsFunc(m.Files, func(f results.File) bool { return strings.HasPrefix(f.Name, prefix) })
+	}
+	s.Added, s.WithoutRegions = m.Added, has("reads-") && !has("regions-")
 	stored := map[string]bool{}
 	for _, c := range m.Cells {
 		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = true

@@ -98,7 +98,8 @@ func rowMemory(cell *run.Cell, trials int) float64 {
 
 // resultMemory returns the bytes of the rows of a finished trial.
 func resultMemory(t *run.TrialResult) float64 {
-	return trialBytes*float64(len(t.Rows)) + readsBytes*float64(len(t.Reads)) + windowBytes*float64(len(t.Windows)) + momentBytes*float64(len(t.Moments))
+	return trialBytes*float64(len(t.Rows)) + readsBytes*float64(len(t.Reads)+len(t.Regions)) +
+		windowBytes*float64(len(t.Windows)) + momentBytes*float64(len(t.Moments))
 }
 
 // fewerRows is the advice for rows that do not fit into memory.

@@ -188,6 +188,10 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Reads = append(t.Reads, r)
 		}
+		for _, r := range s.Regions {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Regions = append(t.Regions, r)
+		}
 		for _, r := range s.Windows {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Windows = append(t.Windows, r)

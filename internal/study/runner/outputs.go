@@ -47,7 +47,8 @@ func (o rowFile[T]) parse(text string, result *run.TrialResult) (err error) {
 
 // dataFiles returns the names of the data files that a run of a scenario writes.
 func dataFiles(s *scenario.Scenario) (names []string) {
-	kinds := map[string]bool{"trials": true, "reads": s.Reads(), "windows": s.Windows(), "timeline": s.Timeline(), "histograms": s.Histograms()}
+	kinds := map[string]bool{"trials": true, "reads": s.Reads(), "regions": s.Regions(),
+		"windows": s.Windows(), "timeline": s.Timeline(), "histograms": s.Histograms()}
 	for _, c := range s.Cells {
 		for kind, has := range kinds {
 			if name := kind + fileSuffix(&c); has && !slices.Contains(names, name) {
@@ -80,6 +81,13 @@ func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (
 			return nil, err
 		}
 		w.files = append(w.files, rowFile[results.Reads]{writer: to, rows: func(t *run.TrialResult) *[]results.Reads { return &t.Reads }})
+	}
+	if s.Regions() {
+		to, err := folder.Regions(mode, system, keys)
+		if err != nil {
+			return nil, err
+		}
+		w.files = append(w.files, rowFile[results.Region]{writer: to, rows: func(t *run.TrialResult) *[]results.Region { return &t.Regions }})
 	}
 	if s.Windows() {
 		to, err := folder.Windows(mode, system, keys)

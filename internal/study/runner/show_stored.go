@@ -50,7 +50,7 @@ func (j *job) storedMeasurement(old *storedResults) (m *Measurement, err error) 
 	useRows := !j.isReference() || !j.several || j.Verbose
 	if useRows {
 		err = old.Read(old.dir, slices.DeleteFunc(old.Files(), func(f results.File) bool {
-			return !strings.HasPrefix(f.Name, "trials-") && !strings.HasPrefix(f.Name, "reads-")
+			return !strings.HasPrefix(f.Name, "trials-") && !strings.HasPrefix(f.Name, "reads-") && !strings.HasPrefix(f.Name, "regions-")
 		}))
 	}
 	switch {
@@ -61,6 +61,7 @@ func (j *job) storedMeasurement(old *storedResults) (m *Measurement, err error) 
 		m.Data = &verdict.Data{LeftOut: old.Run.LeftOut}
 		m.Data.Add(old.Trials...)
 		m.Data.AddReads(old.Reads...)
+		m.Data.AddRegions(old.Regions...)
 	}
 	var cells []*analysis.Cell
 	for _, c := range analysis.Cells(old.Data) {

@@ -8,8 +8,11 @@ const (
 	noSnapshots = "it keeps its whole log here"
 	NoDatagrams = "it needs channels that keep the order, and lose nothing while both ends live"
 	noNodes     = "its servers are all alike here"
+	noForwards  = "only its leader takes writes and linearizable reads here; write this key in [etcd]"
 	noWatching  = "its followers ignore closed connections"
 )
+
+var raftLacks = map[string]string{"raft.forward": noForwards}
 
 var zabLacks = map[string]string{
 	"zab.jvm":               "it does not run in a JVM",
@@ -32,6 +35,7 @@ var etcdLacks = map[string]string{
 }
 
 var hashicorpLacks = map[string]string{
+	"raft.forward":            noForwards,
 	"cluster.observers":       noObservers,
 	"network.channel":         NoDatagrams,
 	"node":                    noNodes,

@@ -12,7 +12,7 @@ import (
 // systems is the table of all systems. Each row needs a file bench/run/system_NAME.go.
 var systems = []*System{
 	{
-		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true,
+		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true, Lacks: raftLacks,
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: SimulatedFaults},
 		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withProcessFaults(fault.Transfer, fault.Disk, fault.Clock)},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper

@@ -19,6 +19,8 @@ type faultOracle struct {
 	initial  state
 	horizon  Time // the trial has run at least until this time
 	measured int  // position in the file of the fault with measure = true, or -1
+
+	atInstant view // the cluster before the first fault of the current instant begins
 }
 
 // readings returns the readings that agree with the whole trace. It returns an error if there is none.
@@ -102,6 +104,7 @@ func (o *faultOracle) step(r reading, c *change) (all []reading) {
 				}
 			}
 		}
+		o.atInstant = o.viewFor(&next, c.at)
 		all = append(all, o.tryAll(next, 0, c.at)...)
 	}
 	return all
@@ -178,6 +181,13 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	}
 	v := o.viewFor(&r, t)
 	choices := o.choices(p.FaultSpec, &v)
+	// Faults of one instant read the roles together. The function checkOrder tests which servers they share.
+	together, mayWait := o.hasCompanion(&r, i, t), choices == nil
+	if together {
+		choices = append(choices, o.choices(p.FaultSpec, &o.atInstant)...)
+		slices.Sort(choices)
+		choices = slices.Compact(choices)
+	}
 	if p.Ready && slices.ContainsFunc(o.servers.servers(), func(id NodeID) bool { return v.stopped().has(id) || !v.status[id].Active }) {
 		choices = nil
 	}
@@ -196,7 +206,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	hasBest := slices.Contains([]fault.Who{p.Target.Who, p.From.Who, p.To.Who}, fault.Best)
 	if tooEarly && !inChaos {
 		all = nil
-	} else if effective != nil && !hasBest && !inChaos && !p.is(fault.Partition, fault.Reset) && !p.degrades() {
+	} else if effective != nil && !together && !hasBest && !inChaos && !p.is(fault.Partition, fault.Reset) && !p.degrades() {
 		all = effective // a random target is one on which the fault has an effect
 	}
 	if t >= g.nextTry {
@@ -205,7 +215,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 			g.waited = 0
 		}
 	}
-	if all != nil && !(tooEarly || p.dependsOnBest() || p.Phase != "" && g.waited <= maxPhaseWait) {
+	if all != nil && !(tooEarly || mayWait || p.dependsOnBest() || p.Phase != "" && g.waited <= maxPhaseWait) {
 		return all
 	}
 	// The fault may have to wait for something that the trace does not show. If its beginning is unseen too,
@@ -214,6 +224,16 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 		all = nil
 	}
 	return append(all, r)
+}
+
+// hasCompanion reports whether another fault than the i-th has begun at the time t, or tries to.
+func (o *faultOracle) hasCompanion(r *reading, i int, t Time) bool {
+	for k, p := range o.plans {
+		if g := &r.progress[k]; k != i && p.due <= t && (!g.begun || g.began == t) {
+			return true
+		}
+	}
+	return false
 }
 
 func (o *faultOracle) changesAt(t Time) bool {

@@ -4,6 +4,7 @@
 //   - Each fault is in force for the time that the file says (faultOracle).
 //   - The columns agree with a second computation from the trace (columnOracle).
 //   - A harmless extra fault does not change the failover times (compareFailovers).
+//   - The relations in relations_test.go hold between runs, and between the rows and what is printed.
 package generated
 
 import (
@@ -137,8 +138,12 @@ func checkScenario(dir string, g *generator, cell *run.Cell, compared *atomic.In
 	if err == nil && fmt.Sprint(rows) != fmt.Sprint(replayed) {
 		err = fmt.Errorf("run and replay give different rows:\n%v\n%v", rows, replayed)
 	}
+	err = firstError(err, checkPrinted(dir, g, cell, rows))
 	if err != nil {
 		return &finding{err: err, cell: cell, sections: g.sections, trial: last}
+	}
+	if f := checkOrder(dir, g, cell); f != nil {
+		return f
 	}
 	harmless := g.drawHarmless()
 	if harmless == nil {
@@ -174,6 +179,9 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 		return row, nil // the protocols assume that disks keep their data
 	case violation != nil:
 		return row, fmt.Errorf("violated: %s", violation.What)
+	}
+	if err := h.checkClients(); err != nil {
+		return row, err
 	}
 	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), horizon: h.end, measured: measured}
 	if row.Outcome == results.Censored {

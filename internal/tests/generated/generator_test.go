@@ -175,7 +175,7 @@ func (g *generator) drawCluster(hasWorkload bool) {
 	if g.mayStage && g.voters >= 3 {
 		g.maybe(5, s, "behind", 1)
 	}
-	if g.servers >= 3 && g.chance(12) {
+	if g.servers >= 3 && (g.chance(12) || hasWorkload && g.chance(50)) {
 		g.hasRegions = true
 		s.set("regions", listOf(slices.Repeat(regions, 3)[:g.servers]))
 	}
@@ -212,6 +212,7 @@ func (g *generator) drawTimeouts(top *section) {
 	g.maybe(10, s, "window", 1, 8)
 	checksQuorum := g.maybe(35, s, "check_quorum", true)
 	if g.system == "etcd" {
+		g.needsStreams = g.maybe(40, s, "forward", true)
 		return
 	}
 	g.leases = checksQuorum && g.maybe(30, s, "clock_drift", 0.01, 0.1)
@@ -316,8 +317,6 @@ func (g *generator) readMode() string {
 	switch {
 	case g.system == "zab":
 		return pick(g, "local", "leader", "sync")
-	case g.system == "etcd":
-		return pick(g, "local", "leader")
 	case g.leases:
 		return pick(g, "lease", "lease", "readindex")
 	}
@@ -344,9 +343,9 @@ func (g *generator) drawClients(hasWorkload bool) {
 		s.set("rate", pick(g, 10.0, 40.0))
 		g.maybe(30, s, "arrivals", "poisson", "constant")
 	}
-	places := []any{"any", "leader", "followers"}
+	places := []any{"any", "leader", "followers", "nearest", "nearest-follower"}
 	if g.servers > g.voters {
-		places = append(places, "observers")
+		places = append(places, "observers", "nearest-observer")
 	}
 	writers, readers := g.add("[writers]"), g.add("[readers]")
 	g.maybe(20, writers, "attach", places...)
@@ -354,7 +353,7 @@ func (g *generator) drawClients(hasWorkload bool) {
 	if g.maybe(70, s, "reads", 0.5, 0.9) {
 		mode := g.readMode()
 		s.set("read_mode", mode)
-		if mode == "local" || mode == "sync" {
+		if mode == "local" || mode == "sync" || mode == "readindex" && g.system == "etcd" && g.needsStreams {
 			g.maybe(40, s, "attach", places...)
 			g.maybe(40, readers, "attach", places...)
 		}

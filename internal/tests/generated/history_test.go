@@ -21,11 +21,12 @@ type history struct {
 	probed          bool
 	voters, servers set
 
-	views   []view        // the cluster after each change, in the order of the trace
-	changes []change      // what faults did, in the order of the trace
-	events  []trace.Event // the events of replicas, and the replies to clients
-	end     Time          // time of the last event
-	err     error         // the first event that contradicts the faults in the trace
+	views    []view        // the cluster after each change, in the order of the trace
+	changes  []change      // what faults did, in the order of the trace
+	events   []trace.Event // the events of replicas, and the replies to clients
+	requests []trace.Event // the requests of clients
+	end      Time          // time of the last event
+	err      error         // the first event that contradicts the faults in the trace
 
 	state    state
 	heldBack map[uint32]set // for each message that was sent on a link that is still cut, this link
@@ -75,6 +76,8 @@ func (h *history) add(e *trace.Event) {
 		}
 	case trace.Changed:
 		h.addView(e.At).status[e.Node] = *e.State
+	case trace.Request:
+		h.requests = append(h.requests, *e)
 	case trace.Replica, trace.Reply:
 		h.events = append(h.events, *e)
 	case trace.Message:

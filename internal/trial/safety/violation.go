@@ -41,7 +41,8 @@ func readTooEarly(read, write *Op) *Violation {
 }
 
 func readOfRefused(read, write *Op) *Violation {
-	return newViolation(read, []*Op{write}, "The read returned the value %s, but the write of this value was refused, which promises that it has no effect.", read.Value)
+	return newViolation(read, []*Op{write},
+		"The read returned the value %s, but the write of this value was refused, which promises that it has no effect.", read.Value)
 }
 
 // explainUnknownValue returns the violation of a read whose value has no stored write. If the key was used in

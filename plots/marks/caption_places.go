@@ -1,0 +1,58 @@
+package marks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftzab/internal/scenario/stored"
+	"raftzab/results"
+)
+
+var serversOfAttach = map[string]string{
+	"any": "all servers", "leader": "the leader", "followers": "all followers", "observers": "all observers",
+	"nearest": "the nearest server", "nearest-follower": "the nearest follower", "nearest-observer": "the nearest observer",
+}
+
+// placeNotes returns one sentence on the place of the readers, and one on that of the writers. They have only what all
+// cells share. Clients without a region get no sentence.
+func placeNotes(cells []results.Cell) (notes []string) {
+	for _, name := range []string{"readers", "writers"} {
+		var regions, servers []string
+		for i := range cells {
+			if region, attach := placeOf(&cells[i], name == "writers"); attach != "" {
+				regions, servers = append(regions, region), append(servers, serversOfAttach[attach])
+			}
+		}
+		regions, servers = slices.Compact(regions), slices.Compact(servers)
+		switch {
+		case cmp.Or(regions...) == "":
+		case len(regions) == 1 && len(servers) == 1:
+			notes = append(notes, fmt.Sprintf("%s in %s use %s", name, regions[0], servers[0]))
+		case len(regions) == 1:
+			notes = append(notes, fmt.Sprintf("%s are in %s", name, regions[0]))
+		case len(servers) == 1:
+			notes = append(notes, fmt.Sprintf("%s use %s", name, servers[0]))
+		}
+	}
+	return notes
+}
+
+// placeOf returns the region and the servers of a cell's readers or writers. Both are empty if it has no such clients.
+func placeOf(c *results.Cell, writers bool) (region, attach string) {
+	s := stored.Decode(c.Settings)
+	side, share := s.Readers, s.Workload.Reads
+	if writers {
+		side, share = s.Writers, 1-share
+	}
+	if s.Workload.Clients == 0 || share == 0 {
+		return "", ""
+	}
+	if writers && !c.Forwards() {
+		side.Attach = "leader"
+	}
+	if side.Delay == "" {
+		region = cmp.Or(side.Region, s.Clients.Region)
+	}
+	return region, cmp.Or(side.Attach, s.Workload.Attach)
+}
