@@ -70,7 +70,7 @@ func serverConfig(system string, s *Settings, id NodeID) any {
 		cfg := hashicorpConfig(s, 1)
 		return fmt.Sprint(cfg.Settings, cfg.SnapshotEntries, cfg.Trailing)
 	case "etcd-server", "consul-server": // the settings that their processes read
-		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote))
+		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote), s.Raft.Forward) // Forward permits reads at followers
 	case "zookeeper", "mixed":
 		return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))
 	}

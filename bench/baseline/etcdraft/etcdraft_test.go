@@ -219,7 +219,7 @@ func TestClientCommandsHaveSeparateKinds(t *testing.T) {
 	}
 	w.runUntil(2000*ms, "leader", func() bool { look(); return w.activeLeader() != 0 })
 	w.runUntil(200*ms, "heartbeat", func() bool { look(); return kinds[HeartbeatResp] > 0 })
-	if kinds[AppData]+kinds[AppDataResp]+kinds[otherKind] != 0 || kinds[Vote] == 0 || kinds[VoteResp] == 0 || kinds[App] == 0 || kinds[AppResp] == 0 {
+	if kinds[AppData]+kinds[AppDataResp]+kinds[forwarded] != 0 || kinds[Vote] == 0 || kinds[VoteResp] == 0 || kinds[App] == 0 || kinds[AppResp] == 0 {
 		t.Errorf("an election without load sends %v", kinds)
 	}
 	w.propose(w.activeLeader(), 1)
