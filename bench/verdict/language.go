@@ -240,6 +240,7 @@ func languageOptions(env map[string]any) []expr.Option {
 type indexesAsKeys struct{}
 
 func (indexesAsKeys) Visit(node *ast.Node) {
+	clearCallTypes{}.Visit(node)
 	if member, ok := (*node).(*ast.MemberNode); ok {
 		if index, ok := member.Property.(*ast.IntegerNode); ok {
 			ast.Patch(&member.Property, &ast.StringNode{Value: strconv.Itoa(index.Value)})
