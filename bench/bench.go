@@ -36,7 +36,7 @@ type Reply struct {
 	// At is the last entry that Node had applied when it answered. In ZooKeeper, At is the zxid of the reply.
 	At protocols.EntryID
 
-	Value uint64 // the value that the read returned
+	Value uint64 // the value that the read returned; for a refused change of the members, a protocols.Admission
 
 	// Version is the number of writes to the key, like ZooKeeper's Stat.version. For a write, the count
 	// includes the write itself. For a read, the count ends with the write whose value was read.

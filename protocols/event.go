@@ -19,11 +19,12 @@ const (
 	Applied                         // the state machine applied entry At of request ID; emitted by the node, not the replica
 	Restored                        // the state machine loaded the snapshot At; emitted by the node, not the replica
 	WaitRestarted                   // Zab: a better vote interrupted finalizeWait in round Epoch
+	Reconfigured                    // the node uses other members from now on; Epoch holds their Configuration
 	EventKinds                      // the number of kinds
 )
 
 var eventNames = [EventKinds]string{"RoleChanged", "RoundBegan", "VoteCast", "VoteRefused", "Elected", "PhaseEntered", "Activated",
-	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted"}
+	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted", "Reconfigured"}
 
 func (k EventKind) String() string { return eventNames[k] }
 

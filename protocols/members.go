@@ -28,6 +28,9 @@ func (m *Members) IsVoter(id NodeID) bool {
 	return i < uint(len(m.Voters)) && m.Voters[i] == id || slices.Contains(m.Voters, id)
 }
 
+// IsMember reports whether a server is a voter or an observer.
+func (m *Members) IsMember(id NodeID) bool { return m.IsVoter(id) || slices.Contains(m.Observers, id) }
+
 // Majority returns the smallest number of voters that is a majority.
 func (m *Members) Majority() int { return len(m.Voters)/2 + 1 }
 

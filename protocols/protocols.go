@@ -31,7 +31,8 @@ const None NodeID = 0
 type RequestID struct{ Session, Seq uint32 }
 
 // A Command is one operation on the replicated state machine. Protocols copy commands and do not read them.
-// There is one exception: the zero Command does nothing, and a protocol may add it to the log itself.
+// There are two exceptions. The zero Command does nothing, and a protocol may add it to the log itself. And a
+// [Change] of the members is a command for the protocol.
 //
 // A Command holds no pointer, so the garbage collector need not scan large logs. A Command does not hold its
 // payload either, only the payload's length. Drivers model or generate the bytes.
@@ -89,7 +90,8 @@ type Chunk struct {
 }
 
 // Registers are the few numbers that a replica keeps on disk in addition to its log:
-// currentTerm and votedFor in Raft, acceptedEpoch and currentEpoch in Zab.
+// currentTerm and votedFor in Raft, acceptedEpoch and currentEpoch in Zab. The other two hold a configuration,
+// and are zero until the members change.
 type Registers [4]uint64
 
 // A Write is a change that the driver must make durable. It always describes the complete new state of the

@@ -14,16 +14,18 @@ const millisecond protocols.Time = 1_000_000
 // Min, the timeout is always Min. Figure 16 of the paper shows this case without randomness.
 type Timeout struct{ Min, Max protocols.Time }
 
-// A Config holds the settings of one server. Voters and Learners are the same for all
-// servers and do not change. New does not copy them.
+// A Config holds the settings of one server. Voters and Learners are the first members, and are
+// the same for all servers. New does not copy them.
 type Config struct {
 	ID     protocols.NodeID
 	Voters []protocols.NodeID
 
 	// Learners receive the log but have no vote (dissertation 4.2.1): they never
-	// become candidates and do not count for a majority. ID must be in Voters or in
-	// Learners.
+	// become candidates and do not count for a majority.
 	Learners []protocols.NodeID
+
+	// Spares are no members at first. They wait until a leader adds them. ID must be in one of the three lists.
+	Spares []protocols.NodeID
 
 	// ElectionTimeout is the time after which a follower without a leader, or a
 	// candidate without a majority, starts an election (§5.2).
@@ -105,6 +107,10 @@ func Default() Config {
 	}
 }
 
+func (c *Config) members() protocols.Members {
+	return protocols.Members{Voters: c.Voters, Observers: c.Learners}
+}
+
 // hasLeases reports whether a leader may answer reads without asking a majority.
 func (c *Config) hasLeases() bool { return c.CheckQuorum && c.ClockDrift > 0 }
 
@@ -112,7 +118,7 @@ func (c *Config) hasLeases() bool { return c.CheckQuorum && c.ClockDrift > 0 }
 func (c Config) Validate() error {
 	var problems []error
 	addProblem := func(format string, args ...any) { problems = append(problems, fmt.Errorf("raft: "+format, args...)) }
-	members := slices.Concat(c.Voters, c.Learners)
+	members := slices.Concat(c.Voters, c.Learners, c.Spares)
 	if !slices.Contains(members, c.ID) {
 		addProblem("server %d is not among the voters %v and the learners %v", c.ID, c.Voters, c.Learners)
 	}

@@ -60,7 +60,7 @@ func TestValidateNamesEveryProblem(t *testing.T) {
 
 // A Message must stay small, because the simulator copies messages by value.
 func TestMessageStaysSmall(t *testing.T) {
-	if n := unsafe.Sizeof(Message{}); n > 144 {
+	if n := unsafe.Sizeof(Message{}); n > 152 {
 		t.Errorf("%d bytes", n)
 	}
 }

@@ -315,7 +315,7 @@ func TestEveryCallSetsTheWakeTime(t *testing.T) {
 	s := e.at(1)
 	calls := map[string]func(){
 		"Wake":         func() { s.Wake(e.now, &s.out) },
-		"Receive":      func() { s.Receive(e.now, 9, Message{}, &s.out) },
+		"Receive":      func() { s.Receive(e.now, 9, Message{Type: AppendEntriesResponse}, &s.out) },
 		"Disconnected": func() { s.Disconnected(e.now, 2, &s.out) },
 		"Propose":      func() { s.Propose(e.now, nil, &s.out) },
 		"Read":         func() { s.Read(e.now, protocols.RequestID{}, protocols.ReadLocal, &s.out) },

@@ -13,6 +13,7 @@ var rewrite = flag.Bool("rewrite", false, "write down what comes out of the conv
 func TestConversations(t *testing.T) {
 	protocoltest.Converse(t, "testdata", *rewrite, conversation.Raft)
 	protocoltest.Converse(t, "testdata/options", *rewrite, conversation.Raft)
+	protocoltest.Converse(t, "testdata/membership", *rewrite, conversation.Raft)
 }
 
 func TestConformance(t *testing.T) { protocoltest.Conform(t, conversation.Raft) }

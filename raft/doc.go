@@ -30,7 +30,7 @@
 //	§5.4.2              committing entries of earlier terms   replication.go (tryToCommit)
 //	§5.5                crashes of followers and candidates   progress.go (becomeProbe)
 //	§5.6, §9.3          timing                                config.go
-//	§6                  membership change                     left out, see below
+//	§6                  membership change                     membership.go, as in chapter 4 of the dissertation
 //	§7, figure 13       log compaction, InstallSnapshot       snapshot.go
 //	§8                  the no-op of a new leader             election.go (becomeLeader)
 //	                    exactly-once writes                   bench/kv: the session table
@@ -176,11 +176,23 @@
 //	R10  an earlier term's entry is not committed by count   figure8, check CommitOwnTerm
 //	R11  split votes can repeat, but rarely do               split-vote; experiments/split-votes.toml
 //
+// # Membership change
+//
+// A change adds, removes, promotes or demotes one voter, and counts once it is appended. These points differ from
+// chapter 4 of the dissertation:
+//
+//   - A leader refuses a change until it has committed an entry of its term. The author added this rule in 2015.
+//   - A leader refuses a change that comes too early, and the client asks again. In the dissertation the request waits.
+//   - A newcomer catches up as a learner, so its addition takes two entries. There is no limit of ten rounds.
+//   - A newcomer knows the first members from its Config. In the dissertation it has no configuration.
+//   - A leader sends to a removed server until that server knows of the commit, for at most one election timeout.
+//     The server forgets the commit in a restart, and then campaigns. Only PreVote or CheckQuorum makes this harmless.
+//   - A response from a server that is no member does not raise the term.
+//   - A candidate that has missed changes waits for the next leader (see holdBackIfOutdated).
+//
 // # Left out
 //
-// Membership change (§6) is left out: the members stay the same for a whole run. The
-// comparison with Zab does not need it, because Zab's paper has none. It would also
-// change every quorum in the code and make the code harder to read.
+// Joint consensus (§6) is left out. A sequence of single changes reaches the same members.
 //
 // Requests are not forwarded. A server that is not the leader rejects all requests
 // except local reads. The rejection names the leader.

@@ -33,7 +33,7 @@ func (r *Replica) suspectLeader(now protocols.Time) {
 // handleElectionTimeout starts a PreVote round or an election.
 func (r *Replica) handleElectionTimeout(now protocols.Time, out *Output) {
 	switch {
-	case !r.canVote: // a learner forgets its leader and waits for a new one
+	case !r.mayCampaign(): // a learner forgets its leader and waits for a new one
 		r.leader, r.electionAt = protocols.None, 0
 	case r.cfg.PreVote:
 		r.startPreVote(now, out)
@@ -181,6 +181,7 @@ func (r *Replica) becomeLeader(now protocols.Time, out *Output) {
 	r.leader = r.cfg.ID
 	r.heartbeatAt = now + r.cfg.Heartbeat
 	out.Emit(protocols.Event{Kind: protocols.Elected, Epoch: r.currentTerm})
+	r.inheritMembership(now)
 	last := r.log.Last().Index
 	for i := range r.progress {
 		r.progress[i].reset(last)

@@ -59,6 +59,7 @@ func (r *Replica) write(after protocols.EntryID, es []protocols.Entry, out *Outp
 	out.Writes = append(out.Writes, protocols.Write{})
 	w := &out.Writes[len(out.Writes)-1]
 	w.Seq, w.Registers[0], w.Registers[1] = r.seq, r.currentTerm, uint64(r.votedFor)
+	w.Registers[2] = uint64(r.inSnapshot)
 	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.log.Base(), after, es
 }
 

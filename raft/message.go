@@ -91,6 +91,8 @@ type Message struct {
 	// Snapshot describes the chunk of an InstallSnapshot. Snapshot.At is the paper's lastIncludedTerm and
 	// lastIncludedIndex. In the response, Snapshot.Offset is the offset that the follower needs next.
 	Snapshot protocols.Chunk
+
+	Members protocols.Configuration // in InstallSnapshot: lastConfig; 0 if the members have never changed
 }
 
 // entrySize is the size of an entry without its payload, in bytes. The summands are position, request ID,
@@ -167,6 +169,9 @@ func (m Message) String() string {
 		s += fmt.Sprintf(" leaderCommit=%d", m.LeaderCommit)
 	case InstallSnapshot:
 		s += fmt.Sprintf(" lastIncluded=%v offset=%d length=%d done=%t", m.Snapshot.At, m.Snapshot.Offset, m.Snapshot.Length, m.Done)
+		if m.Members != 0 {
+			s += fmt.Sprintf(" lastConfig=(%v)", m.Members)
+		}
 	case AppendEntriesResponse, InstallSnapshotResponse:
 		s += fmt.Sprintf(" success=%t", m.Success)
 		switch {

@@ -49,17 +49,14 @@ func TestLearnersAreNotCounted(t *testing.T) {
 	}
 }
 
-// A learner does not vote, campaign or answer requests for votes. It follows the elected leader, and waits
-// while there is none.
-func TestLearnersNeitherVoteNorCampaign(t *testing.T) {
+// A learner does not campaign. It follows the elected leader, and waits while there is none.
+func TestLearnersDoNotCampaign(t *testing.T) {
 	e := newEnsembleWith(t, 4, func(c *Config) { withLearners(1)(c); c.PreVote = true })
 	s := e.at(4)
 	if s.role != protocols.Observer || s.electionAt != 0 {
 		t.Fatalf("%v", s)
 	}
 	e.elect(1)
-	e.receive(4, 2, Message{Type: RequestVote, Term: 5, LastLog: at(5, 5)})
-	e.receive(4, 2, Message{Type: PreVote, Term: 5, LastLog: at(5, 5)})
 	e.receive(4, 1, Message{Type: TimeoutNow, Term: 1})
 	if len(s.pending)+len(e.packets) != 0 || s.currentTerm != 1 || s.role != protocols.Observer {
 		t.Errorf("%v, sent %v", s, e.packets)

@@ -26,7 +26,7 @@ type Replica struct {
 	cfg Config
 	rng *rand.Rand
 
-	// Persistent state (figure 2). On disk, the two registers hold currentTerm and votedFor.
+	// Persistent state (figure 2). On disk, the registers hold currentTerm, votedFor and the snapshot's configuration.
 	currentTerm uint64
 	votedFor    protocols.NodeID
 	log         protocols.Log
@@ -38,11 +38,13 @@ type Replica struct {
 	commitIndex uint64
 	delivered   uint64 // index of the last entry passed to the state machine
 	members     protocols.Members
-	progress    []progress // of the voters, then of the learners
+	progress    []progress // of the voters, then of the others; see arrangeProgress
 	self        *progress  // this server's own element of progress
 	canVote     bool       // this server is a voter
 	scratch     []uint64   // buffer for quorumValue
 	round       uint64     // number of the latest round of PreVotes or heartbeats
+
+	membership
 
 	// Candidate state.
 	preCandidate bool // the server is collecting PreVotes and has not raised its term
@@ -107,15 +109,7 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := cfg.Validate(); err != nil {
 		panic(err)
 	}
-	r := &Replica{
-		cfg:      cfg,
-		members:  protocols.Members{Voters: cfg.Voters, Observers: cfg.Learners},
-		progress: make([]progress, len(cfg.Voters)+len(cfg.Learners)),
-		scratch:  make([]uint64, len(cfg.Voters)),
-	}
-	for i, id := range r.members.All() {
-		r.progress[i].id = id
-	}
+	r := &Replica{cfg: cfg}
 	r.Reset(recovered, rng)
 	return r
 }
@@ -123,8 +117,9 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 // Reset restarts r like New, with the same settings, and reuses the memory of r. Entries that r has returned
 // before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
+	keepsProgress := r.self != nil && r.inSnapshot == 0 && r.changes == nil && r.leaving == nil
 	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
-		members: r.members, progress: r.progress, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
+		progress: r.progress, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
 	r.held.Clear()
 	clear(r.scratch)
 	r.log.Reset(recovered)
@@ -132,6 +127,10 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.votedFor = protocols.NodeID(recovered.Registers[1])
 	r.snapshot = recovered.Snapshot
 	r.commitIndex, r.delivered = r.snapshot.At.Index, r.snapshot.At.Index
+	r.recoverConfiguration(protocols.Configuration(recovered.Registers[2]))
+	if !keepsProgress || r.hasChanged() {
+		r.arrangeProgress(0)
+	}
 	for i := range r.progress {
 		p := &r.progress[i]
 		*p = progress{id: p.id, inflight: p.inflight[:0]}
@@ -161,7 +160,7 @@ func (r *Replica) start(now protocols.Time) {
 	if r.cfg.CheckQuorum {
 		r.refuseVotesUntil = now + r.cfg.ElectionTimeout.Min
 	}
-	if r.canVote {
+	if r.mayCampaign() {
 		r.resetElectionTimer(now)
 	}
 }
@@ -183,7 +182,7 @@ func (r *Replica) wakeLeader(now protocols.Time, out *Output) {
 
 // Receive processes one message.
 func (r *Replica) Receive(now protocols.Time, from protocols.NodeID, m Message, out *Output) {
-	if p := r.progressOf(from); p != nil && !r.shouldIgnore(now, &m) { // drop messages from servers that are not members
+	if p := r.progressOf(from); !r.shouldIgnore(now, p, &m) {
 		// §5.1: "If one server's current term is smaller than the other's, then it updates its current term
 		// to the larger value. If a candidate or leader discovers that its term is out of date, it
 		// immediately reverts to follower state." A PreVote never changes the receiver's term.
@@ -211,25 +210,28 @@ func (r *Replica) Receive(now protocols.Time, from protocols.NodeID, m Message, 
 		case TimeoutNow:
 			r.handleTimeoutNow(now, from, &m, out)
 		}
+		if !r.canVote {
+			r.yieldIfRemoved(now, out)
+		}
 		r.saveRegisters(out)
 	}
 	r.setWake(out)
 }
 
-// shouldIgnore reports whether m is a request for a vote that this server must drop. A learner drops all such
-// requests.
+// shouldIgnore reports whether this server must drop m. The argument p is nil if the sender is unknown. A server answers
+// the requests of all servers, even as a learner (dissertation 4.1). But a response of a removed server never ends a term.
 //
 // With CheckQuorum, a voter follows dissertation 4.2.3: "if a server receives a RequestVote request within
 // the minimum election timeout of hearing from a current leader, it does not update its term or grant its
 // vote". A leadership transfer is exempt.
-func (r *Replica) shouldIgnore(now protocols.Time, m *Message) bool {
+func (r *Replica) shouldIgnore(now protocols.Time, p *progress, m *Message) bool {
 	switch m.Type {
 	case RequestVote:
-		return !r.canVote || r.cfg.CheckQuorum && !m.Transfer && r.heardFromLeader(now)
-	case PreVote:
-		return !r.canVote
+		return r.cfg.CheckQuorum && !m.Transfer && r.heardFromLeader(now)
+	case PreVote, AppendEntries, InstallSnapshot, TimeoutNow:
+		return false
 	}
-	return false
+	return p == nil || m.Term > r.currentTerm && !r.members.IsMember(p.id)
 }
 
 // Disconnected makes a leader check again which entries the peer has. The leader waits for the next heartbeat
@@ -238,8 +240,7 @@ func (r *Replica) shouldIgnore(now protocols.Time, m *Message) bool {
 // A follower ignores the call, unless Config.DisconnectTimeout is set.
 func (r *Replica) Disconnected(now protocols.Time, peer protocols.NodeID, out *Output) {
 	switch p := r.progressOf(peer); {
-	case p == nil:
-	case r.role == protocols.Leader:
+	case r.role == protocols.Leader && p != nil:
 		p.becomeProbe()
 		r.compact(now)
 	case r.role == protocols.Follower && peer == r.leader && r.cfg.DisconnectTimeout.Min > 0:

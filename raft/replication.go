@@ -73,6 +73,7 @@ func (r *Replica) sendEntries(p *progress, out *Output) (es []protocols.Entry, b
 // has missed a message rejects the heartbeat.
 func (r *Replica) broadcastHeartbeat(now protocols.Time, out *Output) {
 	r.heartbeatAt = now + r.cfg.Heartbeat
+	r.dismissRemoved(now)
 	r.compact(now)
 	r.startRound(now)
 	for i := range r.progress {
@@ -177,6 +178,7 @@ func (r *Replica) sendCommitNotices(out *Output) {
 // handleAppendEntries appends the leader's entries to the log, or rejects them (§5.3, figure 2).
 func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
 	if m.Term < r.currentTerm {
+		r.holdBackIfOutdated(now, from, m)
 		r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: false, Round: m.Round, Data: m.Data}, out)
 		return
 	}
@@ -203,8 +205,12 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 		before := r.entryID(es[0].ID.Index - 1)
 		if before != r.log.Last() {
 			r.truncate(before, out)
+			r.discardChanges(now, out)
 		}
 		r.write(before, r.log.Append(es...), out)
+		if r.recordChanges(es) {
+			r.useConfiguration(now, out)
+		}
 	}
 	if len(m.Entries) == 0 {
 		r.ackHeartbeatEarly(from, m, out)

@@ -36,6 +36,7 @@ func (r *Replica) compact(now protocols.Time) {
 	}
 	if r.snapshot.At.Less(r.localSnapshot.At) {
 		r.snapshot = r.localSnapshot
+		r.compactChanges()
 	}
 	if at, base := r.snapshot.At.Index, r.log.Base().Index; at > base+r.cfg.Trailing {
 		if last := r.compactionLimit(now, at-r.cfg.Trailing); last > base {
@@ -90,7 +91,7 @@ func (r *Replica) sendChunks(p *progress, out *Output) {
 	for p.offset < p.installing.Size && p.offset-p.received < min(p.window, maxInflightBytes) {
 		left := p.installing.Size - p.offset
 		c := protocols.Chunk{At: p.installing.At, Offset: p.offset, Length: min(left, p.chunkSize)}
-		out.Send(p.id, Message{Type: InstallSnapshot, Term: r.currentTerm, Round: r.round, Snapshot: c, Done: c.Length == left})
+		out.Send(p.id, Message{Type: InstallSnapshot, Term: r.currentTerm, Round: r.round, Snapshot: c, Done: c.Length == left, Members: r.inSnapshot})
 		p.offset += c.Length
 	}
 }
@@ -172,6 +173,7 @@ func (r *Replica) handleInstallSnapshot(now protocols.Time, from protocols.NodeI
 	if m.Snapshot.Offset == r.incoming.Length {
 		r.incoming.Length += m.Snapshot.Length
 		if m.Done {
+			r.installConfiguration(m.Members, now, out)
 			r.installSnapshot(protocols.Snapshot{At: at, Size: r.incoming.Length}, out)
 			r.sendWhenDurable(from, Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Success: true,
 				MatchIndex: at.Index, Snapshot: protocols.Chunk{At: at}, Round: m.Round}, out)

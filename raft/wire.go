@@ -33,6 +33,7 @@ const (
 	hasConflict
 	hasSnapshot
 	hasEntries
+	hasMembers
 	fieldsEnd
 )
 
@@ -58,6 +59,7 @@ func (m Message) AppendBinary(b []byte) ([]byte, error) {
 	set(hasConflict, m.Conflict != protocols.EntryID{})
 	set(hasSnapshot, m.Snapshot != protocols.Chunk{})
 	set(hasEntries, len(m.Entries) > 0)
+	set(hasMembers, m.Members != 0)
 
 	b = append(b, uint8(m.Type), m.flags())
 	b = binary.BigEndian.AppendUint16(b, fields)
@@ -92,6 +94,9 @@ func (m Message) AppendBinary(b []byte) ([]byte, error) {
 		for i := range m.Entries {
 			b = protocols.AppendEntry(b, &m.Entries[i])
 		}
+	}
+	if fields&hasMembers != 0 {
+		b = binary.BigEndian.AppendUint64(b, uint64(m.Members))
 	}
 	return b, nil
 }
@@ -155,6 +160,10 @@ func ParseMessage(b []byte) (Message, error) {
 			m.Entries[i] = s.Entry()
 		}
 		invalid = invalid || count == 0
+	}
+	if fields&hasMembers != 0 {
+		m.Members = protocols.Configuration(s.Uint64())
+		invalid = invalid || m.Members == 0
 	}
 	switch err := s.Done(); {
 	case err != nil:

@@ -32,8 +32,8 @@ func (r *Replica) propose(now Time, commands []Command, out *Output) int {
 		ls.lastProposed.Index++
 		ls.entries = append(ls.entries, Entry{ID: ls.lastProposed, Command: commands[i]})
 		out.Emit(Event{Kind: protocols.Proposed, At: ls.lastProposed, ID: commands[i].ID})
-		for _, id := range r.members.Voters {
-			if l := &ls.learners[id]; l.stage >= syncing && id != r.cfg.ID {
+		for _, id := range r.peers {
+			if l := &ls.learners[id]; l.isFollowerAt(syncing) {
 				r.sendProposal(id, &ls.entries[i], out)
 				l.check.recordProposal(ls.lastProposed, now)
 			}
@@ -60,14 +60,14 @@ func (r *Replica) sendProposal(to NodeID, e *Entry, out *Output) {
 
 // handleAck records that a follower has the proposal z on disk. The follower has all earlier proposals too,
 // because acknowledgements arrive in zxid order.
-func (r *Replica) handleAck(from NodeID, z Zxid, out *Output) {
+func (r *Replica) handleAck(now Time, from NodeID, z Zxid, out *Output) {
 	l := &r.leaderState.learners[from]
 	if z.Epoch != r.leaderState.epoch || r.leaderState.lastProposed.Less(z) || !l.acked.Less(z) {
 		panic(fmt.Sprintf("server %d: ACK %v from %d, which has acknowledged %v of the %v proposed: %v", r.cfg.ID, z, from, l.acked, r.leaderState.lastProposed, r))
 	}
 	l.acked = z
 	l.check.recordAck(z)
-	r.tryToCommit(out)
+	r.tryToCommit(now, out)
 }
 
 // tryToCommit commits all proposals that a quorum has on disk. The leader counts like any other voter, and
@@ -75,20 +75,15 @@ func (r *Replica) handleAck(from NodeID, z Zxid, out *Output) {
 //
 // ZooKeeper checks only one zxid per acknowledgement. The result is the same as long as acknowledgements
 // arrive in order. This function does not rely on that order.
-func (r *Replica) tryToCommit(out *Output) {
+func (r *Replica) tryToCommit(now Time, out *Output) {
 	if r.phase != protocols.Broadcast {
 		return
 	}
 	ls := &r.leaderState
-	ls.acks = slices.Grow(ls.acks[:0], len(r.members.Voters))
-	for _, id := range r.members.Voters { // insertion sort, in descending order
-		i := len(ls.acks)
-		ls.acks = append(ls.acks, ls.learners[id].acked)
-		for ; i > 0 && ls.acks[i-1].Less(ls.acks[i]); i-- {
-			ls.acks[i-1], ls.acks[i] = ls.acks[i], ls.acks[i-1]
-		}
+	z := r.ackedByMajority(&r.members)
+	if r.secondConfiguration() != 0 {
+		z = slices.MinFunc([]Zxid{z, r.commitLimit()}, Zxid.Compare)
 	}
-	z := ls.acks[r.members.Majority()-1]
 	if !r.committed.Less(z) {
 		return // z is already committed, as is every zxid of an earlier epoch
 	}
@@ -98,8 +93,8 @@ func (r *Replica) tryToCommit(out *Output) {
 		for _, id := range r.peers {
 			switch {
 			case ls.learners[id].stage < syncing:
-			case r.isVoter(id):
-				r.sendToLearner(id, Message{Type: Commit, Zxid: e.ID}, out)
+			case !ls.learners[id].observes:
+				r.sendToLearner(id, Message{Type: Commit, Zxid: e.ID, Version: r.pending.version}, out)
 			default:
 				r.sendToLearner(id, Message{Type: Inform, Zxid: e.ID, Command: e.Command}, out)
 			}
@@ -107,6 +102,21 @@ func (r *Replica) tryToCommit(out *Output) {
 		r.answerSyncs(e.ID, out)
 	}
 	r.commit(z, out)
+	r.completeChange(now, out)
+}
+
+// ackedByMajority returns the last proposal that a majority of the given voters has acknowledged.
+func (r *Replica) ackedByMajority(m *protocols.Members) Zxid {
+	ls := &r.leaderState
+	ls.acks = slices.Grow(ls.acks[:0], len(m.Voters))
+	for _, id := range m.Voters { // insertion sort, in descending order
+		i := len(ls.acks)
+		ls.acks = append(ls.acks, ls.learners[id].acked)
+		for ; i > 0 && ls.acks[i-1].Less(ls.acks[i]); i-- {
+			ls.acks[i-1], ls.acks[i] = ls.acks[i], ls.acks[i-1]
+		}
+	}
+	return ls.acks[m.Majority()-1]
 }
 
 // --- learner: Follower.processPacket, Observer.processPacket
@@ -117,7 +127,7 @@ func (r *Replica) tryToCommit(out *Output) {
 // The argument live is true after NEWLEADER. From then on, an observer receives INFORM instead of PROPOSAL
 // and COMMIT. INFORM is invalid in all other cases.
 func (r *Replica) checkStream(m *Message, last Zxid, live bool) {
-	wantInform := live && r.isObserver()
+	wantInform := live && r.role == protocols.Observer
 	switch m.Type {
 	case Proposal, Inform:
 		if wantInform != (m.Type == Inform) || !isSuccessor(last, m.Zxid) {

@@ -15,9 +15,10 @@ const (
 
 // A Config holds the settings of one server. InitLimit and SyncLimit are in ticks, as in zoo.cfg.
 type Config struct {
-	ID        NodeID
+	ID        NodeID   // must be in one of the three lists
 	Voters    []NodeID // servers with a vote
-	Observers []NodeID // servers without a vote; ID must be in Voters or in Observers
+	Observers []NodeID // servers without a vote
+	Spares    []NodeID // no members at first; they follow without a vote until a change adds them
 
 	Tick      Time // ZooKeeper's tickTime; the leader pings twice per tick
 	InitLimit int  // number of ticks in which a learner must connect and get up to date
@@ -98,7 +99,7 @@ func (c *Config) Validate() error {
 		}
 	}
 	check(len(c.Voters) > 0, "Voters is empty")
-	members := slices.Concat(c.Voters, c.Observers)
+	members := slices.Concat(c.Voters, c.Observers, c.Spares)
 	check(slices.Contains(members, c.ID), "ID %d is neither in Voters %v nor in Observers %v", c.ID, c.Voters, c.Observers)
 	for i, id := range members {
 		check(id != 0, "a server has ID 0; IDs start at 1")

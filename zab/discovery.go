@@ -73,7 +73,7 @@ func (r *Replica) connect(now Time, out *Output) {
 	if r.isObserver() {
 		info = ObserverInfo
 	}
-	r.sendWhenDurable(Message{Type: info, Zxid: Zxid{Epoch: r.acceptedEpoch}}, out)
+	r.sendWhenDurable(Message{Type: info, Zxid: Zxid{Epoch: r.acceptedEpoch}, Version: r.active.version}, out)
 }
 
 // sendToLeader sends m on the connection to the leader. It sets m.Learner and m.Conn.
@@ -134,6 +134,9 @@ func (r *Replica) handleLeaderPacket(now Time, m *Message, out *Output) {
 	}
 	r.link.deadline = now + r.link.timeout
 	switch {
+	case m.Type == Close && m.Leader != protocols.None:
+		r.link.up = false
+		r.acceptDesignation(now, m.Leader, out)
 	case m.Type == Close:
 		r.link.up = false
 		if r.link.mode == protocols.Election {
@@ -200,6 +203,7 @@ type leaderState struct {
 	tick           int           // number of ticks since the broadcast phase started
 	lastProposed   Zxid          // zxid of the latest proposal
 	syncs          []pendingSync // syncs that wait for a commit, oldest first
+	transition     transition    // the change of the members that is under way
 	acks           []Zxid        // buffer for tryToCommit
 	entries        []Entry       // buffer for propose
 }
@@ -212,10 +216,11 @@ func (ls *leaderState) reset() {
 
 // A learnerHandler is the leader's end of a connection to a learner, like ZooKeeper's LearnerHandler.
 type learnerHandler struct {
-	conn    uint32 // connection number, chosen by the learner
-	stage   stage
-	last    Zxid // the learner's last zxid, from ACKEPOCH
-	counted bool // the learner's ACKEPOCH counts for the quorum
+	conn     uint32 // connection number, chosen by the learner
+	stage    stage
+	observes bool // the learner has connected as an observer, so it counts for no quorum
+	last     Zxid // the learner's last zxid, from ACKEPOCH
+	counted  bool // the learner's ACKEPOCH counts for the quorum
 
 	// acceptedBefore is true if the learner had accepted the new epoch on an earlier connection. Its ACKEPOCH
 	// then does not count for the quorum.
@@ -230,6 +235,9 @@ type learnerHandler struct {
 
 	check syncLimitCheck
 }
+
+// isFollowerAt reports whether the learner is a follower that has reached a stage.
+func (l *learnerHandler) isFollowerAt(s stage) bool { return l.stage >= s && !l.observes }
 
 // A stage is the last step that a learner has completed on its connection.
 type stage uint8
@@ -266,7 +274,7 @@ func (r *Replica) raiseEpoch(accepted uint64) {
 // quorumReached reports whether a quorum of voters, including the leader, has reached the stage s.
 func (r *Replica) quorumReached(s stage) bool {
 	learners := r.leaderState.learners
-	reached := func(id NodeID) bool { return learners[id].stage >= s && (s != ackedEpoch || learners[id].counted) }
+	reached := func(id NodeID) bool { return learners[id].isFollowerAt(s) && (s != ackedEpoch || learners[id].counted) }
 	return r.isQuorum(reached) && learners[r.cfg.ID].stage >= s
 }
 
@@ -274,7 +282,7 @@ func (r *Replica) quorumReached(s stage) bool {
 // Voters that have already acknowledged the epoch count too.
 func (r *Replica) epochQuorumPossible() bool {
 	learners := r.leaderState.learners
-	return r.isQuorum(func(id NodeID) bool { return learners[id].stage >= connected && !learners[id].acceptedBefore })
+	return r.isQuorum(func(id NodeID) bool { return learners[id].isFollowerAt(connected) && !learners[id].acceptedBefore })
 }
 
 // isOutvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. It
@@ -292,7 +300,7 @@ func (r *Replica) closeLearners(out *Output) {
 	for _, id := range r.peers {
 		r.closeLearner(id, out)
 	}
-	r.leaderState.pingAt, r.leaderState.quorumDeadline = 0, 0
+	r.leaderState.pingAt, r.leaderState.quorumDeadline, r.leaderState.transition = 0, 0, transition{}
 }
 
 // closeLearner closes the connection to a learner, if there is one.
@@ -334,14 +342,14 @@ func (r *Replica) handleLearnerPacket(now Time, from NodeID, m *Message, out *Ou
 		r.removeLearner(from)
 	case m.Type == AckEpoch && l.stage == sentLeaderInfo:
 		r.handleAckEpoch(now, from, m, out)
-	case m.Type == AckNewLeader && m.Zxid != (Zxid{Epoch: r.leaderState.epoch}), m.Type == Ack && !r.isVoter(from):
+	case m.Type == AckNewLeader && m.Zxid != (Zxid{Epoch: r.leaderState.epoch}), m.Type == Ack && l.observes:
 		r.panicUnexpected(from, m)
 	case m.Type == AckNewLeader && l.stage == syncing:
 		r.handleAckNewLeader(now, from, out)
 	case l.stage != upToDate:
 		r.panicUnexpected(from, m)
 	case m.Type == Ack:
-		r.handleAck(from, m.Zxid, out)
+		r.handleAck(now, from, m.Zxid, out)
 	case m.Type == Request:
 		r.handleRequest(now, m, out)
 	case m.Type == SyncRequest:
@@ -354,12 +362,9 @@ func (r *Replica) handleLearnerPacket(now Time, from NodeID, m *Message, out *Ou
 
 // handleLearnerInfo accepts a new connection. FOLLOWERINFO and OBSERVERINFO are the paper's CEPOCH. An
 // observer can raise the new epoch, but never counts for a quorum.
-//
-// The leader rejects a server that is not in its configuration. It also rejects a server that connects in the
-// wrong role, because followers and observers expect different packets.
 func (r *Replica) handleLearnerInfo(now Time, from NodeID, m *Message, out *Output) {
 	ls := &r.leaderState
-	if !r.isPeer(from) || r.isVoter(from) != (m.Type == FollowerInfo) {
+	if !r.acceptsLearner(from, m) {
 		out.Send(from, Message{Type: Close, Learner: from, Conn: m.Conn})
 		return
 	}
@@ -367,6 +372,7 @@ func (r *Replica) handleLearnerInfo(now Time, from NodeID, m *Message, out *Outp
 	ls.learners[from] = learnerHandler{
 		conn:     m.Conn,
 		stage:    connected,
+		observes: m.Type == ObserverInfo,
 		deadline: now + r.ticks(r.cfg.InitLimit),
 		ackTick:  ls.tick + r.cfg.InitLimit + r.cfg.SyncLimit,
 	}
@@ -419,6 +425,9 @@ func (r *Replica) sendLeaderInfo(now Time, to NodeID, out *Output) {
 //
 // If a voter has a more recent history during discovery, that voter is a better leader, and this leader
 // resigns. ZooKeeper's leader instead drops that learner and waits for others.
+//
+// A follower without a vote in the active configuration may be ahead. It counts, and its log is truncated. What only the
+// pending majority has is not committed (Shraer 3.2).
 func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output) {
 	l := &r.leaderState.learners[from]
 	l.stage, l.last = ackedEpoch, m.Zxid
@@ -433,7 +442,8 @@ func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output)
 		}
 		return // do not count the learner, but synchronize it later
 	}
-	if m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid) {
+	isAhead := m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid)
+	if isAhead && (r.isVoter(from) || l.observes) {
 		if r.isVoter(from) {
 			r.returnToElection(now, out)
 		} else { // the observer may have followed a leader that was never established

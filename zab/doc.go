@@ -29,6 +29,7 @@
 //	(not in the paper)        INFORM, observerElectionDelay       broadcast.go election.go
 //	(not in the paper)        SYNC; a read needs no message       read.go
 //	(no snapshots)            snapshots, committedLog             snapshot.go
+//	(Shraer et al. 2012)      reconfig, COMMITANDACTIVATE         membership.go
 //	heartbeats                PING, read timeouts, SyncLimit      liveness.go
 //	f.p, f.a, h_f             acceptedEpoch, currentEpoch, log    history.go
 //	a channel                 Learner, LearnerHandler sockets     link, learnerHandler in discovery.go; Close, Refused
@@ -77,8 +78,8 @@
 //     acceptedEpoch is beyond the established epoch repeats election and discovery
 //     without a pause. In both cases it stays outside the ensemble until the next
 //     election.
-//   - A leader rejects a server that is missing in its configuration, or that has another
-//     role there. ZooKeeper's leader accepts an unknown server as a learner without a
+//   - A leader rejects a server that is missing in Config, or that connects in another
+//     role than it has. ZooKeeper's leader accepts an unknown server as a learner without a
 //     vote.
 //
 // Election:
@@ -108,7 +109,7 @@
 //   - An empty disk belongs to a new server, with zxid 0.0. ZooKeeper can be configured
 //     to treat it as a lost disk, with zxid -1 and a vote that does not count. Only an
 //     operator can know whether an empty disk is new or has lost its data.
-//   - Notifications have no version field. ZooKeeper stores election results of its own
+//   - Notifications have no field for the version of the protocol. ZooKeeper stores election results of its own
 //     round without a version, and therefore compares them by leader only. Here leader
 //     and epoch are compared, as ZooKeeper does for results of other rounds.
 //   - With Config.FinalizeEarly, finalizeWait ends when all voters agree, except the previous
@@ -171,6 +172,21 @@
 //     the live stream an observer receives only INFORM, and followers never receive it.
 //     ZooKeeper accepts most such packets.
 //
+// Reconfiguration:
+//
+//   - Only the leader takes a change. ZooKeeper's learners forward it.
+//   - The pending configuration is derived from the log. The active one is written together with the log, and NEWLEADER
+//     carries it. ZooKeeper has a file for each, and sends the pending one.
+//   - Discovery needs both majorities, as in the paper. ZooKeeper's discovery counts only the active voters.
+//   - COMMITANDACTIVATE and INFORMANDACTIVATE are the COMMIT and INFORM of a change. After a change of leader, UPTODATE
+//     activates it. The designated leader is named when the old leader closes its connections.
+//   - After an activation, some proposals can still need the old majority. Until they are committed, the leader takes no
+//     further change, and resigns if it loses that majority. Only then do learners with a new role reconnect.
+//   - A vote with another version of the configuration does not count. A server that is no member gets the current vote
+//     as its answer, and not the result of the last election.
+//   - The active majority is enough to join an elected leader.
+//   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.
+//
 // # A weakness that this package shares with ZooKeeper
 //
 // An old notification can complete a false quorum. Suppose that servers 2 and 3 of five restart
@@ -182,7 +198,7 @@
 //
 // # Left out
 //
-//   - Ensemble features: dynamic configuration, hierarchical quorums, ObserverMaster,
+//   - Ensemble features: hierarchical quorums, ObserverMaster,
 //     disloyal voters.
 //   - Service features: read-only mode, local sessions, throttles, digests, back-pressure on
 //     clients.

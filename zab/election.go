@@ -18,9 +18,7 @@ import "raftzab/protocols"
 // An observer that has lost its leader first waits for a random time. This gives the voters time to elect a
 // new leader (QuorumPeer.run, Observer.waitForObserverElectionDelay).
 func (r *Replica) lookForLeader(now Time, out *Output) {
-	r.role, r.leader = protocols.Candidate, protocols.None
-	out.Emit(Event{Kind: protocols.RoleChanged, Role: r.role, Epoch: r.currentEpoch})
-	r.enterPhase(protocols.Election, r.currentEpoch, out)
+	r.startLooking(out)
 	if r.isObserver() && r.logicalClock > 0 && r.cfg.ObserverElectionDelay > 0 {
 		r.lookAt = now + Time(r.rng.Int64N(int64(r.cfg.ObserverElectionDelay)))
 		if r.lookAt > now {
@@ -28,6 +26,12 @@ func (r *Replica) lookForLeader(now Time, out *Output) {
 		}
 	}
 	r.beginRound(now, out)
+}
+
+func (r *Replica) startLooking(out *Output) {
+	r.role, r.leader = protocols.Candidate, protocols.None
+	out.Emit(Event{Kind: protocols.RoleChanged, Role: r.role, Epoch: r.currentEpoch})
+	r.enterPhase(protocols.Election, r.currentEpoch, out)
 }
 
 // enterPhase sets the phase and emits PhaseEntered.
@@ -48,10 +52,10 @@ func (r *Replica) beginRound(now Time, out *Output) {
 	r.castVote(now, r.initialVote, out)
 }
 
-// ownVote returns the vote with which this server starts a round. An observer's vote is worse than the vote
-// of any voter.
+// ownVote returns the vote with which this server starts a round. Only the voters of the active configuration
+// stand. The vote of another server is worse than all of theirs.
 func (r *Replica) ownVote() Vote {
-	if r.isObserver() {
+	if !r.isVoter(r.cfg.ID) {
 		return Vote{}
 	}
 	return Vote{Leader: r.cfg.ID, Zxid: r.history.Last(), PeerEpoch: r.currentEpoch}
@@ -62,8 +66,10 @@ func (r *Replica) ownVote() Vote {
 // counted.
 func (r *Replica) castVote(now Time, v Vote, out *Output) {
 	r.proposedVote = v
-	if !r.isObserver() {
+	if r.isVoter(r.cfg.ID) {
 		out.Emit(Event{Kind: protocols.VoteCast, Peer: v.Leader, Epoch: r.logicalClock})
+	} else if !r.isObserver() { // the winner may need this server, but not all voters tell it their votes unasked
+		r.backoff, r.notifyAt = r.cfg.MinNotificationInterval, now+r.cfg.MinNotificationInterval
 	}
 	r.broadcastVote(now, out)
 }
@@ -71,7 +77,7 @@ func (r *Replica) castVote(now Time, v Vote, out *Output) {
 // broadcastVote sends the proposed vote to all voters.
 func (r *Replica) broadcastVote(now Time, out *Output) {
 	r.voteSentAt = now
-	for _, id := range r.members.Voters {
+	for _, id := range r.electorate {
 		r.channels[id].reconnected = false
 		r.sendVote(id, out)
 	}
@@ -141,7 +147,7 @@ func (r *Replica) sendPendingNotifications(out *Output) {
 		return
 	}
 	r.notificationSeq = 0
-	for _, id := range r.members.Voters {
+	for _, id := range r.electorate {
 		if c := &r.channels[id]; c.pending {
 			r.sendNotification(id, c.last, out)
 		}
@@ -150,7 +156,8 @@ func (r *Replica) sendPendingNotifications(out *Output) {
 
 // newNotification returns a notification with the vote v and this server's role and round.
 func (r *Replica) newNotification(v Vote) Message {
-	return Message{Type: Notification, State: r.role, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch, ElectionEpoch: r.logicalClock}
+	return Message{Type: Notification, State: r.role, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch, ElectionEpoch: r.logicalClock,
+		Members: r.active.Configuration, Version: r.active.version}
 }
 
 // repeatVote sends the vote again and doubles the back-off, like ZooKeeper's main loop.
@@ -165,9 +172,11 @@ func (r *Replica) repeatVote(now Time, out *Output) {
 // connect to a failed leader, as in ZooKeeper.
 //
 // A server that is not in the configuration also gets an answer, but has no channel.
-func (r *Replica) answerNonVoter(from NodeID, out *Output) {
+func (r *Replica) answerNonVoter(from NodeID, m *Message, out *Output) {
 	switch answer := r.newNotification(r.currentVote); {
-	case r.isObserver():
+	case r.isObserver(), m.IsAnswer:
+	case r.isPeer(from) && !r.observes(from):
+		r.answerOutsider(from, m, out)
 	case r.isPeer(from):
 		r.resendOnNewConnection(from, out)
 		r.sendNotification(from, answer, out)
@@ -184,9 +193,10 @@ func (r *Replica) answerNonVoter(from NodeID, out *Output) {
 // pause until a leader is found.
 func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Output) {
 	n := m.ballot()
+	wantsAnswer := n.state == protocols.Candidate && !m.IsAnswer && !r.isObserver()
 	r.resendOnNewConnection(from, out)
 	if r.role != protocols.Candidate {
-		if n.state == protocols.Candidate && !r.isObserver() {
+		if wantsAnswer {
 			// The answer only names the leader, so it need not wait for a disk write.
 			r.sendNotification(from, r.newNotification(r.currentVote), out)
 			if r.role == protocols.Leader && r.isOutvoted(n.vote) {
@@ -198,7 +208,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	if r.lookAt != 0 {
 		return
 	}
-	if n.state == protocols.Candidate && n.round < r.logicalClock && !r.isObserver() {
+	if wantsAnswer && n.round < r.logicalClock {
 		r.sendVote(from, out)
 	}
 	if r.finalizeAt != 0 {
@@ -213,7 +223,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	}
 	r.notifyAt = now + r.backoff
 	switch {
-	case !r.isVoter(n.vote.Leader):
+	case !r.isVoter(n.vote.Leader) && (r.isVoter(from) || n.state != protocols.Candidate || n.vote != Vote{}): // a newcomer begins with an empty vote
 	case n.state == protocols.Candidate:
 		r.handleVote(now, from, n, out)
 	case n.state == protocols.Follower || n.state == protocols.Leader:
@@ -269,7 +279,7 @@ func (r *Replica) maybeFinalizeEarly(now Time, from NodeID, n ballot, out *Outpu
 		return
 	}
 	r.recvset[from] = n
-	for _, id := range r.members.Voters {
+	for _, id := range r.electorate {
 		if b := &r.recvset[id]; id != r.currentVote.Leader && (!b.present || b.vote != r.proposedVote) {
 			return
 		}
@@ -294,9 +304,14 @@ func (r *Replica) handleResult(now Time, from NodeID, n ballot, out *Output) {
 	}
 }
 
-// hasQuorum reports whether set contains a quorum of votes that equal n.
+// hasQuorum reports whether set contains a quorum of votes that equal n. To join an elected leader, the active majority is
+// enough: this server's pending change may be one that the leader will truncate.
 func (r *Replica) hasQuorum(set []ballot, n ballot) bool {
-	return r.isQuorum(func(id NodeID) bool { return set[id].present && set[id].isSameVote(&n) })
+	agrees := func(id NodeID) bool { return set[id].present && set[id].isSameVote(&n) }
+	if n.state != protocols.Candidate {
+		return r.members.HasMajority(agrees)
+	}
+	return r.isQuorum(agrees)
 }
 
 // checkLeader reports whether this server may accept the leader that n names. If that leader is another

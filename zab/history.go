@@ -6,8 +6,9 @@ import (
 	"raftzab/protocols"
 )
 
-// The history is the log; the paper calls it h_f. A server persists only the history, the snapshot and the
-// two epochs. The state in memory changes at once, and the disk follows later. So a message that depends on a
+// The history is the log; the paper calls it h_f. A server persists only the history, the snapshot, the
+// two epochs and the active configuration.
+// The state in memory changes at once, and the disk follows later. So a message that depends on a
 // write waits until that write is durable.
 
 // A pendingWrite is a disk write that is not yet durable. It has the sequence number of the write, and the
@@ -18,17 +19,23 @@ type pendingWrite struct {
 }
 
 // write asks the driver to persist the registers, the snapshot and the log. The argument after names the last
-// entry that the log on disk keeps. The new entries are appended there.
+// entry that the log on disk keeps. The new entries are appended there. Every change of the log ends here, so write
+// also updates the pending configuration.
 func (r *Replica) write(after Zxid, entries []Entry, out *Output) {
+	if r.pending.version != 0 {
+		r.discardPending()
+	}
+	r.recordChanges(entries)
 	r.seq++
 	out.Writes = append(out.Writes, protocols.Write{})
 	w := &out.Writes[len(out.Writes)-1]
 	w.Seq, w.Registers[0], w.Registers[1] = r.seq, r.acceptedEpoch, r.currentEpoch
+	w.Registers[2], w.Registers[3] = uint64(r.active.Configuration), r.active.version
 	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.history.Base(), after, entries
 	r.pendingWrites = append(r.pendingWrites, pendingWrite{r.seq, r.history.Last()})
 }
 
-// writeRegisters writes acceptedEpoch and currentEpoch.
+// writeRegisters writes the epochs and the active configuration.
 func (r *Replica) writeRegisters(out *Output) { r.write(r.history.Last(), nil, out) }
 
 // logEntries appends entries to the history in one write.
@@ -84,6 +91,9 @@ func (r *Replica) commit(z Zxid, out *Output) {
 	r.committed = z
 	out.Emit(Event{Kind: protocols.CommitAdvanced, At: z})
 	out.Committed = append(out.Committed, r.history.Slice(i, j)...)
+	if r.pending.version != 0 {
+		r.activatePending(out)
+	}
 }
 
 // isSuccessor reports whether z can directly follow the zxid last. The successor is the next zxid of the same

@@ -40,7 +40,7 @@ func (r *Replica) pingLearners(now Time, out *Output) {
 	if !ls.halfTick {
 		ls.tick++
 		isSynced := func(id NodeID) bool {
-			return id == r.cfg.ID || ls.learners[id].stage != absent && ls.tick <= ls.learners[id].ackTick
+			return id == r.cfg.ID || ls.learners[id].isFollowerAt(connected) && ls.tick <= ls.learners[id].ackTick
 		}
 		if !r.isQuorum(isSynced) {
 			r.returnToElection(now, out)

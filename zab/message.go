@@ -80,7 +80,8 @@ type Message struct {
 
 	// These fields hold the vote of a Notification. The vote also uses Zxid, for the last zxid of the
 	// proposed leader.
-	Leader        NodeID
+	Leader        NodeID // in a Close: the designated leader, if any
+	IsAnswer      bool   // the receiver must not answer; see answerOutsider
 	ElectionEpoch uint64 // the sender's logicalclock
 	PeerEpoch     uint64 // the proposed leader's currentEpoch
 
@@ -100,6 +101,11 @@ type Message struct {
 	Zxid         Zxid
 	SnapshotSize uint64  // in a Snap: size of the attached snapshot in bytes
 	Command      Command // in a Request, Proposal or Inform: the client's command
+
+	// A Notification and NewLeader have the sender's active configuration and its version. FollowerInfo and ObserverInfo have only
+	// the version. A Commit has the version of the pending configuration. Both are zero until the members change.
+	Members protocols.Configuration
+	Version uint64
 }
 
 // Kind returns the message's type.
@@ -145,6 +151,21 @@ func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
 }
 
 func (m Message) String() string {
+	switch change, isChange := m.Command.Change(); {
+	case m.Type == Commit && m.Version != 0 && m.Version == versionOf(m.Zxid), m.Type == Inform && isChange:
+		return fmt.Sprintf("%vANDACTIVATE %v", m.Type, m.Zxid)
+	case isChange:
+		return fmt.Sprintf("%v %v of %v", m.Type, m.Zxid, change.To)
+	case m.Type == Close && m.Leader != protocols.None:
+		return fmt.Sprintf("%v, designated leader %d", m.Type, m.Leader)
+	case m.Members != 0:
+		return fmt.Sprintf("%s, %v", m.describe(), m.Members)
+	}
+	return m.describe()
+}
+
+// describe formats the message without the fields on members.
+func (m *Message) describe() string {
 	switch m.Type {
 	case Notification:
 		return fmt.Sprintf("%v round %d: %s votes for %d (epoch %d, zxid %v)", m.Type, m.ElectionEpoch, stateNames[m.State], m.Leader, m.PeerEpoch, m.Zxid)

@@ -37,12 +37,12 @@ var _ protocols.Replica[Message] = (*Replica)(nil)
 //     connection. Only a leader has a time to ping.
 //  5. A server serves clients exactly when it is in the broadcast phase.
 type Replica struct {
-	cfg     Config
-	rng     *rand.Rand
-	peers   []NodeID // all other servers, voters first
-	members protocols.Members
+	cfg   Config
+	rng   *rand.Rand
+	peers []NodeID // all other servers, voters first
+	membership
 
-	// Persistent state. On disk, the two registers hold acceptedEpoch and currentEpoch.
+	// Persistent state. On disk, the registers hold acceptedEpoch, currentEpoch and the active configuration.
 	acceptedEpoch uint64 // latest epoch promised in discovery; the paper's f.p
 	currentEpoch  uint64 // epoch of the latest NEWLEADER accepted; the paper's f.a
 	history       protocols.Log
@@ -99,11 +99,11 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := cfg.Validate(); err != nil {
 		panic(fmt.Sprintf("server %d: %v", cfg.ID, err))
 	}
-	members := protocols.Members{Voters: cfg.Voters, Observers: cfg.Observers}
-	n := slices.Max(members.All()) + 1
-	r := &Replica{cfg: cfg, members: members, recvset: make([]ballot, n), outofelection: make([]ballot, n), channels: make([]channel, n)}
+	servers := slices.Concat(cfg.Voters, cfg.Observers, cfg.Spares)
+	n := slices.Max(servers) + 1
+	r := &Replica{cfg: cfg, recvset: make([]ballot, n), outofelection: make([]ballot, n), channels: make([]channel, n)}
 	r.leaderState.learners = make([]learnerHandler, n)
-	r.peers = slices.DeleteFunc(members.All(), func(id NodeID) bool { return id == cfg.ID })
+	r.peers = slices.DeleteFunc(servers, func(id NodeID) bool { return id == cfg.ID })
 	r.Reset(recovered, rng)
 	return r
 }
@@ -112,7 +112,7 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 // before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.leaderState.reset()
-	*r = Replica{cfg: r.cfg, rng: rng, peers: r.peers, members: r.members, history: r.history, pendingWrites: r.pendingWrites[:0], held: r.held,
+	*r = Replica{cfg: r.cfg, rng: rng, peers: r.peers, history: r.history, pendingWrites: r.pendingWrites[:0], held: r.held,
 		recvset: r.recvset, outofelection: r.outofelection, channels: r.channels,
 		link: link{notLogged: r.link.notLogged[:0]}, syncs: r.syncs[:0], leaderState: r.leaderState}
 	clear(r.recvset)
@@ -122,6 +122,8 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.history.Reset(recovered)
 	r.acceptedEpoch, r.currentEpoch = recovered.Registers[0], recovered.Registers[1]
 	r.snapshot, r.committed, r.lastDurable = recovered.Snapshot, recovered.Snapshot.At, r.history.Last()
+	r.setConfigurations(configuration{protocols.Configuration(recovered.Registers[2]), recovered.Registers[3]}, configuration{})
+	r.recordChanges(recovered.Entries)
 	r.role = protocols.Candidate
 	r.currentVote = r.ownVote()
 	if problem := r.checkDiskInvariants(); problem != "" {
@@ -131,18 +133,22 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 
 func (r *Replica) isVoter(id NodeID) bool { return r.members.IsVoter(id) }
 
-// isPeer reports whether id is another server of the configuration.
+// isPeer reports whether id is another server of Config.
 func (r *Replica) isPeer(id NodeID) bool { return slices.Contains(r.peers, id) }
 
-func (r *Replica) isObserver() bool { return !r.isVoter(r.cfg.ID) }
+func (r *Replica) isObserver() bool { return r.observes(r.cfg.ID) }
 
 // isLearner reports whether this server follows or observes a leader.
 func (r *Replica) isLearner() bool {
 	return r.role == protocols.Follower || r.role == protocols.Observer
 }
 
-// isQuorum reports whether a condition holds for a quorum of the voters, like ZooKeeper's QuorumMaj.
-func (r *Replica) isQuorum(holds func(NodeID) bool) bool { return r.members.HasMajority(holds) }
+// isQuorum reports whether a condition holds for a majority of the voters, like ZooKeeper's QuorumMaj. During a change it
+// needs both majorities.
+func (r *Replica) isQuorum(holds func(NodeID) bool) bool {
+	second := r.secondConfiguration()
+	return r.members.HasMajority(holds) && (second == 0 || second.HasMajority(holds))
+}
 
 func (r *Replica) ticks(n int) Time { return Time(n) * r.cfg.Tick }
 
@@ -175,8 +181,10 @@ func (r *Replica) Wake(now Time, out *Output) {
 // earlier connections.
 func (r *Replica) Receive(now Time, from NodeID, m Message, out *Output) {
 	switch {
-	case m.Type == Notification && !r.isVoter(from):
-		r.answerNonVoter(from, out)
+	case m.Type == Notification && m.Version != r.active.version:
+		r.handleOtherVersion(now, from, &m, out)
+	case m.Type == Notification && !r.hasVote(from):
+		r.answerNonVoter(from, &m, out)
 	case m.Type == Notification:
 		r.handleNotification(now, from, &m, out)
 	case m.Learner == from && r.role == protocols.Leader:
@@ -199,7 +207,7 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	r.channels[peer].needsResend = true
 	switch {
 	case r.role == protocols.Candidate:
-		if r.isVoter(peer) && r.lookAt == 0 {
+		if r.hasVote(peer) && r.lookAt == 0 {
 			r.reconnect(peer, out)
 		}
 	case r.role == protocols.Leader:
@@ -258,6 +266,11 @@ func (r *Replica) Status() protocols.Status {
 // abandons all pending requests. The log does not change. The server sends its new vote only when the whole
 // log is durable (ZOOKEEPER-4712, 2845).
 func (r *Replica) returnToElection(now Time, out *Output) {
+	r.leaveRole(out)
+	r.lookForLeader(now, out)
+}
+
+func (r *Replica) leaveRole(out *Output) {
 	if r.role == protocols.Leader {
 		r.closeLearners(out)
 	} else {
@@ -267,7 +280,6 @@ func (r *Replica) returnToElection(now Time, out *Output) {
 	r.serving = false
 	r.held.Clear()
 	r.syncs = r.syncs[:0]
-	r.lookForLeader(now, out)
 }
 
 // setWake sets out.Wake to the earliest deadline. It is the last step of every call from the driver.

@@ -27,12 +27,12 @@ func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
 		r.sendProposal(to, r.history.At(i), out)
 		r.sendToLearner(to, Message{Type: Commit, Zxid: r.history.At(i).ID}, out)
 	}
-	for i := end; i < r.history.Len() && r.isVoter(to); i++ { // uncommitted proposals
+	for i := end; i < r.history.Len() && !l.observes; i++ { // uncommitted proposals
 		r.sendProposal(to, r.history.At(i), out)
 	}
 	// NEWLEADER must follow the packets above (ZOOKEEPER-3104). From here on, the learner receives every new
 	// proposal and every COMMIT.
-	r.sendToLearner(to, Message{Type: NewLeader, Zxid: Zxid{Epoch: r.leaderState.epoch}}, out)
+	r.sendToLearner(to, Message{Type: NewLeader, Zxid: Zxid{Epoch: r.leaderState.epoch}, Members: r.active.Configuration, Version: r.active.version}, out)
 	l.stage, l.deadline = syncing, now+r.ticks(r.cfg.InitLimit)
 }
 
@@ -95,7 +95,7 @@ func (r *Replica) leaderPersisted(now Time, out *Output) {
 		}
 	}
 	ls.learners[r.cfg.ID].acked = r.lastDurable
-	r.tryToCommit(out)
+	r.tryToCommit(now, out)
 }
 
 // maybeActivate starts the broadcast phase once a quorum has acknowledged NEWLEADER. From then on, every
@@ -117,6 +117,7 @@ func (r *Replica) maybeActivate(now Time, out *Output) {
 			r.sendUpToDate(now, id, out)
 		}
 	}
+	r.completeChange(now, out)
 }
 
 // sendUpToDate allows a learner to serve clients.
@@ -158,6 +159,7 @@ func (r *Replica) handleSynchronization(m *Message, out *Output) {
 		}
 		l.commits++
 	case m.Type == NewLeader && gotHeader && l.epochSeq == 0 && m.Zxid.Epoch == r.acceptedEpoch:
+		r.activate(configuration{m.Members, m.Version}, out) // stored together with the history
 		r.handleNewLeader(m.Zxid.Epoch, out)
 	case m.Type == UpToDate && l.newLeaderAcked:
 		r.handleUpToDate(out)
@@ -223,11 +225,12 @@ func (r *Replica) handleUpToDate(out *Output) {
 	r.currentVote.PeerEpoch = r.currentEpoch
 	r.sendToLeader(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: r.currentEpoch}}, out)
 	r.commit(r.history.Last(), out)
+	r.activateCommitted(l.notLogged[:l.commits], out)
 	if len(l.notLogged) > 0 {
 		r.logEntries(l.notLogged, out)
 	}
 	for i := range l.notLogged {
-		if r.isObserver() {
+		if r.role == protocols.Observer {
 			break // observers do not acknowledge proposals
 		}
 		r.sendWhenDurable(Message{Type: Ack, Zxid: l.notLogged[i].ID}, out)

@@ -26,6 +26,9 @@ const (
 	hasZxid
 	hasSnapshotSize
 	hasCommand
+	hasMembers
+	hasVersion
+	isAnswer
 	fieldsEnd
 )
 
@@ -52,6 +55,9 @@ func (m Message) AppendBinary(b []byte) ([]byte, error) {
 	set(hasZxid, m.Zxid != Zxid{})
 	set(hasSnapshotSize, m.SnapshotSize != 0)
 	set(hasCommand, m.Command != Command{})
+	set(hasMembers, m.Members != 0)
+	set(hasVersion, m.Version != 0)
+	set(isAnswer, m.IsAnswer)
 
 	b = append(b, uint8(m.Type))
 	b = binary.BigEndian.AppendUint16(b, fields)
@@ -84,6 +90,12 @@ func (m Message) AppendBinary(b []byte) ([]byte, error) {
 	}
 	if fields&hasCommand != 0 {
 		b = protocols.AppendCommand(b, &m.Command)
+	}
+	if fields&hasMembers != 0 {
+		b = binary.BigEndian.AppendUint64(b, uint64(m.Members))
+	}
+	if fields&hasVersion != 0 {
+		b = binary.BigEndian.AppendUint64(b, m.Version)
 	}
 	return b, nil
 }
@@ -143,6 +155,15 @@ func ParseMessage(b []byte) (Message, error) {
 		m.Command = s.Command()
 		invalid = invalid || m.Command == Command{}
 	}
+	if fields&hasMembers != 0 {
+		m.Members = protocols.Configuration(s.Uint64())
+		invalid = invalid || m.Members == 0
+	}
+	if fields&hasVersion != 0 {
+		m.Version = s.Uint64()
+		invalid = invalid || m.Version == 0
+	}
+	m.IsAnswer = fields&isAnswer != 0
 	switch err := s.Done(); {
 	case err != nil:
 		return Message{}, fmt.Errorf("zab: %v %w", m.Type, err)

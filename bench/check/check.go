@@ -90,8 +90,12 @@ type Invariants struct {
 	// Margins limit the memory of long trials. By default all records stay.
 	Margins Margins
 
+	// CountsApplied is for a Raft in which a configuration counts only once it is applied, as in etcd. A majority of either of
+	// the last two configurations is then enough.
+	CountsApplied bool
+
 	protocol Protocol
-	voters   int
+	changes  []reconfiguration // sorted by ID
 	first    *Violation
 
 	nodes        []node       // indexed by NodeID
@@ -157,15 +161,20 @@ type entryRecord struct {
 
 var _ bench.Witness = (*Invariants)(nil)
 
-// New returns the checks for one trial. Nodes 1 to voters are the voters. Nodes with higher numbers are
+// New returns the checks for one trial. Nodes 1 to voters are the voters, at most 31. Nodes with higher numbers are
 // observers, and do not count toward a majority.
 func New(voters int, p Protocol) *Invariants {
-	return &Invariants{protocol: p, voters: voters, nodes: make([]node, voters+1), Strict: Strict}
+	return NewWithMembers(new(protocols.NumberedMembers(voters, 0)).Configuration(), p)
+}
+
+// NewWithMembers is like New, for a trial that begins with the given members.
+func NewWithMembers(first protocols.Configuration, p Protocol) *Invariants {
+	return &Invariants{protocol: p, changes: []reconfiguration{{from: first, to: first, committed: true}}, nodes: make([]node, first.Voters()+1), Strict: Strict}
 }
 
 // Reset prepares c for another trial with the same voters. It reuses the memory.
 func (c *Invariants) Reset() {
-	c.first = nil
+	c.first, c.changes = nil, c.changes[:1]
 	for i := range c.nodes {
 		n := &c.nodes[i]
 		*n = node{requested: disk{log: n.requested.log[:0]}, durable: disk{log: n.durable.log[:0]},
@@ -205,14 +214,15 @@ func (c *Invariants) nodeRecord(id protocols.NodeID) *node {
 	return &c.nodes[id]
 }
 
-func (c *Invariants) majority() int { return c.voters/2 + 1 }
-
 func duration(t protocols.Time) time.Duration { return time.Duration(t) }
 
 // formatCommand formats a command for a violation message.
 func formatCommand(c *protocols.Command) string {
 	if *c == (protocols.Command{}) {
 		return "the no-op"
+	}
+	if change, ok := c.Change(); ok {
+		return fmt.Sprintf("the change to %v", change.To)
 	}
 	return fmt.Sprintf("request %d/%d (key %d, value %d)", c.ID.Session, c.ID.Seq, c.Key, c.Value)
 }

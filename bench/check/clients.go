@@ -140,7 +140,7 @@ func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Re
 		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d from its state at %v; that is entry %v", r.ID.Session, r.ID.Seq, r.At, c.order.ids.at(q.position))
 	case !found:
 		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
-	case q.version == 0:
+	case q.version == 0 && q.command.Op != protocols.OpReconfigure:
 		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d, which had no effect as entry %v: a later write of its session came before it", r.ID.Session, r.ID.Seq, c.order.ids.at(q.position))
 	case r.Version != q.version:
 		c.fail(StateMatches, now, r.Node, "it answers request %d/%d with version %d; as entry %v it made version %d", r.ID.Session, r.ID.Seq, r.Version, c.order.ids.at(q.position), q.version)

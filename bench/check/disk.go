@@ -141,20 +141,18 @@ func (n *node) recordPromise(p Protocol) {
 	n.promises = append(n.promises, made)
 }
 
-// countPromises returns the number of voters that have ever had p on disk.
-func (c *Invariants) countPromises(p promise) (count int) {
-	for i := 1; i <= c.voters; i++ {
-		// The promises are sorted by epoch. Search backward, because p is usually recent.
-		for _, x := range slices.Backward(c.nodes[i].promises) {
-			if x == p {
-				count++
-			}
-			if x.epoch <= p.epoch {
-				break
-			}
+// hasPromised reports whether a server has ever had p on disk.
+func (c *Invariants) hasPromised(id protocols.NodeID, p promise) bool {
+	if int(id) >= len(c.nodes) {
+		return false
+	}
+	// The promises are sorted by epoch. Search backward, because p is usually recent.
+	for _, x := range slices.Backward(c.nodes[id].promises) {
+		if x.epoch <= p.epoch {
+			return x == p
 		}
 	}
-	return count
+	return false
 }
 
 // checkVotesDurable checks the votes that elected a Raft leader. A majority of the voters must have had their
@@ -163,8 +161,10 @@ func (c *Invariants) checkVotesDurable(now protocols.Time, id protocols.NodeID, 
 	if c.first != nil {
 		return
 	}
-	if votes := c.countPromises(promise{term, id}); votes < c.majority() {
-		c.fail(VoteDurable, now, id, "it is elected in term %d by votes of which %d are on the disks of the %d voters; %d are a majority", term, votes, c.voters, c.majority())
+	voted := func(voter protocols.NodeID) bool { return c.hasPromised(voter, promise{term, id}) }
+	if of := c.lacksMajority(c.Quorums(id), voted); of != 0 {
+		c.fail(VoteDurable, now, id, "it is elected in term %d by votes of which %d are on the disks of the %d voters; %d are a majority",
+			term, countVoters(of, voted), of.Voters(), new(of.Members()).Majority())
 	} else if has := c.nodes[id].durable.registers[0]; has < term {
 		c.fail(VoteDurable, now, id, "it is elected in term %d, and its own disk has term %d", term, has)
 	}
@@ -176,7 +176,15 @@ func (c *Invariants) checkEpochDurable(now protocols.Time, id protocols.NodeID, 
 	if c.first != nil {
 		return
 	}
-	if acks := c.countPromises(promise{epoch: epoch}); acks < c.majority() {
-		c.fail(EpochDurable, now, id, "it %s %d, which is the currentEpoch on the disks of %d of %d voters; %d are a majority", what, epoch, acks, c.voters, c.majority())
+	var q quorums
+	if epoch < uint64(len(c.epochs)) && c.epochs[epoch].leader != protocols.None {
+		q = c.epochs[epoch].quorums
+	} else {
+		q = c.Quorums(id)
+	}
+	acked := func(voter protocols.NodeID) bool { return c.hasPromised(voter, promise{epoch: epoch}) }
+	if of := c.lacksMajority(q, acked); of != 0 {
+		c.fail(EpochDurable, now, id, "it %s %d, which is the currentEpoch on the disks of %d of %d voters; %d are a majority",
+			what, epoch, countVoters(of, acked), of.Voters(), new(of.Members()).Majority())
 	}
 }

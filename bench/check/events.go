@@ -52,12 +52,12 @@ func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protoco
 // checkLeader checks that node id is a voter and the only leader of epoch e. After a restart, the same server
 // counts as a second leader, because a crashed leader must not win its term again.
 func (c *Invariants) checkLeader(now protocols.Time, id protocols.NodeID, e uint64, what string) {
-	if int(id) > c.voters {
-		c.fail(ElectionSafety, now, id, "it %s %d, and is no voter: those are 1 to %d", what, e, c.voters)
-		return
-	}
 	x := c.epochRecord(now, id, e)
 	if x == nil {
+		return
+	}
+	if x.leader != id && !c.mayLead(id) {
+		c.fail(ElectionSafety, now, id, "it %s %d, and is no voter: there are the %v", what, e, c.Quorums(id)[0])
 		return
 	}
 	incarnation := c.nodeRecord(id).incarnation

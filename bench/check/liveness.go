@@ -1,7 +1,6 @@
 package check
 
 import (
-	"math/bits"
 	"slices"
 
 	"raftzab/bench"
@@ -52,7 +51,9 @@ type Demands struct {
 // Liveness polls the servers' Status, so it sees no more than a client does.
 type Liveness struct {
 	Demands
-	first *Violation
+	first          *Violation
+	configurations []protocols.Configuration
+	changing       bool // whether Reconfigured has been called
 
 	up, paused, failing, slow, drifting nodeSet
 	// Both slices are indexed by sender. The set open[i] holds the servers to which the link from i is not
@@ -90,30 +91,15 @@ type Liveness struct {
 	sampling  bool
 }
 
-// A nodeSet is a bit set of servers.
-type nodeSet uint32
-
-func setOf(id protocols.NodeID) nodeSet        { return 1 << id }
-func (s nodeSet) has(id protocols.NodeID) bool { return s&setOf(id) != 0 }
-func (s nodeSet) count() int                   { return bits.OnesCount32(uint32(s)) }
-func (s nodeSet) next() (id protocols.NodeID, _ nodeSet) {
-	return protocols.NodeID(bits.TrailingZeros32(uint32(s))), s & (s - 1)
-}
-
 // NewLiveness returns the checks for one trial. It supports up to 31 servers.
 func NewLiveness(d Demands) *Liveness {
 	l := &Liveness{Demands: d, open: make([]nodeSet, d.Nodes+1), good: make([]nodeSet, d.Nodes+1), joinedAt: make([]protocols.Time, d.Nodes+1), leftAt: make([]protocols.Time, d.Nodes+1), promised: make([]uint64, d.Nodes+1), caughtUpAt: -1}
+	l.configurations = append(l.configurations, new(protocols.NumberedMembers(d.Voters, d.Nodes-d.Voters)).Configuration())
 	for id := range l.open {
 		l.open[id], l.good[id] = l.all(), l.all()
 	}
 	return l
 }
-
-func (l *Liveness) all() nodeSet    { return 1<<(l.Nodes+1) - 2 }
-func (l *Liveness) voters() nodeSet { return 1<<(l.Voters+1) - 2 }
-
-// isMajority reports whether s contains a majority of the voters.
-func (l *Liveness) isMajority(s nodeSet) bool { return (s & l.voters()).count() > l.Voters/2 }
 
 // Violation returns the first violation, or nil.
 func (l *Liveness) Violation() *Violation { return l.first }
@@ -209,7 +195,7 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 			l.slow |= nodes
 		}
 	case fault.Clock:
-		if l.Voters > 1 {
+		if !l.hasOneVoter() {
 			l.disturbedAt = now
 		}
 		if f.Back || f.Drift == 0 {
@@ -269,7 +255,7 @@ func setLinks(f *fault.Fault, links []nodeSet, open bool) {
 // updateMajority recomputes the connected majority.
 func (l *Liveness) updateMajority(now protocols.Time) {
 	is := l.connectedMajority()
-	l.degraded = is == 0 && l.Voters == 1
+	l.degraded = is == 0 && l.hasOneVoter()
 	if l.degraded { // no other server can depose a single voter
 		is = l.up &^ l.failing & setOf(1)
 	}
@@ -278,7 +264,7 @@ func (l *Liveness) updateMajority(now protocols.Time) {
 		return
 	}
 	l.members, l.changedAt = is, now
-	if was == 0 || !l.Stable && l.Voters > 1 {
+	if was == 0 || !l.Stable && !l.hasOneVoter() {
 		l.disturbedAt = now
 	}
 	for s := is &^ was; s != 0; {
@@ -325,46 +311,9 @@ func (l *Liveness) joinTimeout(id protocols.NodeID) protocols.Time {
 	return l.Join + protocols.Time(l.Owed*float64(l.joinedAt[id]-l.leftAt[id]))
 }
 
-func (l *Liveness) connectedMajority() nodeSet {
-	alive := l.up &^ l.paused
-	for from := alive & l.voters(); from != 0; {
-		var start protocols.NodeID
-		start, from = from.next()
-		group := setOf(start)
-		for todo := group; todo != 0; {
-			var a protocols.NodeID
-			a, todo = todo.next()
-			for rest := alive &^ group; rest != 0; {
-				var b protocols.NodeID
-				b, rest = rest.next()
-				if l.open[a].has(b) || l.open[b].has(a) {
-					group |= setOf(b)
-					todo |= setOf(b)
-				}
-			}
-		}
-		from &^= group
-		if !l.isMajority(group) {
-			continue
-		}
-		if group&(l.slow|l.failing|l.drifting) != 0 {
-			return 0
-		}
-		for s := group; s != 0; {
-			var a protocols.NodeID
-			a, s = s.next()
-			if group&^(l.open[a]&l.good[a]) != 0 {
-				return 0
-			}
-		}
-		return group
-	}
-	return 0
-}
-
 // Asked records that a client submits a request to a server.
 func (l *Liveness) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && l.members.has(to) && now-l.joinedAt[to] >= l.joinTimeout(to) {
+	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && (l.members &^ l.outsiders()).has(to) && now-l.joinedAt[to] >= l.joinTimeout(to) {
 		l.submittedAt = now
 	}
 }
@@ -474,7 +423,7 @@ func (l *Liveness) checkCaughtUp(now protocols.Time, v fault.View) {
 		return
 	}
 	l.sampling = false
-	for s := l.members; s != 0; {
+	for s := l.members &^ l.outsiders(); s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
 		if l.sampledAt-max(l.joinedAt[id], l.leaderSince) < l.joinTimeout(id) || l.isRejected(id) {
@@ -485,13 +434,4 @@ func (l *Liveness) checkCaughtUp(now protocols.Time, v fault.View) {
 				st.Committed, l.leader, l.sample, duration(l.sampledAt), duration(l.joinedAt[id]))
 		}
 	}
-}
-
-func (s nodeSet) list() (ids []protocols.NodeID) {
-	for s != 0 {
-		var id protocols.NodeID
-		id, s = s.next()
-		ids = append(ids, id)
-	}
-	return ids
 }

@@ -89,6 +89,9 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 			return false
 		}
 		*e.recordAt(ent.ID.Index) = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
+		if change, ok := ent.Command.Change(); ok {
+			c.recordChange(now, id, ent.ID, change.To)
+		}
 	case x.command != ent.Command:
 		c.fail(LogMatching, now, id, "entry %v is %s in its log; node %d had %s there at %v",
 			ent.ID, formatCommand(&ent.Command), x.node, formatCommand(&x.command), duration(x.at))
@@ -101,39 +104,55 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 	return true
 }
 
-// checkDurable checks that entry d and all earlier entries survive any crash. A majority of the voters must
-// have d on disk. A voter with a pending write that removes d does not count, because its disk may have
-// completed that write.
-func (c *Invariants) checkDurable(invariant string, now protocols.Time, id protocols.NodeID, d *delivery, when string) {
-	if c.diskLost {
-		return
+// holdsDurably reports whether an entry and all earlier ones survive a crash of a server. They do not if a pending write
+// removes the entry, because the disk may have completed that write.
+func (c *Invariants) holdsDurably(id protocols.NodeID, entry protocols.EntryID) bool {
+	if int(id) >= len(c.nodes) {
+		return false
 	}
-	holders := 0
-	for i := 1; i <= c.voters; i++ {
-		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.hasEntry(d.id) && (len(n.pending) == 0 || n.requested.hasEntry(d.id)) {
-			holders++
-		}
-	}
-	if holders < c.majority() {
-		c.fail(invariant, now, id, "%s, entry %v (%s), which node %d delivered at %v, is on the disks of %d of %d voters: %s",
-			when, d.id, d.command(), d.node, duration(d.at), holders, c.voters, c.formatLogEnds())
+	n := &c.nodes[id]
+	return n.incarnation > 0 && n.durable.hasEntry(entry) && (len(n.pending) == 0 || n.requested.hasEntry(entry))
+}
+
+// checkCommit checks that the quorums of a leader have the entry that it has just committed.
+func (c *Invariants) checkCommit(now protocols.Time, leader protocols.NodeID) {
+	d := c.order.last()
+	holds := func(id protocols.NodeID) bool { return c.holdsDurably(id, d.id) }
+	if voters := c.lacksMajority(c.recordCommit(leader, d), holds); voters != 0 {
+		c.failDurable(CommitDurable, now, leader, voters, "when it is first delivered")
 	}
 }
 
-// formatLogEnds describes where each voter's log ends.
-func (c *Invariants) formatLogEnds() string {
-	var b strings.Builder
-	for i := 1; i <= c.voters; i++ {
-		if i > 1 {
-			b.WriteString(", ")
-		}
-		n := &c.nodes[i]
-		fmt.Fprintf(&b, "disk %d ends at %v", i, n.durable.lastID())
+// checkDurable checks that a majority still has all committed entries. If the members change, a majority of a neighbouring
+// configuration may have committed them. Then each majority of the committed configuration must include a holder.
+func (c *Invariants) checkDurable(now protocols.Time, id protocols.NodeID, when string) {
+	_, voters := c.Committed()
+	holds := func(id protocols.NodeID) bool { return c.holdsDurably(id, c.order.lastID()) }
+	if len(c.changes) == 1 && !voters.HasMajority(holds) || voters.HasMajority(func(id protocols.NodeID) bool { return !holds(id) }) {
+		c.failDurable(CommittedDurable, now, id, voters, when)
+	}
+}
+
+// failDurable reports that too few voters have the last committed entry, unless a disk was lost.
+func (c *Invariants) failDurable(invariant string, now protocols.Time, id protocols.NodeID, of protocols.Configuration, when string) {
+	if c.diskLost {
+		return
+	}
+	d, ends := c.order.last(), []string(nil)
+	for _, voter := range of.Members().Voters {
+		n := c.nodeRecord(voter)
+		ends = append(ends, fmt.Sprintf("disk %d ends at %v", voter, n.durable.lastID()))
 		if a := n.requested.lastID(); a != n.durable.lastID() {
-			fmt.Fprintf(&b, " (soon %v)", a)
+			ends[len(ends)-1] += fmt.Sprintf(" (soon %v)", a)
 		}
 	}
-	return b.String()
+	holders := countVoters(of, func(id protocols.NodeID) bool { return c.holdsDurably(id, d.id) })
+	c.fail(invariant, now, id, "%s, entry %v (%s), which node %d delivered at %v, is on the disks of %d of %d voters: %s",
+		when, d.id, d.command(), d.node, duration(d.at), holders, of.Voters(), strings.Join(ends, ", "))
+}
+
+func countVoters(of protocols.Configuration, holds func(protocols.NodeID) bool) int {
+	return of.Voters() - len(slices.DeleteFunc(of.Members().Voters, holds))
 }
 
 // checkComplete checks that node id holds every entry that was committed before epoch e.

@@ -158,7 +158,7 @@ func (s *story) commitEntry(e Entry) {
 
 // writeOnAllVoters makes every voter write the entries es and the registers r.
 func (s *story) writeOnAllVoters(r Registers, after EntryID, es ...Entry) {
-	for id := 1; id <= s.voters; id++ {
+	for id := 1; id <= s.changes[0].to.Voters(); id++ {
 		s.writeDurably(ID(id), r, after, es...)
 	}
 }

@@ -58,7 +58,7 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	n.pending, n.queued = n.pending[:0], n.queued[:0]
 	n.recordPromise(c.protocol)
 	if c.order.count > 0 {
-		c.checkDurable(CommittedDurable, now, id, c.order.last(), "after it started again")
+		c.checkDurable(now, id, "after it started again")
 	}
 }
 
@@ -165,7 +165,7 @@ func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cu
 		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.id, d.command(), d.node, duration(d.at))
 		return
 	}
-	c.checkDurable(CommittedDurable, now, id, c.order.last(), "after it cut its log")
+	c.checkDurable(now, id, "after it cut its log")
 }
 
 // Delivered checks that all state machines receive the same entries in the same order.
@@ -229,7 +229,7 @@ func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *nod
 	}
 	c.addDelivery(now, id, e.ID, x, in)
 	c.epochs[e.ID.Epoch].release(e.ID.Index)
-	c.checkDurable(CommitDurable, now, id, c.order.last(), "when it is first delivered")
+	c.checkCommit(now, id)
 	return c.first == nil
 }
 

@@ -12,6 +12,7 @@ import "raftzab/protocols"
 // A leadership holds what the checks know about the leader of a Zab epoch.
 type leadership struct {
 	initial   protocols.EntryID // end of the leader's log when it began to synchronise
+	quorums   quorums           // its configurations at that time
 	history   protocols.EntryID // end of the leader's log, as last seen in this epoch
 	broadcast uint64            // counter of the last entry that the leader has broadcast
 	delivered int               // number of entries that the leader has delivered
@@ -69,6 +70,7 @@ func (c *Invariants) recordLeadership(now protocols.Time, id protocols.NodeID, e
 	switch n := c.nodeRecord(id); {
 	case !known:
 		x.initial, x.history, x.delivered = n.requested.lastID(), n.requested.lastID(), n.delivered
+		x.quorums = c.Quorums(id)
 	case begins:
 		c.fail(ElectionSafety, now, id, "it %s %d, and has led it before, since %v: an office begins with an epoch of its own", what, e, duration(x.at))
 		return nil

@@ -17,7 +17,7 @@ import (
 var Raft = protocoltest.Protocol[raft.Message]{
 	New: func(e protocoltest.Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[raft.Message], error) {
 		c := raft.Default()
-		c.ID, c.Voters, c.Learners = id, e.Voters, e.Observers
+		c.ID, c.Voters, c.Learners, c.Spares = id, e.Voters, e.Observers, e.Spares
 		for _, o := range e.Options {
 			if err := raftOption(&c, o); err != nil {
 				return nil, fmt.Errorf("%s=%s: %w", o.Key, o.Value, err)

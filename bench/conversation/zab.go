@@ -17,7 +17,7 @@ import (
 var Zab = protocoltest.Protocol[zab.Message]{
 	New: func(e protocoltest.Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[zab.Message], error) {
 		c := zab.Default()
-		c.ID, c.Voters, c.Observers, c.Tick = id, e.Voters, e.Observers, 45_000_000 // 45 ms
+		c.ID, c.Voters, c.Observers, c.Spares, c.Tick = id, e.Voters, e.Observers, e.Spares, 45_000_000 // 45 ms
 		for _, o := range e.Options {
 			if err := zabOption(&c, o); err != nil {
 				return nil, fmt.Errorf("%s=%s: %w", o.Key, o.Value, err)

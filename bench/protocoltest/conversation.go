@@ -125,6 +125,8 @@ func (c *conversation[M]) runCommand(line string) error {
 		c.printLogs()
 	case "partition":
 		return c.partition(strings.Join(args, " "))
+	case "reconfigure":
+		return c.reconfigure(args)
 	case "deliver", "drop", "duplicate", "reorder", "cut":
 		return c.runOnLinks(name, args)
 	case "timeout", "persist", "compact", "clock", "crash", "power-off", "restart", "boot", "pause", "resume", "transfer", "propose", "read":

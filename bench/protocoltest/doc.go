@@ -16,6 +16,7 @@
 //	ensemble 5 [key=value …]  boot five empty nodes; the keys are
 //	    seed=1 delay=5ms fsync=1ms   settings of the simulation, shown with their defaults
 //	    learners=2 (or observers=2)  non-voting nodes, here numbered 6 and 7
+//	    spare=1                      nodes that are no members at first, numbered last
 //	    channel=datagram             use datagrams instead of streams
 //	    images=5                     each node takes a snapshot every five entries
 //	    stopped                      do not boot the nodes yet
@@ -51,6 +52,7 @@
 //	… as=bob#1               propose or read as request 1 of client bob; repeating the name is a retry;
 //	                         the reply includes the key's version
 //	transfer 1 3             ask node 1 to transfer its leadership to node 3
+//	reconfigure 1 1,2,3 [4]  ask node 1 to make 1, 2 and 3 the voters, and 4 an observer
 //
 //	status                   print each node's status
 //	log                      print each node's log; | follows the last entry known to be committed, * marks what is

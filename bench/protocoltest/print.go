@@ -168,6 +168,8 @@ func (c *conversation[M]) handleEvent(node nodeID, e protocols.Event) {
 		printf("commits %v %s", e.At, c.requestText(e.ID))
 	case protocols.Restored:
 		printf("takes the snapshot %v", e.At)
+	case protocols.Reconfigured:
+		printf("uses the %v", protocols.Configuration(e.Epoch))
 	case protocols.WaitRestarted:
 		printf("waits anew for a better vote%s", formatRound(words.Round, e.Epoch))
 	}
@@ -185,6 +187,8 @@ func (c *conversation[M]) reply(r bench.Reply) {
 	switch {
 	case r.Outcome == bench.Unknown:
 		what += " unknown: it may or may not take effect"
+	case r.Outcome == bench.Refused && r.Value != 0:
+		what += fmt.Sprint(" refused: ", protocols.Admission(r.Value))
 	case r.Outcome == bench.Refused && r.Leader != protocols.None:
 		what += fmt.Sprintf(" refused, ask %d", r.Leader)
 	case r.Outcome == bench.Refused:

@@ -12,13 +12,13 @@ import (
 
 // A setting holds the arguments of the ensemble command.
 type setting struct {
-	voters, observers int
-	seed              uint64
-	delay, fsync      instant
-	snapshotEvery     int
-	datagrams         bool
-	stopped           bool
-	options           []Option
+	voters, observers, spares int
+	seed                      uint64
+	delay, fsync              instant
+	snapshotEvery             int
+	datagrams                 bool
+	stopped                   bool
+	options                   []Option
 }
 
 // parseSetting parses the arguments of the ensemble command. Unknown words become options of the protocol.
@@ -38,6 +38,8 @@ func parseSetting(words []string) (setting, error) {
 			s.fsync, err = parseDuration(value)
 		case key == "learners" || key == "observers":
 			s.observers, err = count(key, value)
+		case key == "spare":
+			s.spares, err = count(key, value)
 		case key == "images":
 			s.snapshotEvery, err = count(key, value)
 		case word == "channel=stream" || word == "channel=datagram":

@@ -54,6 +54,7 @@ type Protocol[M protocols.Message] struct {
 // An Ensemble lists the members of a cluster and the options of the protocol.
 type Ensemble struct {
 	Voters, Observers []protocols.NodeID // voters have the lowest numbers
+	Spares            []protocols.NodeID // no members at first
 	Options           []Option           // in the order in which they were given
 }
 
@@ -120,7 +121,8 @@ type host[M protocols.Message] struct {
 // newWorld creates an ensemble of nodes that are not yet running. It returns an error if the protocol rejects
 // an option.
 func newWorld[M protocols.Message](p Protocol[M], s setting, delay, fsync func() instant, notify callbacks[M]) (*world[M], error) {
-	n := s.voters + s.observers
+	members := s.voters + s.observers
+	n := members + s.spares
 	w := &world[M]{protocol: p, seed: s.seed, snapshotEvery: s.snapshotEvery, datagrams: s.datagrams, delay: delay, fsync: fsync, notify: notify}
 	w.out.Listen = protocols.AllEvents
 	w.hosts, w.links = make([]*host[M], n+1), make([][]link[M], n+1)
@@ -128,7 +130,7 @@ func newWorld[M protocols.Message](p Protocol[M], s setting, delay, fsync func()
 		w.hosts[id], w.links[id] = &host[M]{id: nodeID(id), rate: 1}, make([]link[M], n+1)
 	}
 	ids := w.members()
-	w.ensemble = Ensemble{Voters: ids[:s.voters:s.voters], Observers: ids[s.voters:], Options: s.options}
+	w.ensemble = Ensemble{Voters: ids[:s.voters:s.voters], Observers: ids[s.voters:members:members], Spares: ids[members:], Options: s.options}
 	for _, id := range ids {
 		if _, err := p.New(w.ensemble, id, protocols.Recovered{}, random.Stream(s.seed, 0, random.Replica, uint64(id)<<32)); err != nil {
 			return nil, err

@@ -25,7 +25,6 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
@@ -113,7 +112,7 @@ type Cluster[M protocols.Message] struct {
 	local    []M // messages that a node has sent to itself
 	observed []observation
 	cause    cause // cause of the current step
-	caused   [kv.Get + 1]uint64
+	caused   [protocols.OpReconfigure + 1]uint64
 
 	booted         bool // Run has booted the nodes
 	handler        bench.Handler
@@ -160,7 +159,7 @@ func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M]
 func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.seed, c.trial = seed, trial
 	c.now, c.streams, c.events, c.checksum, c.booted = 0, 0, 0, 0, false
-	c.cause, c.caused, c.tracedMessages = cause{}, [kv.Get + 1]uint64{}, 0
+	c.cause, c.caused, c.tracedMessages = cause{}, [protocols.OpReconfigure + 1]uint64{}, 0
 	c.queue.reset()
 	c.pool.reset()
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]

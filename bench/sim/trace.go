@@ -72,6 +72,9 @@ var noStatus = protocols.Status{Epoch: ^uint64(0)}
 func requestID(id protocols.RequestID) string { return fmt.Sprintf("%d.%d", id.Session, id.Seq) }
 
 func describeRequest(r *bench.Request) string {
+	if change, ok := r.Change(); ok {
+		return fmt.Sprintf("#%d change to %v", r.ID.Seq, change.To)
+	}
 	if r.Op == kv.Get {
 		return fmt.Sprintf("get #%d key %d", r.ID.Seq, r.Key)
 	}
@@ -83,6 +86,9 @@ func describeReply(r *bench.Reply) string {
 	case bench.OK:
 		return fmt.Sprintf("#%d ok at %v, value %d version %d", r.ID.Seq, r.At, r.Value, r.Version)
 	case bench.Refused:
+		if r.Value != 0 {
+			return fmt.Sprintf("#%d refused: %v", r.ID.Seq, protocols.Admission(r.Value))
+		}
 		return fmt.Sprintf("#%d refused, leader %d", r.ID.Seq, r.Leader)
 	}
 	return fmt.Sprintf("#%d unknown", r.ID.Seq)
@@ -110,6 +116,8 @@ func (c *Cluster[M]) describeEvent(e *protocols.Event) string {
 		return fmt.Sprintf("may commit in %s %d", epoch, e.Epoch)
 	case protocols.SyncChosen:
 		return fmt.Sprintf("brings %d level from %v by %v", e.Peer, e.At, e.Phase)
+	case protocols.Reconfigured:
+		return fmt.Sprint("uses the ", protocols.Configuration(e.Epoch))
 	case protocols.WaitRestarted:
 		return fmt.Sprintf("leaves its wait in round %d for a better vote", e.Epoch)
 	}

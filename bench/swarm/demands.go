@@ -20,7 +20,7 @@ func demandsOf(s *Story) (d check.Demands, ok bool) {
 		return d, false
 	}
 	t := worstCase{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
-	d = check.Demands{Voters: s.Voters, Nodes: s.Voters + s.Learners, Delay: delay, Fsync: fsync, Bandwidth: s.Air.Bandwidth}
+	d = check.Demands{Voters: s.Voters, Nodes: s.nodeCount(), Delay: delay, Fsync: fsync, Bandwidth: s.Air.Bandwidth}
 	if s.Air.Channel == network.Stream {
 		t.reopen, d.Late = 2*s.Air.RTOMax, 10*s.Air.RTOMax
 	}
@@ -46,7 +46,7 @@ func (t *worstCase) transmitTime(bytes uint64) Time {
 
 // snapshotSize returns the size of a snapshot in bytes.
 func snapshotSize(s *Story) uint64 {
-	return kv.ImageSize(int(s.Keys) + clientSessions + 2*(s.Voters+s.Learners+1))
+	return kv.ImageSize(int(s.Keys) + clientSessions + 2*(s.nodeCount()+1))
 }
 
 const (

@@ -187,7 +187,8 @@ type randomDriver struct {
 	timeout         Time // longest election timeout; 0 disables stageTakeover
 	takeoverEvery   int  // on average, stageTakeover replaces one fault in this many
 
-	resets *resetSource // nil without Options.Early
+	resets   *resetSource // nil without Options.Early
+	operator *operator    // nil without Options.Membership
 }
 
 // pollInterval is how often clients check for replies.
@@ -220,6 +221,9 @@ func (c *randomDriver) wake(now Time, env environment) Time {
 				env.inject(f)
 			}
 		}
+	}
+	if c.operator != nil && !env.isHealed() {
+		c.operate(now, env)
 	}
 	next := min(c.clients.wake(now, env), now+pollInterval)
 	if !env.isHealed() {

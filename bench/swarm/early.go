@@ -23,7 +23,7 @@ func (c *randomDriver) addEarlyElections(s *Story) {
 	if c.chaos.Datagram {
 		s.useStreams(&c.chaos.Options)
 	}
-	c.resets = &resetSource{rng: rng, voters: s.Voters, nodes: s.nodeIDs(), gap: randomTime(rng, 300*ms, 6*second)}
+	c.resets = &resetSource{rng: rng, voters: c.chaos.Voters, nodes: s.nodeIDs(), gap: randomTime(rng, 300*ms, 6*second)}
 	c.resets.next = randomTime(rng, 0, c.resets.gap)
 }
 

@@ -32,6 +32,7 @@ type document struct {
 	Cluster struct {
 		Voters    int `toml:"voters"`
 		Observers int `toml:"observers,omitzero"`
+		Spare     int `toml:"spare,omitzero"`
 		Images    int `toml:"images,omitzero"`
 	} `toml:"cluster"`
 	Network struct {
@@ -120,12 +121,16 @@ type requestEntry struct {
 	Value   uint64   `toml:"value,omitzero"`
 	Mode    mode     `toml:"mode,omitzero"`
 	Seen    position `toml:"seen,omitempty"`
+
+	// The new members of a change.
+	Voters    []NodeID `toml:"voters,omitempty"`
+	Observers []NodeID `toml:"observers,omitempty"`
 }
 
 // Encode returns the story as a TOML file. The file starts with the given comment.
 func (s *Story) Encode(comment string) []byte {
 	d := document{System: s.System, Seed: s.Seed, Heal: duration(s.Heal), End: duration(s.End)}
-	d.Cluster.Voters, d.Cluster.Observers, d.Cluster.Images = s.Voters, s.Learners, s.Images
+	d.Cluster.Voters, d.Cluster.Observers, d.Cluster.Spare, d.Cluster.Images = s.Voters, s.Learners, s.Spares, s.Images
 	d.Network.Channel, d.Network.Delay, d.Network.Loss = s.Air.Channel, s.Air.Delay, s.Air.Loss
 	d.Network.Duplicate, d.Network.Reorder = s.Air.Duplicate, s.Air.Reorder
 	d.Network.RTOMin, d.Network.RTOMax = duration(s.Air.RTOMin), duration(s.Air.RTOMax)
@@ -153,7 +158,11 @@ func (s *Story) Encode(comment string) []byte {
 	}
 	for _, x := range s.Requests {
 		r := &x.Request
-		d.Requests = append(d.Requests, requestEntry{duration(x.At), x.To, r.ID.Session, r.ID.Seq, op(r.Op), r.Key, r.Value, mode(r.Mode), position(r.Seen)})
+		e := requestEntry{duration(x.At), x.To, r.ID.Session, r.ID.Seq, op(r.Op), r.Key, r.Value, mode(r.Mode), position(r.Seen), nil, nil}
+		if change, ok := r.Change(); ok {
+			e.Value, e.Voters, e.Observers = 0, change.To.Members().Voters, change.To.Members().Observers
+		}
+		d.Requests = append(d.Requests, e)
 	}
 	var out bytes.Buffer
 	for line := range strings.Lines(strings.TrimSuffix(comment, "\n")) {
@@ -207,7 +216,7 @@ func Decode(file string, text []byte) (*Story, error) {
 // toStory converts the document to a Story, and adds any problems to p.
 func (d *document) toStory(p *problemList) *Story {
 	s := &Story{System: d.System, Seed: d.Seed, Voters: d.Cluster.Voters, Learners: d.Cluster.Observers, Images: d.Cluster.Images,
-		Heal: Time(d.Heal), End: Time(d.End),
+		Spares: d.Cluster.Spare, Heal: Time(d.Heal), End: Time(d.End),
 		Air: Air{d.Network.Channel, d.Network.Delay, d.Disk.Fsync, d.Network.Loss, d.Network.Duplicate, d.Network.Reorder,
 			Time(d.Network.RTOMin), Time(d.Network.RTOMax), d.Network.Bandwidth},
 		Payload: cmp.Or(d.Clients.Payload, putSize), Keys: cmp.Or(d.Clients.Keys, keys)}
@@ -215,6 +224,7 @@ func (d *document) toStory(p *problemList) *Story {
 	p.addIf(s.Voters < 1 || s.Voters > maxNodes, "cluster.voters", -1, "%d; write a number from 1 to %d", s.Voters, maxNodes)
 	p.addIf(s.Learners < 0 || s.Voters+s.Learners > maxNodes, "cluster.observers", -1,
 		"%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
+	p.addIf(s.Spares < 0 || s.Spares > 0 && s.nodeCount() > maxNodes, "cluster.spare", -1, "%d; there are %d nodes at most", s.Spares, maxNodes)
 	p.addIf(s.Images < 0, "cluster.images", -1, "%d; write how many entries are between two images, or 0", s.Images)
 	p.addIf(s.End <= s.Heal || s.End > maxDuration, "end", -1, "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
 	for _, x := range []struct {
@@ -249,6 +259,7 @@ func (d *document) toStory(p *problemList) *Story {
 	}
 	d.addFaults(s, p)
 	d.addRequests(s, p)
+	p.addIf(s.changesMembers() && s.System != "raft" && s.System != "zab", "system", -1, "only raft and zab can change their members")
 	return s
 }
 
@@ -267,7 +278,7 @@ func (d *document) addFaults(s *Story, p *problemList) {
 		p.addIf(!e.Kind.IsInjectable(), "fault.kind", i, "%v is none that strikes; write what it drew", e.Kind)
 		p.addIf(e.Kind == fault.Reset && s.Air.Channel == network.Datagram, "fault.kind", i, "datagrams have no connections to reset; remove this fault")
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
-			p.checkNode("fault", i, "kind", id, s.Voters+s.Learners)
+			p.checkNode("fault", i, "kind", id, s.nodeCount())
 		}
 		p.addIf(i > 0 && e.At < d.Faults[i-1].At, "fault.at", i, "%v comes before the fault above it; put them in order", e.At)
 	}
@@ -276,11 +287,18 @@ func (d *document) addFaults(s *Story, p *problemList) {
 func (d *document) addRequests(s *Story, p *problemList) {
 	for i := range d.Requests {
 		e := &d.Requests[i]
+		isChange, members := uint8(e.Op) == protocols.OpReconfigure, protocols.Members{Voters: e.Voters, Observers: e.Observers}
+		if isChange {
+			e.Session, e.Value = operatorSession, uint64(members.Configuration())
+		}
+		for _, id := range members.All() {
+			p.checkNode("request", i, "op", id, s.nodeCount())
+		}
 		s.Requests = append(s.Requests, Ask{Time(e.At), e.Node, bench.Request{Command: protocols.Command{
 			ID: protocols.RequestID{Session: e.Session, Seq: e.Number}, Key: e.Key, Size: s.payloadSize(uint8(e.Op)), Value: e.Value, Op: uint8(e.Op)},
 			Mode: protocols.ReadMode(e.Mode), Seen: protocols.EntryID(e.Seen)}})
-		p.checkNode("request", i, "node", e.Node, s.Voters+s.Learners)
-		p.addIf(e.Session < 1 || e.Session > clientSessions, "request.session", i, "%d; write a number from 1 to %d", e.Session, clientSessions)
+		p.checkNode("request", i, "node", e.Node, s.nodeCount())
+		p.addIf(e.Session < 1 || e.Session > clientSessions && !isChange, "request.session", i, "%d; write a number from 1 to %d", e.Session, clientSessions)
 		p.addIf(e.Number < 1 || e.Number > maxRequests, "request.number", i, "%d; write a number from 1 to %d", e.Number, maxRequests)
 		if e.Op == 0 {
 			p.add(p.findLine("request", i, "at", 0), "request.op", "is missing; write \"put\"")

@@ -19,7 +19,7 @@ func (w *world[M]) probeSession(id NodeID) uint32 { return clientSessions + uint
 
 func (w *world[M]) sendProbes() {
 	for id := NodeID(1); int(id) <= w.n; id++ {
-		if w.probes[id] == 0 {
+		if w.probes[id] == 0 && w.mustRecover(id) {
 			w.sendProbe(id, id)
 		}
 	}
@@ -64,7 +64,7 @@ func (w *world[M]) hasRecovered() bool {
 	if !w.healed {
 		return false
 	}
-	leaders := (fault.Target{Who: fault.Leader}).Resolve(w.story.Voters, w.cluster, nil)
+	leaders := (fault.Target{Who: fault.Leader}).Resolve(w.n, w.cluster, nil)
 	if len(leaders) == 0 {
 		return false
 	}
@@ -76,11 +76,11 @@ func (w *world[M]) hasRecovered() bool {
 			w.report.TurnedAway++
 			continue
 		}
-		if s, ok := w.cluster.Status(id); w.probes[id] != 2 || !ok || s.Committed.Less(w.probedUpTo) {
+		if s, ok := w.cluster.Status(id); w.mustRecover(id) && (w.probes[id] != 2 || !ok || s.Committed.Less(w.probedUpTo)) {
 			return false
 		}
 	}
-	return w.story.members().HasMajority(func(id NodeID) bool { return !isTurnedAway(id) })
+	return w.membersAt(leaders[0]).HasMajority(func(id NodeID) bool { return !isTurnedAway(id) })
 }
 
 func (w *world[M]) describeStall() string {
@@ -89,6 +89,9 @@ func (w *world[M]) describeStall() string {
 	for id := NodeID(1); int(id) <= w.n; id++ {
 		s, ok := w.cluster.Status(id)
 		fmt.Fprintf(&b, " node %d: write %d, up %t, %v active %t epoch %d leader %d last %v committed %v;", id, w.probes[id], ok, s.Role, s.Active, s.Epoch, s.Leader, s.Last, s.Committed)
+		if w.watch != nil {
+			fmt.Fprintf(&b, " %v;", w.checks.Quorums(id))
+		}
 	}
 	return b.String()
 }

@@ -73,7 +73,7 @@ type (
 )
 
 var (
-	ops        = []string{"", "put", "get"}
+	ops        = []string{"", "put", "get", "change"}
 	modeNames  = []string{"local", "leader", "readindex", "lease", "sync"}
 	notices    = []string{"heartbeat", "eager"}
 	backtracks = []string{"term", "one"}

@@ -39,7 +39,7 @@ type Size struct {
 
 // SizeOf returns the size of story s, given the report of its run.
 func SizeOf(s *Story, r *Report) Size {
-	return Size{s.Voters + s.Learners, len(s.Faults), len(s.Requests), r.Events, r.At}
+	return Size{s.nodeCount(), len(s.Faults), len(s.Requests), r.Events, r.At}
 }
 
 // A Shrunk is the result of Shrink.
@@ -197,7 +197,7 @@ func (x *shrinker) canAfford(candidates int) bool {
 
 // removeNodes tries to remove each node, starting with the highest number.
 func (x *shrinker) removeNodes() {
-	for id := NodeID(x.best.Voters + x.best.Learners); id >= 1; id-- {
+	for id := NodeID(x.best.nodeCount()); id >= 1; id-- {
 		if x.best.Voters == 1 && int(id) == x.best.Voters {
 			continue // keep at least one voter
 		}

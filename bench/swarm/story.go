@@ -19,6 +19,7 @@ type Story struct {
 	Seed     uint64
 	Voters   int
 	Learners int         // number of learners, which are numbered after the voters
+	Spares   int         // number of servers that are no members at first, numbered after the learners
 	Images   int         // number of entries between two snapshots; 0 disables snapshots
 	Payload  uint32      // size of a write in bytes
 	Keys     uint32      // number of keys, which determines the size of a snapshot
@@ -101,10 +102,13 @@ func (s *Story) truncateAfter(t Time) *Story {
 // dropped otherwise.
 func (s *Story) withoutNode(removed NodeID, reassign bool) *Story {
 	c := s.clone()
-	if int(removed) <= c.Voters {
+	switch {
+	case int(removed) <= c.Voters:
 		c.Voters--
-	} else {
+	case int(removed) <= c.Voters+c.Learners:
 		c.Learners--
+	default:
+		c.Spares--
 	}
 	c.Faults = c.Faults[:0]
 	for _, x := range s.Faults {
@@ -119,28 +123,36 @@ func (s *Story) withoutNode(removed NodeID, reassign bool) *Story {
 		case x.To == removed && !reassign:
 			continue
 		case x.To == removed:
-			x.To = 1 + NodeID(x.Request.ID.Session)%NodeID(c.Voters+c.Learners)
+			x.To = 1 + NodeID(x.Request.ID.Session)%NodeID(c.nodeCount())
 		case x.To > removed:
 			x.To--
+		}
+		if change, ok := x.Request.Change(); ok {
+			m := change.To.Members()
+			m.Voters, m.Observers = renumber(m.Voters, removed), renumber(m.Observers, removed)
+			x.Request.Value = uint64(m.Configuration())
 		}
 		c.Requests = append(c.Requests, x)
 	}
 	return c
 }
 
+// renumber returns the numbers of the nodes after one node is removed.
+func renumber(ids []NodeID, removed NodeID) (left []NodeID) {
+	for _, id := range ids {
+		if id > removed {
+			id--
+		} else if id == removed {
+			continue
+		}
+		left = append(left, id)
+	}
+	return left
+}
+
 // removeNode removes a node from a fault, and reports whether the fault still has a target.
 func removeNode(f fault.Fault, removed NodeID) (fault.Fault, bool) {
-	out := func(ids []NodeID) (left []NodeID) {
-		for _, id := range ids {
-			if id > removed {
-				id--
-			} else if id == removed {
-				continue
-			}
-			left = append(left, id)
-		}
-		return left
-	}
+	out := func(ids []NodeID) []NodeID { return renumber(ids, removed) }
 	was := f
 	f.Nodes, f.From, f.To, f.Groups = out(f.Nodes), out(f.From), out(f.To), nil
 	for _, g := range was.Groups {
@@ -158,4 +170,6 @@ func (s *Story) members() *protocols.Members {
 	return new(protocols.NumberedMembers(s.Voters, s.Learners))
 }
 
-func (s *Story) nodeIDs() []NodeID { return s.members().All() }
+func (s *Story) nodeIDs() []NodeID { return protocols.NumberedMembers(s.nodeCount(), 0).Voters }
+
+func (s *Story) nodeCount() int { return s.Voters + s.Learners + s.Spares }

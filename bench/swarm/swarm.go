@@ -54,6 +54,7 @@ type Report struct {
 	Syncs         [protocols.Snap + 1]int // Zab: learner synchronisations, by DIFF, TRUNC or SNAP
 	Overflows     int                     // Zab: number of epochs whose entry counter reached its limit
 	TurnedAway    int                     // Zab: servers that the leader rejects because they accepted a higher epoch
+	Changes       ChangeCounts            `json:",omitzero"`
 	Verdict       check.Verdict           // linearizability of the history; set only if no other check failed
 
 	Events    uint64
@@ -77,14 +78,20 @@ type Options struct {
 	// Early switches on raft.Config.DisconnectTimeout and zab.Config.FinalizeEarly, and adds resets of
 	// connections to the faults.
 	Early bool
+
+	// Membership adds spare servers, and random changes of the members. It works only for "raft" and "zab".
+	Membership bool `json:",omitzero"`
 }
 
 // flags returns the options as flags of a command, each with a space before it.
-func (o Options) flags() string {
+func (o Options) flags() (flags string) {
 	if o.Early {
-		return " --early"
+		flags += " --early"
 	}
-	return ""
+	if o.Membership {
+		flags += " --membership"
+	}
+	return flags
 }
 
 // Run simulates the run that a seed determines. If emit is not nil, Run calls it for every event.
@@ -110,6 +117,9 @@ func (o Options) Record(system string, seed uint64) (*Story, *Report) {
 func (o Options) play(system string, seed uint64, records bool, emit func(*trace.Event)) (*Story, *Report) {
 	s, d := drawRun(system, seed)
 	s.Options = o
+	if o.Membership {
+		d.addMembership(s)
+	}
 	if o.Early {
 		d.addEarlyElections(s)
 	}

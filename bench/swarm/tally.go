@@ -41,6 +41,7 @@ func (t *Tally) Add(r *Report) {
 	t.Sum.Truncations += r.Truncations
 	t.Sum.TurnedAway += r.TurnedAway
 	t.Sum.Overflows += r.Overflows
+	t.Sum.Changes.addRun(r.Changes)
 	t.Sum.Events += r.Events
 	t.Verdicts[r.Verdict]++
 	t.settings.add(&r.Settings)
@@ -77,6 +78,10 @@ func (t *Tally) String() string {
 	if r := &t.Sum.Reads; t.Sum.Restores+r[protocols.ReadLocal] > 0 {
 		fmt.Fprintf(&b, "\na run installs %.2f snapshots, hands its leadership over %.2f times, and serves reads: local %.0f leader %.0f index %.0f lease %.0f sync %.0f",
 			mean(t.Sum.Restores), mean(t.Sum.Transfers), mean(r[protocols.ReadLocal]), mean(r[protocols.ReadLeader]), mean(r[protocols.ReadIndex]), mean(r[protocols.ReadLease]), mean(r[protocols.ReadSync]))
+	}
+	if c := t.Sum.Changes; c != (ChangeCounts{}) {
+		fmt.Fprintf(&b, "\nruns with a committed change %d, a removed leader %d, an overwritten change %d, a configuration from a snapshot %d",
+			c.Committed, c.RemovedLeader, c.Overwritten, c.FromSnapshot)
 	}
 	b.WriteString("\nhistories of the clients:")
 	for v, n := range t.Verdicts {

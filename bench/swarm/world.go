@@ -31,7 +31,10 @@ type environment interface {
 	inject(f fault.Fault)
 	submit(to NodeID, r bench.Request)
 	isHealed() bool
+	membersAt(id NodeID) protocols.Configuration // the last configuration that a server has written
 }
+
+type replicaMaker[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
 
 // playStory simulates a run. If the argument record is not nil, the driver's faults and requests are appended
 // to it.
@@ -39,12 +42,11 @@ func playStory(s *Story, d driver, record *Story, emit func(*trace.Event)) *Repo
 	if r := registry.Lookup(s.System); r != nil {
 		return playRegistered(r, s, d, record, emit)
 	}
-	members := s.nodeIDs()
-	voters := members[:s.Voters]
+	members, spares := s.members(), s.nodeIDs()[s.Voters+s.Learners:]
 	switch s.System {
 	case "raft":
 		cfg := s.Raft
-		cfg.Voters, cfg.Learners = voters, members[s.Voters:]
+		cfg.Voters, cfg.Learners, cfg.Spares = members.Voters, members.Observers, spares
 		return runWorld(&world[raft.Message]{story: s, driver: d, record: record, rules: check.Raft, kindName: raft.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 				cfg := cfg
@@ -53,7 +55,7 @@ func playStory(s *Story, d driver, record *Story, emit func(*trace.Event)) *Repo
 			})
 	case "zab":
 		cfg := s.Zab
-		cfg.Voters, cfg.Observers = voters, members[s.Voters:]
+		cfg.Voters, cfg.Observers, cfg.Spares = members.Voters, members.Observers, spares
 		return runWorld(&world[zab.Message]{story: s, driver: d, record: record, rules: check.Zab, kindName: zab.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 				cfg := cfg
@@ -77,6 +79,7 @@ type world[M protocols.Message] struct {
 	checks  *check.Invariants
 	history *check.History
 	live    *check.Liveness // nil if the settings cannot guarantee progress
+	watch   *memberWatch[M] // nil if the members do not change
 	// readModes is indexed by session and Seq. It holds 1 + the mode of each read, or 0 if the request is not
 	// a read.
 	readModes  [clientSessions + 1][]protocols.ReadMode
@@ -98,12 +101,15 @@ type world[M protocols.Message] struct {
 
 // runWorld simulates the run and returns its report. A failed assertion in a replica also counts as a
 // violation.
-func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
+func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica replicaMaker[M]) (report *Report) {
 	s := w.story
-	w.n = s.Voters + s.Learners
+	w.n = s.nodeCount()
+	if s.changesMembers() {
+		replica = w.watchMembers(replica)
+	}
 	report = &Report{System: s.System, Seed: s.Seed, Options: s.Options, Voters: s.Voters, Learners: s.Learners}
 	w.report = report
-	w.checks, w.history = check.New(s.Voters, w.rules), check.NewHistory()
+	w.checks, w.history = check.NewWithMembers(s.members().Configuration(), w.rules), check.NewHistory()
 	w.accepted = make([]uint64, w.n+1)
 	configured, known := s.asConfigured()
 	if known {
@@ -144,6 +150,9 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 	for t := Time(0); t < s.End && !w.hasRecovered() && w.firstViolation() == nil && w.err == nil; {
 		t = min(t+10*ms, s.End)
 		w.cluster.Run(w, t)
+		if w.watch != nil {
+			w.pollMembers(t)
+		}
 		if w.live != nil {
 			w.live.Look(t, w.cluster)
 		}
@@ -163,6 +172,9 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 
 // firstViolation returns the first violation of safety or liveness, or nil.
 func (w *world[M]) firstViolation() *check.Violation {
+	if w.watch != nil && w.watch.violation != nil {
+		return w.watch.violation
+	}
 	if v := w.checks.Violation(); v != nil || w.live == nil {
 		return v
 	}
@@ -193,6 +205,7 @@ func (w *world[M]) Wake(now Time) Time {
 	switch {
 	case w.healed:
 		if now >= w.probeAt {
+			w.retireRemoved()
 			w.sendProbes()
 			w.probeAt += pollInterval
 		}
@@ -274,7 +287,7 @@ func (w *world[M]) send(to NodeID, r bench.Request) {
 		}
 		(*asked)[r.ID.Seq] = 1 + r.Mode
 	}
-	if w.live != nil {
+	if w.live != nil && r.ID.Session != operatorSession {
 		w.live.Asked(now, to, &r)
 	}
 	w.cluster.Submit(to, r)
@@ -283,6 +296,9 @@ func (w *world[M]) send(to NodeID, r bench.Request) {
 // Reply records a reply to a client, and passes it to the checks and the driver.
 func (w *world[M]) Reply(now Time, r bench.Reply) {
 	w.checks.Acknowledged(now, &r)
+	if r.ID.Session == operatorSession {
+		return
+	}
 	w.history.Acknowledged(now, r)
 	asked := w.readModes[min(int(r.ID.Session), clientSessions)]
 	isRead := int(r.ID.Session) <= clientSessions && int(r.ID.Seq) < len(asked) && asked[r.ID.Seq] > 0
@@ -355,12 +371,18 @@ func (w *world[M]) Wrote(now Time, node NodeID, x protocols.Write) {
 			w.report.Overflows++
 		}
 	}
+	if w.watch != nil {
+		w.watch.recordWritten(x.Entries)
+	}
 	w.checks.Wrote(now, node, x)
 }
 
 func (w *world[M]) Persisted(now Time, node NodeID, seq uint64) { w.checks.Persisted(now, node, seq) }
 
 func (w *world[M]) Delivered(now Time, node NodeID, restore protocols.EntryID, committed []protocols.Entry) {
+	if w.watch != nil {
+		w.watch.countChanges(&w.report.Changes, node, restore, committed)
+	}
 	w.checks.Delivered(now, node, restore, committed)
 }
 

@@ -78,6 +78,7 @@ faults. raftzab manual own-system says what this can and cannot find.
 	f.StringSliceVar(&s.systems, "system", defaultSwarmSystems(), "protocols to test; with a file, the default is each of its programs")
 	f.IntVar(&s.jobs, "jobs", 0, "number of runs in parallel (default: the number of cores; with a file 1)")
 	f.BoolVar(&s.options.Early, "early", false, "switch on raft.disconnect_timeout and zab.finalize_early, and also reset connections")
+	f.BoolVar(&s.options.Membership, "membership", false, "also add, remove, promote and demote servers; for raft and zab")
 	f.BoolVar(&s.keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
 	f.BoolVar(&s.shrink, "shrink", true, "shrink the first violation to a small run")
 	f.StringVar(&s.folder, "out", ".", "`folder` for the small run or the evidence")
@@ -100,11 +101,13 @@ func defaultSwarmSystems() []string {
 func (s *swarmer) checkFlags(hasFile bool) error {
 	wrong, advice := []string{"time", "allow-commands", "no-restarts"}, "needs a scenario file with a program, as in: raftzab swarm my.toml"
 	if hasFile {
-		wrong, advice = []string{"early", "shrink"}, "is only for simulated protocols; remove the flag, or the file"
+		wrong, advice = []string{"early", "membership", "shrink"}, "is only for simulated protocols; remove the flag, or the file"
 	}
 	switch i := slices.IndexFunc(wrong, s.cmd.Flags().Changed); {
 	case i >= 0:
 		return exit.Errorf(exit.Usage, "--%s %s", wrong[i], advice)
+	case s.options.Membership && slices.ContainsFunc(s.systems, isRegistered):
+		return errFixedMembers
 	case s.number == 0:
 		return tooSmallError("number", 0)
 	case s.time <= 0:
@@ -112,3 +115,7 @@ func (s *swarmer) checkFlags(hasFile bool) error {
 	}
 	return checkJobs(s.cmd, s.jobs)
 }
+
+var errFixedMembers = exit.Errorf(exit.Usage, "--membership: registered systems cannot change their members; write --system raft or zab")
+
+func isRegistered(system string) bool { return slices.Contains(registeredNames(), system) }

@@ -1,0 +1,35 @@
+package swarm
+
+import (
+	"testing"
+)
+
+func TestMembersChangeWithoutViolations(t *testing.T) {
+	for _, system := range []string{"raft", "zab"} {
+		var tally Tally
+		for seed := range uint64(60) {
+			tally.Add(Options{Membership: true, Early: seed%4 == 0}.Run(system, seed, nil))
+		}
+		for _, r := range tally.Violations {
+			t.Errorf("%s: %s", r.Replay(), r.Violation)
+		}
+		if c := tally.Sum.Changes; min(c.Committed, c.RemovedLeader, c.Overwritten, c.FromSnapshot) < 3 {
+			t.Errorf("%s: too few runs reach a situation: %+v", system, c)
+		}
+	}
+}
+
+func TestStoryFilesRepeatChanges(t *testing.T) {
+	for _, system := range []string{"raft", "zab"} {
+		for seed := range uint64(4) {
+			story, drawn := Options{Membership: true}.Record(system, seed)
+			read, err := Decode("story.toml", story.Encode(""))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if again := read.Play(nil); again.Checksum != drawn.Checksum || again.Changes != drawn.Changes {
+				t.Errorf("%s: the story has the checksum %x instead of %x", drawn.Replay(), again.Checksum, drawn.Checksum)
+			}
+		}
+	}
+}
