@@ -39,6 +39,8 @@ const (
 // the other constants must not change.
 const (
 	Reset    = PlanKinds + iota // closes the connections between the nodes in From and the nodes in To
+	Add                         // makes Nodes[0] a voter or an observer; the system gets a request, which it can refuse
+	Remove                      // removes Nodes[0] from the members, in the same way
 	AllKinds                    // number of all kinds
 )
 
@@ -46,7 +48,7 @@ const (
 func (k Kind) IsInjectable() bool { return k < AllKinds && !k.Has(Planned) }
 
 // A Trait is a property that several kinds have. Code that is not about one kind asks for a trait.
-type Trait uint8
+type Trait uint16
 
 const (
 	Stops   Trait = 1 << iota // ends a process
@@ -57,6 +59,7 @@ const (
 	Instant                   // is a single event, without an end
 	Repeats                   // stands for many faults and repairs
 	Planned                   // occurs only in plans
+	Changes                   // changes the members
 )
 
 // kinds is the table of all kinds. docs/extend.md says what else a new kind needs.
@@ -82,6 +85,8 @@ var kinds = [AllKinds]struct {
 	Flapping:  {"flap", Planned | Repeats | Deposes},
 	Stalling:  {"stall", Planned | Repeats | Deposes},
 	Reset:     {"reset", OnLinks | Instant | Deposes},
+	Add:       {"add", Planned | Instant | Changes},
+	Remove:    {"remove", Planned | Instant | Changes},
 }
 
 // Has reports whether the kind has any of the given traits.

@@ -32,9 +32,13 @@ const (
 	Majority            // a majority that consists of followers
 	Observer            // a random running observer
 	Listed              // several named nodes
+
+	// A View does not show these two, so only scenarios can resolve them.
+	Spare // the first server that has never been a member
+	Down  // the first member that is stopped
 )
 
-var whoNames = [...]string{"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:"}
+var whoNames = [...]string{"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:", "spare", "down"}
 
 func (t Target) String() string {
 	switch t.Who {
@@ -98,11 +102,11 @@ func (t *Target) UnmarshalText(text []byte) error {
 		*t = Servers(all...)
 		return nil
 	}
-	if i := slices.Index(whoNames[:Listed], s); i > int(Fixed) {
+	if i := slices.Index(whoNames[:], s); i > int(Fixed) {
 		*t = Target{Who: Who(i)}
 		return nil
 	}
-	return fmt.Errorf("%q is not a target; write leader, follower, best, random, minority, majority, observer or for instance node:3", s)
+	return fmt.Errorf("%q is not a target; write leader, follower, best, random, minority, majority, observer, spare, down or for instance node:3", s)
 }
 
 // A View provides the status of the nodes. A Target uses the status to select nodes.

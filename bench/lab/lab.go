@@ -47,7 +47,7 @@ const maxServers = 31
 // Open checks the Setup, fills in its defaults and begins the trial.
 func Open(s *Setup) (*World, error) {
 	x := &s.Settings
-	if x.Cluster.Voters < 1 || x.Cluster.Observers < 0 || x.Cluster.Voters+x.Cluster.Observers > maxServers {
+	if x.Cluster.Voters < 1 || x.Cluster.Observers < 0 || x.Cluster.Spare < 0 || x.Cluster.Servers() > maxServers {
 		return nil, fmt.Errorf("lab: %d voters and %d observers; there can be 1 to %d servers", x.Cluster.Voters, x.Cluster.Observers, maxServers)
 	}
 	system, err := run.Lookup(s.System)
@@ -58,7 +58,7 @@ func Open(s *Setup) (*World, error) {
 		return nil, fmt.Errorf("lab: %s: %s", unsupported[0].Key, unsupported[0].Reason)
 	}
 	system.Complete(x)
-	w := &World{members: x.Cluster.Voters + x.Cluster.Observers}
+	w := &World{members: x.Cluster.Servers()}
 	w.stepper, err = run.NewStepper(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x, Basic: s.Basic}, s.Trial, s.Probed, w.onEvent, w.onLog)
 	return w, err
 }

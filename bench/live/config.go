@@ -20,6 +20,7 @@ type Config struct {
 	Network lan.Network
 	Nodes   int                // number of voters and observers; IDs start at 1
 	Absent  []protocols.NodeID // nodes that stay down until a Restart fault starts them
+	Spares  []protocols.NodeID // nodes that are ready without a leader, because they are no members
 	Clock   clock.Clock        // clock for the nodes' timestamps and all times of Run
 
 	// Program returns the command that starts a node. The argument life is 1 at the node's first start, and

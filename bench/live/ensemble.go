@@ -224,6 +224,7 @@ func (e *Ensemble) readyProblems(problems []readyProblem) []readyProblem {
 		case !l.isRunning():
 		case !l.ready || !l.hasStatus:
 			problems = append(problems, readyProblem{n, fmt.Sprintf("node %d does not answer", n.id)})
+		case slices.Contains(e.cfg.Spares, n.id):
 		case !l.status.Active || leaders == 1 && (l.status.Leader != leader.node.id || l.status.Epoch != leader.status.Epoch):
 			problems = append(problems, readyProblem{n, fmt.Sprintf("node %d says %+v", n.id, l.status)})
 		}

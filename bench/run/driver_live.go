@@ -79,14 +79,14 @@ var maxTries = 3 // this package's tests set maxTries to 1, because they do not 
 func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
-		n, err = lan.Loopback(s.memberCount())
+		n, err = lan.Loopback(s.serverCount())
 	} else {
 		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: cell.Seed})
 	}
 	if err != nil || s.CPU.Quota == 0 {
 		return n, err
 	}
-	limited, err := lan.Limit(n, s.memberCount(), s.CPU.Quota, live.Group())
+	limited, err := lan.Limit(n, s.serverCount(), s.CPU.Quota, live.Group())
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
 	}

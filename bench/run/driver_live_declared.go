@@ -61,7 +61,7 @@ func bootDeclared(ctx context.Context, system *System, cell *Cell) (worker, erro
 		cfg := adapter.Config{Ensemble: live.Default(), Declared: w.program, NeedsLeader: s.whyLeaderIsNeeded(),
 			StartTimeout: minStartTimeout + 10*time.Duration(s.Raft.ElectionTimeout.Max)}
 		e, facts := &cfg.Ensemble, system.facts()
-		e.Network, e.Nodes, e.Absent = w.network, s.memberCount(), s.Cluster.Absent
+		e.Network, e.Nodes, e.Absent = w.network, s.serverCount(), s.Cluster.Absent
 		e.Faults, e.Reads = slices.Concat(facts.Live.Faults, catalog.NetworkFaults), facts.Live.Reads
 		e.Program = func(id NodeID, life uint64, dir string) *exec.Cmd {
 			return w.command(adapter.Node{ID: id, Life: life, Dir: dir, Start: e.Clock.Start()})
@@ -85,7 +85,7 @@ func (w *declaredWorker) command(n adapter.Node) *exec.Cmd {
 	p, s := w.program, &w.cell.Settings
 	n.Client, n.Port, n.LeaderLog = p.Client, p.ClientPort(), p.LeaderLog
 	n.Keys, n.Patience = new(s.workloadConfig("")).Limit(), max(minRequestTimeout, time.Duration(s.Workload.Timeout))
-	n.Addresses = make([]netip.Addr, s.memberCount())
+	n.Addresses = make([]netip.Addr, s.serverCount())
 	for i := range n.Addresses {
 		n.Addresses[i] = w.network.Address(NodeID(i + 1))
 	}

@@ -90,8 +90,11 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.memberCount(), cell.Settings.Cluster.Absent, clientPort
+	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.serverCount(), cell.Settings.Cluster.Absent, clientPort
 	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, catalog.NetworkFaults), readModesOf(system.facts(), Live)
+	if system.Protocol == "raft" { // a spare of Zab follows
+		cfg.Spares = cell.Settings.spareIDs()
+	}
 	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
 			w.handler.onSent(from, to, kind, size)
@@ -121,7 +124,7 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // nodes do not need the settings that are cleared here
 	s.Writers, s.Readers = Side{}, Side{}
 	p.Peers = map[NodeID]netip.AddrPort{}
-	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
+	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
 		p.Peers[id] = netip.AddrPortFrom(network.Address(id), peerPort)
 	}
 	return p

@@ -42,7 +42,7 @@ func (w *liveWorker) reportRecord(err error) {
 		if r.Ops == nil {
 			r.Ops = h.safety.operations()
 		}
-		for id := 1; id <= w.cell.Settings.memberCount(); id++ {
+		for id := 1; id <= w.cell.Settings.serverCount(); id++ {
 			r.Output = append(r.Output, w.outputOf(id))
 		}
 	}

@@ -153,7 +153,7 @@ func (r *lastReader) Wake(now Time) Time {
 	}
 	// Every second try goes to the leader. The others go to all voters in turn, because the known leader can
 	// be wrong.
-	voters := h.cell.Settings.Cluster.Voters
+	voters := h.cell.Settings.possibleVoters()
 	r.node = fault.Leading(voters, h.sys)
 	if r.node == protocols.None || r.tries%2 == 1 {
 		r.node = NodeID(r.tries/2%voters + 1)

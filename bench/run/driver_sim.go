@@ -32,13 +32,17 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		s := &cell.Settings
 		voters, observers := s.memberIDs()
 		w := &simWorker[M]{guard: guard{ctx: ctx, cell: cell}, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
+		if s.ChangesMembers() {
+			w.checks = check.NewWithMembers(new(s.members()).Configuration(), invariantsByProtocol[protocol])
+			w.checks.CountsApplied = cell.System == "etcd"
+		}
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
 		if emit == nil { // a traced trial cannot be repeated, so its checks forget nothing
 			w.checks.Margins = s.checkMargins()
 		}
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, isElectionMessage: isElectionMessage}}
 		w.handler.timers.supported = leaderTerm != nil
-		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.memberCount())
+		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.serverCount())
 		if w.handler.timers.reset(&w.handler) {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
@@ -50,7 +54,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg.Terms = protocol == "raft"
 		cfg.Summary, cfg.Check = summary, w.guard.check
 		if protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody {
-			w.epochs = make([]protocols.Registers, s.memberCount()+1)
+			w.epochs = make([]protocols.Registers, s.serverCount()+1)
 			cfg.Registers = w.epochs
 		}
 		for _, option := range options {

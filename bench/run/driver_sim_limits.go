@@ -32,7 +32,7 @@ func (g *guard) reset() {
 	if len(s.Faults) == 0 && s.Observe == 0 {
 		start = 0 // the trial ends with the first election
 	}
-	g.work = limit.Work{Parties: s.memberCount() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
+	g.work = limit.Work{Parties: s.serverCount() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
 	if s.Workload.Clients > 0 || s.Probe.Interval > 0 {
 		g.work.Start = s.Warmup.Time()
 	}

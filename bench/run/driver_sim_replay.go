@@ -27,7 +27,7 @@ const recordTail = Time(1_000_000_000)
 func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error) {
 	s := &cell.Settings
 	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
-		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers}}
+		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers + s.Cluster.Spare}}
 	w, err := openRecorder(cell, t.Add)
 	if err != nil {
 		return nil, nil, err

@@ -32,12 +32,12 @@ func Effective(c *Cell) string {
 			text += fmt.Sprintln(d)
 		}
 	}
-	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
+	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
 		text += fmt.Sprintf("%+v\n", serverConfig(c.System, s, id))
 	}
 	net := networkConfig(s)
-	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
-		for to := NodeID(1); int(to) <= s.memberCount(); to++ {
+	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
+		for to := NodeID(1); int(to) <= s.serverCount(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
 		}
 		for session := range uint32(s.Cluster.Voters + 4) { // the range includes the sessions of the first workload client

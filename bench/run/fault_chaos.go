@@ -112,7 +112,7 @@ const (
 // configured drift bound.
 func (s *System) chaosOptions(c *Cell) fault.Options {
 	x, w := &c.Settings, c.World()
-	o := fault.Options{Voters: x.Cluster.Voters, Observers: x.Cluster.Observers}
+	o := fault.Options{Voters: x.possibleVoters(), Observers: x.serverCount() - x.possibleVoters()}
 	for k := range fault.Kinds {
 		if !s.Supports(w, k) {
 			o.Without = append(o.Without, k)

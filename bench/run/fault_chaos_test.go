@@ -104,7 +104,7 @@ func TestChaosInjectsFaultsOnlyBetweenItsStartAndEnd(t *testing.T) {
 			}
 		}
 		var active faultstate.State
-		active.Reset(new(cell.Settings.members()), cell.Settings.memberCount(), 1)
+		active.Reset(new(cell.Settings.members()), cell.Settings.serverCount(), 1)
 		for i, f := range fs {
 			active.Apply(&faultstate.Event{Fault: f}, &epochSystem{})
 			if f.Kind == fault.Link {

@@ -28,7 +28,7 @@ func (c *Cell) newFlapSource(i, trial int, at Time, cut fault.Fault) *flapSource
 	repair := fault.Fault{Kind: fault.Heal, From: cut.From, To: cut.To}
 	if cut.Kind == fault.Isolate {
 		repair.From = cut.Nodes
-		for id := range c.Settings.memberCount() {
+		for id := range c.Settings.serverCount() {
 			repair.To = append(repair.To, NodeID(id+1))
 		}
 	} else if p.Both {

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 
 	"raftzab/bench/fault"
@@ -16,6 +17,9 @@ func (h *trialHandler) injectDue(now Time) {
 		e, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
 		if !ok {
 			return
+		}
+		if e.Kind.Has(fault.Changes) && !h.operator.begin(now, &h.cell.Settings.Faults[e.Owner], e.Nodes[0]) {
+			continue
 		}
 		before := h.cause.beforeFault(e.Owner)
 		faults := h.scheduler.state.Apply(&e, h.sys)
@@ -55,8 +59,8 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 	if f.Kind == fault.Pause {
 		h.cause.rememberStatuses(f.Nodes)
 	}
-	if err := h.sys.Inject(f); err != nil {
-		h.err = err
+	if !f.Kind.Has(fault.Changes) { // the operator sends a request instead
+		h.err = cmp.Or(h.sys.Inject(f), h.err)
 	}
 	h.recordFault(now, f)
 	if h.safety != nil {

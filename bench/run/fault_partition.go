@@ -32,7 +32,7 @@ func (fs *faultScheduler) drawPartition(e *faultstate.Event, now Time) {
 	}
 	rng := random.Stream(fs.cell.Seed, fs.trial, random.Schedule, linksStream+uint64(e.Owner))
 	e.Open = map[faultstate.Direction]bool{}
-	for a := NodeID(1); int(a) <= s.memberCount(); a++ {
+	for a := NodeID(1); int(a) <= s.serverCount(); a++ {
 		for b := NodeID(1); b < a; b++ {
 			if !e.Covers(a, b) {
 				continue
@@ -53,24 +53,24 @@ func (fs *faultScheduler) drawPartition(e *faultstate.Event, now Time) {
 }
 
 // assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the
-// target. The numbers 2, 3, ... stand for the other voters in random order. Observers keep their numbers.
+// target. The numbers 2, 3, ... stand for the other voters in random order. The remaining numbers stand
+// for the other servers in order, so observers keep their numbers unless the members have changed.
 //
 // The mapping stays while later partitions have the same server as their target.
 func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
 	if fs.roles == nil || fs.roles[1] != first {
 		fs.roles = []NodeID{protocols.None, first}
-		for _, i := range random.Stream(fs.cell.Seed, fs.trial, random.Schedule, rolesStream).Perm(fs.cell.Settings.Cluster.Voters) {
-			if id := NodeID(i + 1); id != first {
+		for _, i := range random.Stream(fs.cell.Seed, fs.trial, random.Schedule, rolesStream).Perm(len(fs.members.Voters)) {
+			if id := fs.members.Voters[i]; id != first {
 				fs.roles = append(fs.roles, id)
 			}
 		}
 	}
+	servers := slices.Concat(fs.roles, slices.DeleteFunc(slices.Clone(fs.targets.servers), fs.members.IsVoter))
 	for _, g := range groups {
 		g = slices.Clone(g)
 		for i, role := range g {
-			if int(role) < len(fs.roles) {
-				g[i] = fs.roles[role]
-			}
+			g[i] = servers[role]
 		}
 		out = append(out, g)
 	}

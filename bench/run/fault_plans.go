@@ -14,6 +14,7 @@ type planSource struct {
 	plans     []pendingPlan // faults that have not begun, in order of time
 	events    []timedEvent  // ends of faults, and second directions, in order of time
 	pickedAt  Time          // the last instant at which pickTogether ran
+	changing  bool          // a change of the members waits for its result
 }
 
 type pendingPlan struct {
@@ -29,6 +30,13 @@ type pendingPlan struct {
 }
 
 func (p *pendingPlan) dueAt() Time { return max(p.At, p.retryAt, 1) }
+
+func (p pendingPlan) isChange() bool { return p.Fault.Kind.Has(fault.Changes) }
+
+// awaitsChange reports whether the i-th plan is a change that must wait for an earlier one.
+func (s *planSource) awaitsChange(i int) bool {
+	return s.plans[i].isChange() && (s.changing || slices.ContainsFunc(s.plans[:i], pendingPlan.isChange))
+}
 
 type timedEvent struct {
 	at Time
@@ -123,7 +131,7 @@ func (s *planSource) pickTogether(now Time, v fault.View) {
 		p := &s.plans[i]
 		p.picked = nil
 		waits = waits || p.At <= now && p.Ready && (halted || !s.targets.allServe(v))
-		if !waits && p.At <= now && !p.awaitsHeartbeat && !p.Fault.Kind.Has(fault.Repairs) {
+		if !waits && p.At <= now && !p.awaitsHeartbeat && !s.awaitsChange(i) && !p.Fault.Kind.Has(fault.Repairs) {
 			due, halted = append(due, p), halted || halts(p.Fault.Kind)
 		}
 	}
@@ -138,7 +146,7 @@ func (s *planSource) resolve(i int, v fault.View) (fault.Fault, bool) {
 	p := &s.plans[i]
 	behindReady := slices.ContainsFunc(s.plans[:i], func(o pendingPlan) bool { return o.Ready })
 	isRepair := (&faultstate.Event{Fault: p.Fault}).IsRepair()
-	if behindReady && !isRepair || p.Ready && !s.targets.allServe(v) {
+	if behindReady && !isRepair || s.awaitsChange(i) || p.Ready && !s.targets.allServe(v) {
 		return fault.Fault{}, false
 	}
 	if p.picked != nil {

@@ -52,12 +52,12 @@ type repeatingSource struct {
 // reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
 	s, rng := &c.Settings, fs.timeRand.Start(c.Seed, trial, random.Schedule, 2)
-	if fs.cell != c {
-		fs.members = s.members()
+	if fs.cell != c || s.ChangesMembers() {
+		fs.members, fs.targets.servers, fs.targets.spares = s.members(), s.serverIDs(), s.spareIDs()
 	}
 	fs.cell, fs.trial, fs.roles, fs.renumber = c, trial, nil, s.Cluster.LeaderFirst
 	fs.resetState(s)
-	fs.targets = targetPicker{&fs.members, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
+	fs.targets.members, fs.targets.state, fs.targets.rng = &fs.members, &fs.state, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1)
 	fs.plans = planSource{targets: &fs.targets, heartbeat: s.Raft.Heartbeat.Time(), plans: fs.plans.plans[:0], events: fs.plans.events[:0]}
 	fs.repeating, fs.spans = fs.repeating[:0], fs.spans[:0]
 	for i := range s.Faults {
@@ -78,9 +78,14 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 	fs.updateNext()
 }
 
+// setMembers records a committed change.
+func (fs *faultScheduler) setMembers(c protocols.Configuration) {
+	fs.members, fs.roles, fs.targets.spares = c.Members(), nil, slices.DeleteFunc(fs.targets.spares, c.IsMember)
+}
+
 // resetState records what holds from the start of a trial. The drivers apply these settings themselves.
 func (fs *faultScheduler) resetState(s *Settings) {
-	fs.state.Reset(&fs.members, s.memberCount(), len(s.Faults))
+	fs.state.Reset(&fs.members, s.serverCount(), len(s.Faults))
 	for _, f := range s.clockFaults() {
 		fs.state.Apply(&faultstate.Event{Fault: f, Owner: faultstate.Initial}, nil)
 	}
@@ -117,7 +122,7 @@ func (fs *faultScheduler) idleFaults() string {
 
 // faultPlan converts a fault of the scenario to a plan. The caller must set the time of the plan.
 func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
-	p := fault.Plan{For: f.For.Time(), Target: f.Target, From: f.From, To: f.To, Both: f.Both, Ready: f.Ready,
+	p := fault.Plan{For: f.For.Time(), Target: f.Target, From: f.From, To: f.To, Both: f.Both, Ready: f.Ready && f.Kind != fault.Add,
 		Fault: fault.Fault{Kind: f.Kind, Groups: f.Groups, Fsync: s.Disk.Fsync, Fail: f.Fail, Skew: f.Skew.Time() - f.Back.Time(), Drift: f.Drift, Empty: f.EmptyDisk}}
 	switch {
 	case f.Kind == fault.Start:

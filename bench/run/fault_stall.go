@@ -23,7 +23,7 @@ type stallSource struct {
 func (c *Cell) newStallSources(i, trial int, at Time, target fault.Target) (all []faultSource) {
 	p := &c.Settings.Faults[i]
 	ids := target.Named()
-	for id := range c.Settings.memberCount() {
+	for id := range c.Settings.serverCount() {
 		if target.Who == fault.Nobody {
 			ids = append(ids, NodeID(id+1))
 		}

@@ -33,7 +33,7 @@ func TestServersStallIndependently(t *testing.T) {
 			paused[id] = f.Kind == fault.Pause
 		}
 	}
-	if begun != second || paused[1] || len(pauses) != c.Settings.memberCount() {
+	if begun != second || paused[1] || len(pauses) != c.Settings.serverCount() {
 		t.Errorf("it begins at %v, and leaves %v; pauses: %v", begun, paused, pauses)
 	}
 	for id, n := range pauses {

@@ -14,6 +14,8 @@ import (
 // A targetPicker chooses the servers that a fault hits.
 type targetPicker struct {
 	members *protocols.Members
+	servers []NodeID // also those that are no members
+	spares  []NodeID // those that have never been members
 	rng     *rand.Rand
 	state   *faultstate.State
 }
@@ -130,6 +132,11 @@ func (t *targetPicker) draw(p *fault.Plan, v fault.View, drawn map[fault.Who][][
 		switch {
 		case x.Who == fault.Nobody:
 			return nil
+		case x.Who == fault.Spare:
+			return slices.Clone(t.spares[:min(1, len(t.spares))])
+		case x.Who == fault.Down:
+			down := slices.DeleteFunc(t.members.All(), func(id NodeID) bool { return !t.state.IsDown(id) })
+			return down[:min(1, len(down))]
 		case isRandom(x) && attempt < len(drawn[x.Who]):
 			return drawn[x.Who][attempt]
 		}
@@ -142,7 +149,7 @@ func (t *targetPicker) draw(p *fault.Plan, v fault.View, drawn map[fault.Who][][
 	}
 	f.From, f.To = servers(p.From), servers(p.To)
 	if p.To.Who == fault.Nobody {
-		f.To = slices.DeleteFunc(t.members.All(), func(id NodeID) bool { return slices.Contains(f.From, id) })
+		f.To = slices.DeleteFunc(slices.Clone(t.servers), func(id NodeID) bool { return slices.Contains(f.From, id) })
 	}
 	return f
 }

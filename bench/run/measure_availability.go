@@ -123,7 +123,7 @@ func (m *availabilityMeter) poll(now Time, servers int, v bench.System) {
 		m.closeGap(m.end)
 		m.terms = max(maxEpoch(servers, v), m.epoch) - m.epoch
 		for id := NodeID(1); int(id) <= servers; id++ {
-			if s, ok := v.Status(id); ok && !s.Committed.Less(m.target) {
+			if s, ok := v.Status(id); ok && !s.Committed.Less(m.target) && m.trial.members().IsMember(id) {
 				m.level++
 			}
 		}
@@ -140,7 +140,7 @@ func (m *availabilityMeter) updateOutside(servers int, v bench.System) {
 	}
 	m.outside = slices.DeleteFunc(m.outside, func(id NodeID) bool {
 		s, ok := v.Status(id)
-		return !ok || s.Active
+		return !ok || s.Active || !m.trial.members().IsMember(id)
 	})
 }
 
@@ -244,7 +244,7 @@ func (m *availabilityMeter) report(row *results.Trial) {
 // onFault opens the window. The workload ends when the window does.
 func (m *availabilityMeter) onFault(now Time, _ *faultReport) {
 	h := m.trial
-	m.begin(now, h.cell.Settings.memberCount(), h.sys)
+	m.begin(now, h.cell.Settings.serverCount(), h.sys)
 	if h.load != nil {
 		h.load.stopClientsAt(m.end)
 	}

@@ -65,7 +65,7 @@ func (c *causeTracker) reset(trial *trialHandler) {
 	}
 	c.timeout, c.open, c.hasBackgroundRow, c.leads, c.atLimit = timeout, false, false, false, false
 	c.leader, c.epoch, c.firstEpoch = protocols.None, 0, 0
-	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.memberCount()+1)...)
+	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.serverCount()+1)...)
 	c.outage.stop()
 	c.foregroundHits.reset()
 	c.backgroundHits.reset()

@@ -295,6 +295,9 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 		if w.electedAt != 0 {
 			m.countRounds(row, w.wonRound)
 		}
+		if m.votes == 0 && m.oldLeader != protocols.None && !m.members.IsVoter(m.oldLeader) {
+			row.Rounds = 0 // the removed leader has designated the new one
+		}
 		if seesMessages {
 			row.WaitRestarts = results.Number(m.waitRestarts)
 		}

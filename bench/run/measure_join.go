@@ -28,9 +28,9 @@ func (m *joinMeter) reset(h *trialHandler) bool {
 	return h.probed && !h.hidesApplied && h.cell.Settings.hasColumn("join_ms")
 }
 
-// onFault starts the measurement if f is the first restart.
+// onFault starts the measurement if f is the first restart or addition.
 func (m *joinMeter) onFault(now Time, f *faultReport) {
-	if !f.incidental && !m.begun && f.Kind == fault.Restart {
+	if !f.incidental && !m.begun && (f.Kind == fault.Restart || f.Kind == fault.Add) {
 		m.begun, m.t0, m.pending = true, now, append(m.pending, f.Nodes...)
 	}
 }

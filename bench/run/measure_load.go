@@ -82,7 +82,9 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 		m.stale.Strict = check.ModesOf()
 	}
 	if h.checks != nil && h.cell.System != "hashicorp" { // the lag is measured only in bench/sim
-		m.visible = check.NewVisibility(s.Cluster.Voters, s.Cluster.Observers)
+		if !s.ChangesMembers() && s.Cluster.Spare == 0 {
+			m.visible = check.NewVisibility(s.Cluster.Voters, s.Cluster.Observers)
+		}
 		m.stale.CanBeRead = h.checks.CanBeRead
 	}
 	if s.hasColumn("stale_time_ms") {

@@ -46,7 +46,12 @@ func (p *prober) wake(now Time, h *trialHandler) Time {
 		session := uint32(p.sent%p.servers) + 1
 		p.sent++
 		p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
-		p.write(now, h, NodeID(session))
+		if server := NodeID(session); h.members().IsVoter(server) {
+			p.write(now, h, server)
+		} else {
+			p.nextID(server) // the number of a write says when it was due
+			h.timeline.skipWrite(server)
+		}
 	}
 	return p.next
 }

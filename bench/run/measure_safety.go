@@ -69,13 +69,16 @@ func (c *Cell) strictReads() check.Modes {
 func (c *Cell) ChecksReads() bool { return c.strictReads().Has(c.Settings.Workload.mode()) }
 
 // fenceKey returns the key of the write that precedes the last reads. No live client uses this key.
-func (s *Settings) fenceKey() uint32 { return uint32(s.Cluster.Voters) + 1 }
+func (s *Settings) fenceKey() uint32 { return uint32(s.possibleVoters()) + 1 }
 
 // retireKeys ends the use of the current replacements, so their last writes are never overwritten.
 func (m *safetyMeter) retireKeys() { clear(m.replaced) }
 
 // onRequest records a request just before it is sent. It may change the request's key.
 func (m *safetyMeter) onRequest(now Time, to NodeID, r *bench.Request) {
+	if r.Op == protocols.OpReconfigure {
+		return
+	}
 	if !m.versioned && r.Key != splitBrainKey && r.Key <= m.lastUnread {
 		if now-m.replacedAt >= keyLifetime {
 			m.retireKeys()
@@ -109,7 +112,7 @@ func (m *safetyMeter) operations() iter.Seq[*safety.Op] {
 
 // clientName returns the name of the client that uses a session in a live trial.
 func (s *Settings) clientName(session uint32) string {
-	switch voters := uint32(s.Cluster.Voters); {
+	switch voters := uint32(s.possibleVoters()); {
 	case session <= voters:
 		return fmt.Sprint("probe ", session)
 	case s.Workload.Clients == 0: // a client of the splitBrainMeter

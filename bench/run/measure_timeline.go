@@ -32,6 +32,7 @@ type timelineFault struct {
 type serverView struct {
 	firstSeq uint32 // sequence number of the first probe write since the window began
 	outcomes [bench.Unknown + 1]int
+	skipped  int              // writes that were not sent, because the server had no vote
 	status   protocols.Status // status at the end of the window
 	up       bool
 }
@@ -90,6 +91,12 @@ func (t *timeline) onFault(_ Time, f *faultReport) {
 	}
 }
 
+func (t *timeline) skipWrite(server NodeID) {
+	if n := len(t.views); n > 0 {
+		t.views[n-1][server].skipped++
+	}
+}
+
 func (t *timeline) onReply(_ Time, r *bench.Reply) {
 	for i := len(t.views) - 1; i >= 0 && t.trial.probes.owns(r.ID); i-- {
 		if w := &t.views[i][r.ID.Session]; r.ID.Seq >= w.firstSeq {
@@ -122,7 +129,7 @@ func (t *timeline) rows(row *results.Trial) (rows []results.Moment) {
 				}
 			}
 			m.Acknowledged, m.Refused, m.Unknown = x.outcomes[bench.OK], x.outcomes[bench.Refused], x.outcomes[bench.Unknown]
-			m.Unanswered = int(t.views[i+1][id].firstSeq-x.firstSeq) - m.Acknowledged - m.Refused - m.Unknown
+			m.Unanswered = int(t.views[i+1][id].firstSeq-x.firstSeq) - m.Acknowledged - m.Refused - m.Unknown - x.skipped
 			rows = append(rows, m)
 		}
 	}

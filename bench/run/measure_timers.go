@@ -26,7 +26,7 @@ type timerMeter struct {
 
 func (m *timerMeter) reset(h *trialHandler) bool {
 	s := &h.cell.Settings
-	n := s.memberCount() + 1
+	n := s.serverCount() + 1
 	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // the meter cannot measure with PreVote, which adds a round before the candidacy
 	m.enabled = m.supported && !prevote && s.hasColumn("timer_min_ms", "timer_max_ms", "timer_refusal_ms")
 	if !m.enabled {

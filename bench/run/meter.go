@@ -43,6 +43,7 @@ type meters struct {
 	snapshots    snapshotMeter
 	timers       timerMeter
 	timeline     timeline
+	operator     operator
 
 	inUse []meter
 
@@ -55,7 +56,7 @@ type meters struct {
 // resetMeters chooses the meters of a trial. At one instant, they send their requests in this order.
 func (m *meters) resetMeters(h *trialHandler) {
 	m.inUse = m.inUse[:0]
-	for _, x := range [...]meter{&m.availability, m.load, &m.requests, &m.splitBrain, &m.recovery, &m.join, &m.snapshots, &m.timers, &m.timeline} {
+	for _, x := range [...]meter{&m.availability, m.load, &m.requests, &m.splitBrain, &m.recovery, &m.join, &m.snapshots, &m.timers, &m.timeline, &m.operator} {
 		if x.reset(h) {
 			x.attach(h)
 			m.inUse = append(m.inUse, x)

@@ -26,9 +26,9 @@ func (q *requestSender) reset(h *trialHandler) bool {
 	if len(q.pending) == 0 {
 		return false
 	}
-	q.seq = make([]uint32, s.memberCount()+1)
+	q.seq = make([]uint32, s.serverCount()+1)
 	failsDisk := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
-	if h.probed || failsDisk || s.Staged() || s.Workload.Clients > 0 {
+	if h.probed || failsDisk || s.Staged() || s.ChangesMembers() || s.Workload.Clients > 0 {
 		all := s.workloadConfig(h.failover.protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}

@@ -75,6 +75,7 @@ var samples = map[string]sample{
 	"cpu.quota":                     {value: "0.5"},
 	"raft.election_timeout":         {value: `"200ms-400ms"`},
 	"raft.candidate_timeout":        {value: `"300ms-600ms"`},
+	"cluster.spare":                 {value: "1"},
 	"raft.forward":                  {value: "true"},
 	"raft.disconnect_timeout":       {value: `"1ms-50ms"`},
 	"raft.heartbeat":                {value: `"30ms"`},

@@ -12,7 +12,7 @@ const datagram = "datagram" // a value of network.channel
 // networkConfig returns the configuration of a cell's network, simulated or live.
 func networkConfig(s *Settings) network.Config {
 	q := network.Quality{Delay: s.Network.Delay, Loss: s.Network.Loss, Duplicate: s.Network.Duplicate, Reorder: s.Network.Reorder, Bandwidth: s.Network.Bandwidth}
-	cfg := network.Config{Nodes: s.memberCount(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
+	cfg := network.Config{Nodes: s.serverCount(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
 	if s.Network.Channel == datagram {
 		cfg.Channel = network.Datagram
 	}

@@ -7,8 +7,32 @@ import (
 	"raftzab/protocols"
 )
 
-// memberCount returns the total number of voters and observers.
-func (s *Settings) memberCount() int { return s.Cluster.Voters + s.Cluster.Observers }
+// Servers returns the number of all servers: voters, observers and spares.
+func (c *Cluster) Servers() int { return c.Voters + c.Observers + c.Spare }
+
+func (s *Settings) serverCount() int { return s.Cluster.Servers() }
+
+func (s *Settings) serverIDs() []NodeID { return protocols.NumberedMembers(s.serverCount(), 0).Voters }
+
+func (s *Settings) spareIDs() []NodeID { return s.serverIDs()[s.Cluster.Voters+s.Cluster.Observers:] }
+
+// ChangesMembers reports whether a fault adds or removes a server.
+func (s *Settings) ChangesMembers() bool {
+	for i := range s.Faults {
+		if s.Faults[i].Kind.Has(fault.Changes) {
+			return true
+		}
+	}
+	return false
+}
+
+// possibleVoters returns the greatest number of a server that may ever vote. Each of these servers has a probe.
+func (s *Settings) possibleVoters() int {
+	if s.ChangesMembers() {
+		return s.serverCount()
+	}
+	return s.Cluster.Voters
+}
 
 // members returns the members with which each trial begins.
 func (s *Settings) members() protocols.Members {
@@ -38,7 +62,7 @@ func (x *Settings) initialRegisters() (all []protocols.Registers) {
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		if n.Term > 0 && all == nil {
-			all = make([]protocols.Registers, x.memberCount()+1)
+			all = make([]protocols.Registers, x.serverCount()+1)
 		}
 		for _, id := range n.ID {
 			if n.Term > 0 {

@@ -54,8 +54,8 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 	w := s.Workload
 	w.complete(protocol)
 	return workload.Config{
-		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers,
-		Others:  uint32(s.Cluster.Voters) + 1, // sessions of the probes and of the figure16Setup
+		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers, Spares: s.Cluster.Spare,
+		Others:  uint32(s.possibleVoters()) + 1, // sessions of the probes and of the figure16Setup or the operator
 		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay,

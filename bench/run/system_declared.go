@@ -175,5 +175,5 @@ func countsVersions(p *declared.Program) bool {
 // hasFreshServers reports whether each live trial has new servers. A voter that starts late needs an empty
 // disk. A Maelstrom node that restarts has usually lost its state, which would spoil the following trials.
 func (x *Settings) hasFreshServers() bool {
-	return len(x.Cluster.Absent) > 0 || x.Declared != nil && x.Declared.Client == declared.Maelstrom
+	return len(x.Cluster.Absent) > 0 || x.ChangesMembers() || x.Declared != nil && x.Declared.Client == declared.Maelstrom
 }

@@ -21,7 +21,7 @@ var etcdSystem = &System{
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
 			cfg := etcdConfig(s.forNode(id))
-			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
+			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares = id, voters, observers, s.spareIDs()
 			return etcdraft.New(cfg, r, rng)
 		}
 	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil, func(c *sim.Config[etcdraft.Message]) { c.Route = etcdRoute }),

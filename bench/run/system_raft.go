@@ -19,7 +19,7 @@ var raftSystem = &System{
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 			cfg := raftConfig(s.forNode(id))
-			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
+			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares = id, voters, observers, s.spareIDs()
 			return raft.New(cfg, r, rng)
 		}
 	}, raft.ElectionKind, raft.KindName, raftLeaderTerm, (*raft.Message).Summary),

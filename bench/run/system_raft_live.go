@@ -15,7 +15,7 @@ func init() {
 
 func serveRaft(p *Process) error {
 	cfg := raftConfig(&p.Scenario)
-	cfg.ID = p.ID
+	cfg.ID, cfg.Spares = p.ID, p.Scenario.spareIDs()
 	cfg.Voters, cfg.Learners = p.Scenario.memberIDs()
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 		return raft.New(cfg, r, rng)

@@ -15,7 +15,7 @@ var zabSystem = &System{
 		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
 	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
 		cfg := zabConfig(s)
-		cfg.Voters, cfg.Observers = voters, observers
+		cfg.Voters, cfg.Observers, cfg.Spares = voters, observers, s.spareIDs()
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 			cfg := cfg
 			cfg.ID = id

@@ -15,7 +15,7 @@ func init() {
 
 func serveZab(p *Process) error {
 	cfg := zabConfig(&p.Scenario)
-	cfg.ID = p.ID
+	cfg.ID, cfg.Spares = p.ID, p.Scenario.spareIDs()
 	cfg.Voters, cfg.Observers = p.Scenario.memberIDs()
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 		return zab.New(cfg, r, rng)

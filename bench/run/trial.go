@@ -58,10 +58,10 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	s := &h.cell.Settings
 	h.scheduler.reset(h.cell, trial)
 	h.awaitStepDown = slices.Contains(s.Columns, "overlap_ms")
-	h.failover.reset(h.members(), s.memberCount())
+	h.failover.reset(h.members(), s.serverCount())
 	h.cause.reset(h)
 	if h.figure16 != nil {
-		h.figure16.reset(s.Cluster.Voters, s.memberCount(), h.cell.Seed, trial)
+		h.figure16.reset(s.Cluster.Voters, s.serverCount(), h.cell.Seed, trial)
 	}
 	if len(s.Faults) == 0 {
 		h.failover.begun, h.failover.t0 = true, base // without faults, measure the first election
@@ -75,7 +75,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	if h.cell.Mode == Live {
 		start = max(base, start-connectTime)
 	}
-	h.probes.reset(s.Cluster.Voters, s.Probe.Interval.Time(), start)
+	h.probes.reset(s.possibleVoters(), s.Probe.Interval.Time(), start)
 	if h.load == nil {
 		h.load = newLoadMeter(h)
 	}
@@ -110,7 +110,7 @@ func (h *trialHandler) run(ctx context.Context) error {
 		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
-		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
+		h.availability.poll(t, h.cell.Settings.serverCount(), h.sys)
 		h.now, h.cause.atLimit = t, t == limit || h.availability.ended
 		h.cause.poll(t)
 		if h.availability.ended {

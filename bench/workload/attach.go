@@ -24,9 +24,24 @@ func (p *Population) moveSession(session uint32, from NodeID) {
 		order := p.byDistance(session)
 		s.node, s.returnAt = order[(slices.Index(order, from)+1)%len(order)], p.now+p.cfg.Timeout
 	default:
-		p.attachSession(session, from%NodeID(p.cfg.Voters+p.cfg.Observers)+1)
+		p.attachSession(session, from%p.cfg.servers()+1)
 		if s.node == from && p.needsLeader(session) { // the failed server is the known leader
-			s.node = from%NodeID(p.cfg.Voters) + 1
+			s.node = p.members.Voters[(slices.Index(p.members.Voters, from)+1)%len(p.members.Voters)]
+		}
+	}
+}
+
+// SetMembers tells the clients of a change of the members. Sessions leave a server that no longer suits them, and look for a
+// nearer one.
+func (p *Population) SetMembers(m protocols.Members) {
+	p.members = m
+	for _, id := range m.Observers {
+		p.roles[id] = protocols.Observer
+	}
+	for i := range uint32(len(p.sessions)) {
+		node, place := p.sessions[i].node, p.cfg.attachOf(isWriter(i))
+		if p.begun && (!m.IsMember(node) || p.wantsNearest(i) || !p.needsLeader(i) && !p.suits(place, node, protocols.None)) {
+			p.attachSession(i, node)
 		}
 	}
 }
@@ -69,7 +84,10 @@ func (p *Population) returnToNearest(session uint32) {
 // suits reports whether a server is among Any, Followers or Observers.
 func (p *Population) suits(place Attach, id, leader NodeID) bool {
 	voter := p.members.IsVoter(id)
-	return place == Any || place == Observers && !voter || place == Followers && voter && (id != leader || len(p.members.Voters) == 1)
+	if place == Followers {
+		return voter && (id != leader || len(p.members.Voters) == 1)
+	}
+	return p.members.IsMember(id) && (place == Any || !voter || p.members.Observers == nil) // the last observer may have left
 }
 
 // attachSession assigns a session to the first suitable server, starting at the server id. The choice may
@@ -84,7 +102,7 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 		return
 	}
 	leader := fault.LeaderOf(&p.members, p.service)
-	all := NodeID(p.cfg.Voters + p.cfg.Observers)
+	all := p.cfg.servers()
 	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
 	startsAtPlace := p.cfg.Finding == Each
 	if p.needsLeader(session) && leader != protocols.None && (p.cfg.Finding == Known || startsAtPlace && place == Leader) {

@@ -44,6 +44,7 @@ const (
 // A Config describes a population of clients.
 type Config struct {
 	Voters, Observers int
+	Spares            int    // servers that can become members; see Population.SetMembers
 	Forwards          bool   // all servers accept writes and forward them, as in ZooKeeper
 	Others            uint32 // highest session number and highest key reserved for other clients
 
@@ -114,3 +115,5 @@ func (c *Config) Sessions() uint32 { return c.Others + sessionsPerClient*uint32(
 
 // Limit returns the highest key plus one.
 func (c *Config) Limit() uint32 { return c.Others + 1 + uint32(c.Keys) }
+
+func (c *Config) servers() NodeID { return NodeID(c.Voters + c.Observers + c.Spares) }

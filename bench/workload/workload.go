@@ -19,11 +19,11 @@ type Service interface {
 
 // A Population is the set of clients in a trial. It is used as part of a bench.Handler.
 type Population struct {
-	cfg      Config
-	members  protocols.Members
-	keys     keyChooser
-	service  Service
-	recorder Recorder
+	cfg            Config
+	first, members protocols.Members // at the start of a trial, and now
+	keys           keyChooser
+	service        Service
+	recorder       Recorder
 
 	clients  []client
 	sessions []session // index 0 is session number cfg.Others+1
@@ -93,8 +93,8 @@ func New(cfg Config, on Service, to Recorder) *Population {
 		panic(err)
 	}
 	p := &Population{cfg: cfg, keys: newKeyChooser(cfg.Keys, cfg.Skew), service: on, recorder: to, clients: make([]client, cfg.Clients),
-		sessions: make([]session, sessionsPerClient*cfg.Clients), roles: make([]protocols.Role, cfg.Voters+cfg.Observers+1)}
-	p.members, p.arrivals = protocols.NumberedMembers(cfg.Voters, cfg.Observers), rand.New(&p.pcg)
+		sessions: make([]session, sessionsPerClient*cfg.Clients), roles: make([]protocols.Role, cfg.servers()+1)}
+	p.first, p.arrivals = protocols.NumberedMembers(cfg.Voters, cfg.Observers), rand.New(&p.pcg)
 	for i := range p.clients {
 		c := &p.clients[i]
 		c.rng = rand.New(&c.pcg)
@@ -138,9 +138,7 @@ func (p *Population) Reset(seed uint64, trial int, start Time) {
 		*s = session{seq: s.seq, first: noSlot, last: noSlot}
 	}
 	clear(p.roles)
-	for _, id := range p.members.Observers {
-		p.roles[id] = protocols.Observer
-	}
+	p.SetMembers(p.first)
 	if p.cfg.Poisson && p.cfg.Rate > 0 {
 		p.due += p.gap.Draw(p.arrivals)
 	}

@@ -70,7 +70,7 @@ func (d *decoder) decodeServers(n *node, v reflect.Value) bool {
 
 // checkRegions checks the regions of a cell, and adds the links that network.rtt defines.
 func (v *validator) checkRegions(f *source) {
-	s, members := v.s, v.s.Cluster.Voters+v.s.Cluster.Observers
+	s, members := v.s, v.s.Cluster.Servers()
 	names := s.Cluster.Regions
 	if !v.d.isValid("cluster") || !v.d.isValid("clients") || !v.d.isValid("network") {
 		return

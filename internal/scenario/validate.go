@@ -270,7 +270,7 @@ func (v *validator) checkColumns() {
 
 // startsServer reports whether a fault starts a server, either at once or when the fault ends.
 func startsServer(p run.FaultSpec) bool {
-	return p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && p.Kind.Has(fault.Stops)
+	return p.Kind == fault.Add || p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && p.Kind.Has(fault.Stops)
 }
 
 // drawsRoles reports whether the numbers in a fault's groups stand for random servers.
@@ -388,18 +388,29 @@ func (v *validator) checkServer(path string, id protocols.NodeID) {
 	if observers > 0 {
 		besides = fmt.Sprintf(" and cluster.observers %d", observers)
 	}
-	if int(id) > n+observers {
-		v.fail(path, "there is no server %d, because cluster.voters is %d%s; name one from 1 to %d", id, n, besides, n+observers)
+	if spare := v.s.Cluster.Spare; spare > 0 {
+		besides += fmt.Sprintf(" and cluster.spare %d", spare)
+	}
+	if int(id) > v.s.Cluster.Servers() {
+		v.fail(path, "there is no server %d, because cluster.voters is %d%s; name one from 1 to %d", id, n, besides, v.s.Cluster.Servers())
 	}
 }
 
 // checkSupported returns the faults and settings of the cell that a system does not support.
 func (v *validator) checkSupported(w run.World, s *run.System) (unsupported []run.Unsupported) {
+	fixedMembers := fmt.Sprint("raftzab has no way to change its members when ", w)
 	for i, p := range v.s.Faults {
 		path := element("fault", i) + ".kind"
 		if v.d.isValid(path) && v.isSet(path) && !s.Supports(w, p.Kind) {
-			unsupported = append(unsupported, run.Unsupported{Key: path, Reason: fmt.Sprintf("no fault of kind %s when %s; write another kind, or remove %s from systems", p.Kind, w, s.Name)})
+			why := fmt.Sprintf("no fault of kind %s when %s", p.Kind, w)
+			if p.Kind.Has(fault.Changes) {
+				why = fixedMembers
+			}
+			unsupported = append(unsupported, run.Unsupported{Key: path, Reason: why + "; write another kind, or remove " + s.Name + " from systems"})
 		}
+	}
+	if v.s.Cluster.Spare > 0 && !v.s.ChangesMembers() && !s.Supports(w, fault.Add) {
+		unsupported = append(unsupported, run.Unsupported{Key: "cluster.spare", Reason: fixedMembers + "; remove it, or remove " + s.Name + " from systems"})
 	}
 	if v.s.Zab.FirstLeader.Who != fault.Nobody && v.protocol == "zab" && !s.Supports(w, fault.Partition) {
 		unsupported = append(unsupported, run.Unsupported{Key: "zab.first_leader", Reason: fmt.Sprintf("the leader is changed by a partition, which is impossible when %s; remove this", w)})

@@ -16,7 +16,7 @@ import (
 // server can pause, and only a crashed server can restart. The check covers only servers that faults
 // name by number.
 func (v *validator) checkServerStates(plan []scheduledFault) {
-	for id := range protocols.NodeID(v.s.Cluster.Voters+v.s.Cluster.Observers) + 1 {
+	for id := range protocols.NodeID(v.s.Cluster.Servers()) + 1 {
 		var before *scheduledFault // the previous fault that stopped or started this server
 		for i := range plan {
 			x := &plan[i]
@@ -116,7 +116,7 @@ func (v *validator) checkAllStarted(plan []scheduledFault) {
 		v.fail("cluster.leader_first", "cannot be combined with absent or regions, which name particular servers; remove one of them")
 	}
 	for _, x := range plan {
-		if !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
+		if x.spec.Kind == fault.Add || !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
 			continue
 		}
 		for _, id := range v.s.Cluster.Absent {
@@ -162,6 +162,8 @@ func (v *validator) canEndLeadership(p *run.FaultSpec) bool {
 	switch p.Kind {
 	case fault.Heal, fault.Restart, fault.Resume, fault.Start:
 		return false
+	case fault.Add:
+		return p.Target.Who == fault.Leader
 	case fault.Partition, fault.Clock:
 		return !v.isObserver(p.Target)
 	}

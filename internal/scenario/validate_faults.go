@@ -34,6 +34,8 @@ var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string
 	fault.Flapping:  {required: []string{"for", "down", "up"}, optional: []string{"to", "both"}, oneOf: []string{"target", "from"}},
 	fault.Stalling:  {required: []string{"for", "down", "up"}, optional: []string{"target"}},
 	fault.Reset:     {optional: []string{"to"}, oneOf: []string{"from", "target"}},
+	fault.Add:       {required: []string{"target"}, optional: []string{"role", "ready"}},
+	fault.Remove:    {required: []string{"target"}},
 }
 
 // A scheduledFault is a fault with the time ranges in which it can start and end.
@@ -71,6 +73,7 @@ func (v *validator) checkFaults() {
 	slices.SortStableFunc(plan, func(a, b scheduledFault) int { return cmp.Compare(a.earliestStart, b.earliestStart) })
 	v.checkServerStates(plan)
 	v.checkHeals(plan)
+	v.checkChanges(plan)
 	v.checkAllStarted(plan)
 	v.checkMeasured(plan)
 }
@@ -201,9 +204,14 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 		here, notOneVoter := join(path, t.name), t.Who == fault.Listed || t.Who == fault.Minority || t.Who == fault.Majority || v.isObserver(t.Target)
 		switch {
 		case !v.d.isValid(here):
-		case n == 1 && (t.Who == fault.Follower || t.Who == fault.Majority):
+		case t.Who == fault.Spare && v.s.Cluster.Spare == 0:
+			v.fail(here, "there is no spare server; write for instance spare = 1 in [cluster]")
+		case t.Who == fault.Down && v.s.Cluster.Absent == nil && !slices.ContainsFunc(v.s.Faults, mayStop):
+			v.fail(here, "no server is ever down; add a crash, or write another target")
+		case t.Who == fault.Spare && p.Kind == fault.Start, t.Who == fault.Down && p.Kind == fault.Restart:
+		case n == 1 && !v.s.ChangesMembers() && (t.Who == fault.Follower || t.Who == fault.Majority):
 			v.fail(here, "there is no %s, because cluster.voters is 1; write more voters, or another target", t.Target)
-		case t.Who == fault.Observer && observers == 0:
+		case t.Who == fault.Observer && observers == 0 && !v.s.ChangesMembers():
 			v.fail(here, "there is no observer, because cluster.observers is 0; write more, or another target")
 		case t.name == "target" && p.Kind == fault.Transfer && (t.Who == fault.Leader || notOneVoter):
 			v.fail(here, "%s cannot become leader by a transfer: the target must be one voter that is not the leader; write for instance \"follower\"", t.Target)
@@ -227,15 +235,22 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 	for i, g := range p.Groups {
 		v.checkServers(element(join(path, "groups"), i), g)
 	}
-	if p.Kind == fault.Partition && p.Groups != nil && (len(p.Groups) == 0 || fullyConnected(p.Groups, n+observers)) {
+	if p.Kind == fault.Partition && p.Groups != nil && (len(p.Groups) == 0 || fullyConnected(p.Groups, v.s.Cluster.Servers())) {
 		v.fail(join(path, "groups"), "does not separate any servers; write for instance [[1], [2, 3]]")
 	}
 }
 
-// isObserver reports whether a target is or includes an observer.
+func mayStop(f run.FaultSpec) bool {
+	return f.Kind.Has(fault.Stops) || f.Fail || f.Kind == fault.Chaotic
+}
+
+// isObserver reports whether a target is or includes a server without a vote.
 func (v *validator) isObserver(t fault.Target) bool {
 	n := v.s.Cluster.Voters
-	return t.Who == fault.Observer || slices.ContainsFunc(t.Named(), func(id protocols.NodeID) bool { return int(id) > n && int(id) <= n+v.s.Cluster.Observers })
+	neverVotes := func(id protocols.NodeID) bool {
+		return int(id) > n && int(id) <= v.s.Cluster.Servers() && !v.s.ChangesMembers()
+	}
+	return t.Who == fault.Observer || t.Who == fault.Spare || slices.ContainsFunc(t.Named(), neverVotes)
 }
 
 // fullyConnected reports whether each pair of n servers shares a group.

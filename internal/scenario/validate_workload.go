@@ -100,7 +100,7 @@ func (v *validator) checkDistance(name string, side run.Side) {
 	case "followers":
 		trips = trips[:s.Cluster.Voters]
 	case "observers":
-		trips = trips[s.Cluster.Voters:]
+		trips = trips[s.Cluster.Voters:][:s.Cluster.Observers]
 	}
 	if len(trips) > 0 && slices.Min(trips) < slices.Max(trips) {
 		v.r.warn(v.originOf(placeKey), fmt.Sprintf("some %s pass a nearer server, because attach = %q uses the servers of all regions; "+

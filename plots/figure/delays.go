@@ -14,7 +14,7 @@ func Delays(c *results.Cell) (all []string) {
 	if c.Mode != "sim" && !c.Switch {
 		return nil
 	}
-	servers := s.Cluster.Voters + s.Cluster.Observers
+	servers := s.Cluster.Voters + s.Cluster.Observers + s.Cluster.Spare
 	if len(s.Links) == 0 {
 		servers = min(servers, 2)
 	}

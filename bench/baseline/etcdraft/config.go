@@ -19,7 +19,8 @@ type Timeout struct{ Min, Max protocols.Time }
 type Config struct {
 	ID              protocols.NodeID
 	Voters          []protocols.NodeID // servers that vote
-	Learners        []protocols.NodeID // servers that do not vote; ID must be a voter or a learner
+	Learners        []protocols.NodeID // servers that do not vote
+	Spares          []protocols.NodeID // servers that are no members at first; ID must be in one of the three lists
 	ElectionTimeout Timeout
 	Heartbeat       protocols.Time // interval between a leader's heartbeats
 	PreVote         bool
@@ -34,7 +35,7 @@ func (c Config) Validate() error {
 	addProblem := func(format string, args ...any) {
 		problems = append(problems, fmt.Errorf("etcdraft: "+format, args...))
 	}
-	members := slices.Concat(c.Voters, c.Learners)
+	members := slices.Concat(c.Voters, c.Learners, c.Spares)
 	if !slices.Contains(members, c.ID) {
 		addProblem("server %d is not among the voters %v and the learners %v", c.ID, c.Voters, c.Learners)
 	}
@@ -86,6 +87,7 @@ func (c Config) libraryConfig(storage raft.Storage) *raft.Config {
 		PreVote:                   c.PreVote,
 		CheckQuorum:               c.CheckQuorum,
 		DisableProposalForwarding: !c.Forward,
+		StepDownOnRemoval:         true,
 		Logger:                    discardLogger{},
 	}
 }

@@ -141,7 +141,7 @@ func decode(b []byte, c *protocols.Command) {
 
 // payloadSize returns the Size field of the command in e, or 0 for a no-op.
 func payloadSize(e *pb.Entry) uint32 {
-	if b := e.GetData(); len(b) > 0 {
+	if b := commandOf(e); len(b) > 0 {
 		return binary.LittleEndian.Uint32(b[12:])
 	}
 	return 0
@@ -153,7 +153,7 @@ func payloadSize(e *pb.Entry) uint32 {
 func fromLibrary(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
 	for _, e := range es {
 		t := protocols.Entry{ID: protocols.EntryID{Epoch: e.GetTerm(), Index: e.GetIndex()}}
-		decode(e.GetData(), &t.Command)
+		decode(commandOf(e), &t.Command)
 		buf = append(buf, t)
 	}
 	return buf
@@ -165,7 +165,11 @@ func toLibrary(es []protocols.Entry) []*pb.Entry {
 	ts := make([]*pb.Entry, len(es))
 	for i := range es {
 		ts[i] = &pb.Entry{Term: new(es[i].ID.Epoch), Index: new(es[i].ID.Index)}
-		if es[i].Command != (protocols.Command{}) {
+		if es[i].Command.Op == protocols.OpReconfigure {
+			kind, data, err := pb.MarshalConfChange(confChange(&es[i].Command))
+			must(err)
+			ts[i].Type, ts[i].Data = &kind, data
+		} else if es[i].Command != (protocols.Command{}) {
 			ts[i].Data = arena.encode(&es[i].Command)
 		}
 	}

@@ -25,7 +25,7 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 			switch m.GetTo() {
 			case raft.LocalAppendThread:
 			case raft.LocalApplyThread:
-				r.apply(m, out)
+				r.apply(now, m, out)
 				again = true
 			default:
 				r.send(pendingMessage{r.seq, m, data}, out)
@@ -116,12 +116,13 @@ func (r *Replica) handleAppend(now Time, rd *raft.Ready, w pendingMessage, out *
 			}
 		}
 	}
+	r.recordCommit(es)
 	r.seq++
 	if r.fsyncStart == 0 {
 		r.fsyncStart = now
 	}
 	w.seq = r.seq
-	out.Writes = append(out.Writes, protocols.Write{Seq: r.seq, Registers: protocols.Registers{r.term, r.vote}, After: after, Entries: es})
+	out.Writes = append(out.Writes, protocols.Write{Seq: r.seq, Registers: protocols.Registers{r.term, r.vote, r.storedCommit}, After: after, Entries: es})
 	r.pending = append(r.pending, w)
 	return false
 }
@@ -170,9 +171,14 @@ func (r *Replica) sendNow(m *pb.Message, answersData bool, out *Output) {
 }
 
 // apply delivers the committed entries of a MsgStorageApply.
-func (r *Replica) apply(m *pb.Message, out *Output) {
+func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 	last := m.Entries[len(m.Entries)-1].GetIndex()
 	out.Committed = append(out.Committed, r.log.Slice(int(r.delivered), int(last))...)
+	for _, e := range r.log.Slice(int(r.delivered), int(last)) {
+		if c, ok := e.Command.Change(); ok {
+			r.applyChange(now, c.To, out)
+		}
+	}
 	r.delivered = last
 	for _, m := range m.Responses {
 		_ = r.lib.Step(m)

@@ -43,6 +43,9 @@ type Replica struct {
 	heartbeatAt Time // time of a leader's next heartbeat
 	isVoter     bool
 
+	applied      protocols.Configuration // 0 until a change is applied
+	storedCommit uint64                  // the third register; 0 until the log has a change
+
 	seq, durable uint64
 	fsyncStart   Time // approximate start time of the fsync in progress; 0 if there is none
 	pending      []pendingMessage
@@ -68,7 +71,7 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 		panic(fmt.Sprintf("etcdraft: a log that begins at %v; this server never compacts", recovered.Base))
 	}
 	r := &Replica{cfg: c, rng: rng, store: raft.NewMemoryStorage(), log: protocols.NewLog(recovered),
-		term: recovered.Registers[0], vote: recovered.Registers[1]}
+		term: recovered.Registers[0], vote: recovered.Registers[1], commit: recovered.Registers[2], storedCommit: recovered.Registers[2]}
 	r.isVoter = slices.Contains(c.Voters, c.ID)
 	members := &pb.ConfState{}
 	for _, v := range c.Voters {
@@ -79,7 +82,7 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	}
 	must(r.store.ApplySnapshot(&pb.Snapshot{Metadata: &pb.SnapshotMetadata{ConfState: members}}))
 	if r.term > 0 {
-		must(r.store.SetHardState(&pb.HardState{Term: new(r.term), Vote: new(r.vote), Commit: new(uint64(0))}))
+		must(r.store.SetHardState(&pb.HardState{Term: new(r.term), Vote: new(r.vote), Commit: new(r.commit)}))
 	}
 	must(r.store.Append(toLibrary(recovered.Entries)))
 	lib, err := raft.NewRawNode(c.libraryConfig(r.store))

@@ -26,7 +26,8 @@ func main() {
 			last++
 			worlds[last] = w
 			protocol := s.System
-			return json.Marshal(map[string]any{"world": last, "protocol": protocol, "voters": s.Settings.Cluster.Voters, "observers": s.Settings.Cluster.Observers})
+			return json.Marshal(map[string]any{"world": last, "protocol": protocol, "voters": s.Settings.Cluster.Voters,
+				"observers": s.Settings.Cluster.Observers + s.Settings.Cluster.Spare})
 		}),
 		"run": jsFunc(func(args []js.Value) ([]byte, error) {
 			w := worlds[args[0].Int()]

@@ -35,7 +35,7 @@ func ParseRequest(b []byte) (r bench.Request, err error) {
 		return bench.Request{}, fmt.Errorf("wire: a request %w", err)
 	case r.ID.Session == 0 || r.ID.Session > MaxSession || r.ID.Seq == 0 || r.Key > MaxKey:
 		return bench.Request{}, fmt.Errorf("wire: request %d of session %d for key %d; sessions and requests count from 1, and sessions and keys end at %d", r.ID.Seq, r.ID.Session, r.Key, MaxKey)
-	case r.Op != kv.Put && r.Op != kv.Get || r.Mode > protocols.ReadSync:
+	case r.Op != kv.Put && r.Op != kv.Get && r.Op != protocols.OpReconfigure || r.Mode > protocols.ReadSync:
 		return bench.Request{}, fmt.Errorf("wire: a request with operation %d in read mode %d", r.Op, r.Mode)
 	}
 	return r, nil

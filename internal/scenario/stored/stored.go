@@ -8,8 +8,8 @@ type Settings struct {
 	Timeouts, Observe string
 	Columns           []string
 	Cluster           struct {
-		Voters, Observers int
-		Regions           []string
+		Voters, Observers, Spare int
+		Regions                  []string
 	}
 	Network struct{ Delay string }
 	Links   []struct {

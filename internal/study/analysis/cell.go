@@ -111,6 +111,9 @@ func Rank(row *results.Trial, column *results.Column) float64 {
 	if row.Declared == 1 && !results.SeenFromOutside(column.Name) {
 		return x
 	}
+	if row.Members > 0 && !column.Lasting && (row.LeaderStayed == 1 || row.Terms >= 0) {
+		return x // only a change of the members is unfinished
+	}
 	if column.Lasting || math.IsNaN(float64(row.ElectMS)) && (column.Unit == "ms" || !column.Observed) {
 		return math.Inf(1)
 	}

@@ -73,7 +73,7 @@ func sizeOf(cell *run.Cell) float64 {
 	const idleRate = 20 // heartbeats cost about as much as this many operations per second
 	s := &cell.Settings
 	length := time.Duration(s.Warmup+s.Observe) + time.Second
-	return float64(max(1, s.Cluster.Voters+s.Cluster.Observers)) * length.Seconds() * (idleRate + s.Workload.Rate)
+	return float64(max(1, s.Cluster.Servers())) * length.Seconds() * (idleRate + s.Workload.Rate)
 }
 
 // sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial.

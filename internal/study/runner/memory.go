@@ -46,7 +46,7 @@ func trialMemory(cell *run.Cell) float64 {
 	if cell.Mode != run.Sim {
 		return 0
 	}
-	servers := float64(s.Cluster.Voters + s.Cluster.Observers)
+	servers := float64(s.Cluster.Servers())
 	operations := w.Rate * time.Duration(s.Observe).Seconds()
 	writes := operations * (1 - w.Reads)
 	logged := writes

@@ -13,23 +13,23 @@ import (
 var systems = []*System{
 	{
 		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true, Lacks: raftLacks,
-		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: SimulatedFaults},
-		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withProcessFaults(fault.Transfer, fault.Disk, fault.Clock)},
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(SimulatedFaults)},
+		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(withProcessFaults(fault.Transfer, fault.Disk, fault.Clock))},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms", "timer_refusal_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
 		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true, Lacks: zabLacks,
-		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: machineFaults},
-		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withProcessFaults(fault.Disk, fault.Clock)},
+		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: withChanges(machineFaults)},
+		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withChanges(withProcessFaults(fault.Disk, fault.Clock))},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
 		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
 	},
 	{
 		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd, Lacks: etcdLacks,
-		Sim:      &Simulated{Reads: reads{local, leader, readIndex}, Faults: SimulatedFaults},
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex}, Faults: withChanges(SimulatedFaults)},
 		Defaults: etcdFlags,
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes"},
 		Look:     Look{SkyBlue, 1.2, []float64{3, 2}, "triangle down"},
@@ -120,3 +120,13 @@ var (
 )
 
 func withProcessFaults(kinds ...fault.Kind) []fault.Kind { return slices.Concat(kinds, ProcessFaults) }
+
+// withChanges adds the kinds that change the members.
+func withChanges(kinds []fault.Kind) []fault.Kind {
+	return append(slices.Clip(kinds), fault.Add, fault.Remove)
+}
+
+// WithoutChanges returns the other kinds.
+func WithoutChanges(kinds []fault.Kind) []fault.Kind {
+	return slices.DeleteFunc(slices.Clone(kinds), func(k fault.Kind) bool { return k.Has(fault.Changes) })
+}

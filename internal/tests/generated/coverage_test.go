@@ -26,6 +26,9 @@ func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
 	keys, kinds, targets := map[string]bool{}, map[fault.Kind]bool{}, map[fault.Who]bool{}
 	for seed := range uint64(2000) {
 		g := generate(seed)
+		if seed%4 == 3 {
+			g = generateWithChanges(seed)
+		}
 		var fresh []string
 		for _, s := range g.sections {
 			prefix := strings.NewReplacer("[[", "", "]]", "[0].", "[", "", "]", ".").Replace(s.header)
@@ -60,7 +63,7 @@ func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
 			t.Errorf("%s: drawn in an accepted scenario: %v, listed in notDrawn: %v; do one of the two", key, keys[key], excused)
 		}
 	}
-	if len(kinds) != int(fault.AllKinds) || len(targets) != int(fault.Listed)+1 {
+	if len(kinds) != int(fault.AllKinds) || len(targets) != int(fault.Down)+1 {
 		t.Errorf("accepted scenarios have only the kinds %v and the targets %v", kinds, targets)
 	}
 }

@@ -5,9 +5,12 @@
 //   - The columns agree with a second computation from the trace (columnOracle).
 //   - A harmless extra fault does not change the failover times (compareFailovers).
 //   - The relations in relations_test.go hold between runs, and between the rows and what is printed.
+//
+// Scenarios that change their members have a simpler oracle (changeOracle).
 package generated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -33,7 +36,9 @@ var (
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
 
-func TestScenariosMeanWhatTheySay(t *testing.T) {
+func TestScenariosMeanWhatTheySay(t *testing.T) { checkScenarios(t, generate, checkScenario) }
+
+func checkScenarios(t *testing.T, generate func(seed uint64) *generator, checkScenario func(string, *generator, *run.Cell, *atomic.Int64) *finding) {
 	count := int64(*scenarioCount)
 	if count == 0 && testing.Short() {
 		count = 40
@@ -124,6 +129,29 @@ func (f *finding) String() string {
 
 // checkScenario returns the first finding in a scenario, or nil. It counts the comparisons with a harmless fault.
 func checkScenario(dir string, g *generator, cell *run.Cell, compared *atomic.Int64) *finding {
+	if f := cmp.Or(checkRun(dir, g, cell, checkTrial), checkOrder(dir, g, cell)); f != nil {
+		return f
+	}
+	harmless := g.drawHarmless()
+	if harmless == nil {
+		return nil
+	}
+	sections := append(g.withoutClients(), harmless)
+	plain, errPlain := load(dir, cell.Scenario, sections[:len(sections)-1])
+	extra, errExtra := load(dir, cell.Scenario, sections)
+	err := firstError(errPlain, errExtra)
+	if err == nil {
+		compared.Add(1)
+		err = compareFailovers(plain, extra, g.timeout)
+	}
+	if err != nil {
+		return &finding{err: err, cell: cell, sections: sections}
+	}
+	return nil
+}
+
+// checkRun checks both passes of the last trial, and compares them with a run.
+func checkRun(dir string, g *generator, cell *run.Cell, checkTrial func(*run.Cell, int, bool, int) (results.Trial, error)) *finding {
 	last := cell.Trials - 1
 	var replayed, rows []results.Trial
 	for _, probed := range cell.Passes() {
@@ -141,24 +169,6 @@ func checkScenario(dir string, g *generator, cell *run.Cell, compared *atomic.In
 	err = firstError(err, checkPrinted(dir, g, cell, rows))
 	if err != nil {
 		return &finding{err: err, cell: cell, sections: g.sections, trial: last}
-	}
-	if f := checkOrder(dir, g, cell); f != nil {
-		return f
-	}
-	harmless := g.drawHarmless()
-	if harmless == nil {
-		return nil
-	}
-	sections := append(g.withoutClients(), harmless)
-	plain, errPlain := load(dir, cell.Scenario, sections[:len(sections)-1])
-	extra, errExtra := load(dir, cell.Scenario, sections)
-	err = firstError(errPlain, errExtra)
-	if err == nil {
-		compared.Add(1)
-		err = compareFailovers(plain, extra, g.timeout)
-	}
-	if err != nil {
-		return &finding{err: err, cell: cell, sections: sections}
 	}
 	return nil
 }

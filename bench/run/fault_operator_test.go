@@ -1,0 +1,43 @@
+package run_test
+
+import (
+	"fmt"
+	"testing"
+
+	"raftzab/results"
+)
+
+func change(kind, target, keys string) string {
+	return fmt.Sprintf(`{at = "2s", kind = %q, target = %q %s}`, kind, target, keys)
+}
+
+const withSpares = withProbes + "timeouts = 'matched'\nobserve = '4s'\ncluster.spare = 2\n"
+
+func TestClientsAndTargetsFollowTheMembers(t *testing.T) {
+	for _, system := range []string{"raft", "zab", "etcd"} {
+		rows := runFaults(t, system, 10, withSpares+"workload = {clients = 6, rate = 100, reads = 0.5}", change("add", "spare", ", ready = true"), change("add", "spare", ""),
+			change("remove", "node:1", ""), change("remove", "node:2", ""), change("remove", "node:3", ""), `{at = "4s", kind = "power-off", target = [1, 2, 3]}`)
+		for _, r := range rows {
+			if r.Members != 2 || r.ChangesRefused != 0 || !(r.ChangeMS < 2000) || r.Settled != results.Stable || r.Outside != 0 || !(r.TimeMost < 1000) || r.Writes < 150 {
+				t.Errorf("%s: %+v", system, r)
+			}
+		}
+	}
+}
+
+// One of three voters is dead, and the newcomer is not up.
+func TestOnlyZabRefusesAChangeWithoutItsQuorum(t *testing.T) {
+	for system, want := range map[string]string{"raft": "censored 0 3 deadlock", "etcd": "ok 0 4 deadlock", "zab": "ok 1 3 stable"} {
+		r := runFaults(t, system, 1, withSpares+"cluster.absent = [1, 4]", change("add", "spare", ""))[0]
+		if got := fmt.Sprintf("%v %v %v %v", r.Outcome, r.ChangesRefused, r.Members, r.Settled); got != want {
+			t.Errorf("%s: %s, want %s", system, got, want)
+		}
+	}
+}
+
+func TestZabDesignatesTheSuccessorOfARemovedLeader(t *testing.T) {
+	raft, zab := runFaults(t, "raft", 1, "", change("remove", "leader", ""))[0], runFaults(t, "zab", 1, "", change("remove", "leader", ""))[0]
+	if !(raft.ElectMS > 150) || raft.Rounds < 1 || !(zab.ElectMS < 60) || zab.Rounds != 0 || raft.ChangeMS != 20 || zab.ChangeMS != 20 {
+		t.Errorf("raft: %+v\nzab: %+v", raft, zab)
+	}
+}

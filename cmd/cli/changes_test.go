@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestImpossibleChangesAreRefused(t *testing.T) {
+	for _, c := range [][3]string{
+		{"raft", "add node:2", "voter already"}, {"raft", "add follower", "voter already"}, {"zab", "remove spare", "is no member"},
+		{"raft", "remove node:1 remove node:1", "is no member"}, {"zab", "add spare add spare", "added all spare servers"},
+		{"etcd", "remove leader remove leader remove leader", "leave no voter"}, {"raft", "remove majority", "several servers"},
+		{"raft", "remove down", "no server is ever down"}, {"raft", "add node:5", "no server 5"}, {"zookeeper", "add spare", "no way to change its members"},
+	} {
+		keys := "cluster.spare = 1\n"
+		for pair := range slices.Chunk(strings.Fields(c[1]), 2) {
+			keys += fmt.Sprintf("[[fault]]\nat = '2s'\nkind = %q\ntarget = %q\n", pair[0], pair[1])
+		}
+		if code, printed, _ := runKeys(t, c[0], keys); code != 2 || !strings.Contains(printed, c[2]) || !strings.Contains(printed, "x.toml:") {
+			t.Errorf("%v: exit code %d: %s", c, code, printed)
+		}
+	}
+}
