@@ -48,6 +48,11 @@ func (c Configuration) Voters() int { return bits.OnesCount32(uint32(c)) }
 // ChangedVoters returns the number of servers that vote in only one of two configurations.
 func (c Configuration) ChangedVoters(to Configuration) int { return (c ^ to).Voters() }
 
+// FirstDifference returns a server that has another role in the configuration to, or None.
+func (c Configuration) FirstDifference(to Configuration) NodeID {
+	return NodeID(bits.TrailingZeros64(uint64(c^to)) % 32)
+}
+
 // IsValid reports whether c has a voter, and no server with two roles.
 func (c Configuration) IsValid() bool { return c.Voters() > 0 && !c.IsMember(None) && (c&(c>>32)) == 0 }
 

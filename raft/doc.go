@@ -186,7 +186,8 @@
 //   - A newcomer catches up as a learner, so its addition takes two entries. There is no limit of ten rounds.
 //   - A newcomer knows the first members from its Config. In the dissertation it has no configuration.
 //   - A leader sends to a removed server until that server knows of the commit, for at most one election timeout.
-//     The server forgets the commit in a restart, and then campaigns. Only PreVote or CheckQuorum makes this harmless.
+//     The next leader does not continue this. A removed server campaigns if it has missed the commit, or has forgotten
+//     it in a restart. Only PreVote or CheckQuorum makes this harmless.
 //   - A response from a server that is no member does not raise the term.
 //   - A candidate that has missed changes waits for the next leader (see holdBackIfOutdated).
 //

@@ -90,6 +90,7 @@ func (r *Replica) campaign(now protocols.Time, transfer bool, out *Output) {
 func (r *Replica) handleRequestVote(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
 	granted := r.mayVote(from, m)
 	if !granted {
+		r.holdBackIfOutdated(now, from, m.LastLog)
 		out.Emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: m.Term})
 	} else if r.votedFor == protocols.None {
 		r.votedFor, r.unsaved = from, true

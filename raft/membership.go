@@ -166,11 +166,11 @@ func (r *Replica) mayCampaign() bool {
 	return r.canVote || r.isChanging() && r.configurationAt(r.changes[len(r.changes)-1].index-1).IsVoter(r.cfg.ID)
 }
 
-// holdBackIfOutdated handles AppendEntries of an earlier term. If the sender has a newer log and is no voter here, this server
-// has missed changes, and its requests for votes may reach no current voter. Its term could then outrun that of each new
-// leader forever. So it waits until the next leader has overtaken it. The dissertation does not have this rule.
-func (r *Replica) holdBackIfOutdated(now protocols.Time, leader protocols.NodeID, m *Message) {
-	if r.role == protocols.Candidate && !r.members.IsVoter(leader) && r.log.Last().Less(m.PrevLog) {
+// holdBackIfOutdated runs when this server rejects a leader or candidate whose log has the given entry. If that log is newer
+// and its server is no voter here, this server has missed changes. Its requests for votes may reach no current voter, and its
+// term could outrun theirs forever. So it waits until they have overtaken it. The dissertation does not have this rule.
+func (r *Replica) holdBackIfOutdated(now protocols.Time, sender protocols.NodeID, has protocols.EntryID) {
+	if r.role == protocols.Candidate && !r.members.IsVoter(sender) && r.log.Last().Less(has) {
 		r.electionAt = now + 3*r.cfg.ElectionTimeout.Max
 	}
 }

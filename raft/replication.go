@@ -178,7 +178,7 @@ func (r *Replica) sendCommitNotices(out *Output) {
 // handleAppendEntries appends the leader's entries to the log, or rejects them (§5.3, figure 2).
 func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
 	if m.Term < r.currentTerm {
-		r.holdBackIfOutdated(now, from, m)
+		r.holdBackIfOutdated(now, from, m.PrevLog)
 		r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: false, Round: m.Round, Data: m.Data}, out)
 		return
 	}

@@ -184,6 +184,7 @@
 //     further change, and resigns if it loses that majority. Only then do learners with a new role reconnect.
 //   - A vote with another version of the configuration does not count. A server that is no member gets the current vote
 //     as its answer, and not the result of the last election.
+//   - An observer counts for no quorum until its promotion is activated. So the other new voters must remain a majority.
 //   - The active majority is enough to join an elected leader.
 //   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.
 //

@@ -210,6 +210,8 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	}
 	if wantsAnswer && n.round < r.logicalClock {
 		r.sendVote(from, out)
+	} else if wantsAnswer && !r.isVoter(from) && r.proposedVote.isBetterThan(n.vote) {
+		r.answerOutsider(from, m, out) // a newcomer may not count the servers that pass this vote on
 	}
 	if r.finalizeAt != 0 {
 		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.

@@ -237,7 +237,7 @@ func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Out
 	}
 }
 
-// answerOutsider answers a LOOKING server whose vote does not count here. That server may count in a pending configuration
+// answerOutsider answers a LOOKING server that is no voter here. That server may count in a pending configuration
 // that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
 func (r *Replica) answerOutsider(from NodeID, m *Message, out *Output) {
 	if m.State != protocols.Candidate || m.IsAnswer {

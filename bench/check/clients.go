@@ -121,6 +121,7 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 				r.ID.Session, r.ID.Seq, c.delivery(q.position).node, c.order.ids.at(q.position))
 		}
 	case r.Outcome != bench.OK:
+	case q.command.Op == protocols.OpReconfigure && c.protocol == Other: // its state machines may not see changes
 	case q.command.Op == kv.Get:
 		c.checkReadReply(now, q, r)
 	default:

@@ -41,6 +41,8 @@ const (
 	Reset    = PlanKinds + iota // closes the connections between the nodes in From and the nodes in To
 	Add                         // makes Nodes[0] a voter or an observer; the system gets a request, which it can refuse
 	Remove                      // removes Nodes[0] from the members, in the same way
+	Stop                        // the process gets SIGTERM; a simulated system gets what its real process then does
+	Rolling                     // a Stop and a Restart of each member in turn
 	AllKinds                    // number of all kinds
 )
 
@@ -87,6 +89,8 @@ var kinds = [AllKinds]struct {
 	Reset:     {"reset", OnLinks | Instant | Deposes},
 	Add:       {"add", Planned | Instant | Changes},
 	Remove:    {"remove", Planned | Instant | Changes},
+	Stop:      {"stop", Planned | Stops},
+	Rolling:   {"rolling-restart", Planned | Repeats},
 }
 
 // Has reports whether the kind has any of the given traits.

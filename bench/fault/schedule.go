@@ -163,7 +163,7 @@ func (s *Schedule) others(of []protocols.NodeID) (ids []protocols.NodeID) {
 // Undo returns the fault that reverts f. It returns false if f cannot be reverted.
 func (f Fault) Undo() (Fault, bool) {
 	switch f.Kind {
-	case Crash, PowerOff:
+	case Crash, PowerOff, Stop:
 		return Fault{Kind: Restart, Nodes: f.Nodes, Empty: f.Empty}, true
 	case Pause:
 		return Fault{Kind: Resume, Nodes: f.Nodes}, true

@@ -52,6 +52,8 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 	switch {
 	case f.Kind == fault.Crash && up:
 		return l.kill()
+	case f.Kind == fault.Stop && up:
+		return l.terminate()
 	case f.Kind == fault.PowerOff && up:
 		if err := e.cfg.Network.PowerOff(n.id); err != nil {
 			return err
@@ -59,6 +61,9 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 		n.poweredOff = true
 		return l.kill()
 	case f.Kind == fault.Restart && (!up || l.isReaped()):
+		if err := l.kill(); err != nil { // it may not have finished its shutdown
+			return err
+		}
 		<-l.done // blocks only if the process was just killed and is not reaped yet
 		if n.poweredOff {
 			if err := e.cfg.Network.PowerOn(n.id); err != nil {

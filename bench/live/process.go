@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"syscall"
 
 	"raftzab/bench/live/wire"
 	"raftzab/internal/system/effective"
@@ -41,15 +42,16 @@ type process struct {
 	// The function release closes the command pipe of a supervisor, which then exits. It is nil for other nodes.
 	release func() error
 
-	ready      bool // the process has reported that it is ready
-	dead       bool // the process has been killed, has exited or was never started
-	paused     bool
-	mayExit    bool // a disk failure was injected, so an exit is expected
-	hasStatus  bool // the process has reported a status
-	status     protocols.Status
-	config     *effective.Config // answer to Describe, or nil if there is none yet
-	exitReason string            // reason that the process gave for exiting
-	done       chan struct{}     // closed when the process has been reaped
+	ready       bool // the process has reported that it is ready
+	dead        bool // the process has been killed, has exited or was never started
+	terminating bool // the process has got SIGTERM, and counts as dead
+	paused      bool
+	mayExit     bool // a disk failure was injected, so an exit is expected
+	hasStatus   bool // the process has reported a status
+	status      protocols.Status
+	config      *effective.Config // answer to Describe, or nil if there is none yet
+	exitReason  string            // reason that the process gave for exiting
+	done        chan struct{}     // closed when the process has been reaped
 }
 
 // newAbsentProcess returns a placeholder for a node that has not been started. The placeholder acts like a
@@ -220,7 +222,7 @@ func (x *event) parse(t wire.Type, body []byte) error {
 // kill sends SIGKILL to the process. The kernel closes its connections. A supervisor is not killed, but loses
 // its descendants. It exits by itself when it has reaped them.
 func (l *process) kill() error {
-	wasDead := l.dead
+	wasDead := l.dead && !l.terminating
 	l.dead = true
 	if wasDead || l.isReaped() {
 		return nil
@@ -258,4 +260,15 @@ func (n *node) logTail() string {
 		}
 	}
 	return strings.Join(lines[from:min(len(lines), from+tailLines)], "\n")
+}
+
+// terminate sends SIGTERM. Like systemd, it also continues a paused process.
+func (l *process) terminate() error {
+	l.dead, l.terminating = true, true
+	if l.paused {
+		if err := resume(l.cmd.Process); err != nil {
+			return err
+		}
+	}
+	return l.cmd.Process.Signal(syscall.SIGTERM)
 }

@@ -142,7 +142,7 @@ func (w *liveWorker) prepareServers(trial int) error {
 		}
 		known = false
 	}
-	if !known && !w.cell.unmeasured {
+	if !known && !w.cell.unmeasured && !w.cell.Settings.ChangesMembers() { // such trials have new servers anyway
 		if _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
 			return err
 		}
@@ -177,6 +177,11 @@ func whyNetworkMissing(loopback bool) string {
 func (w *liveWorker) waitReady() error {
 	if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
 		return err
+	}
+	if w.cell.System == "etcd-server" && w.cell.Settings.ChangesMembers() {
+		if err := w.between(etcdHealthInterval, func(Time) {}); err != nil {
+			return err
+		}
 	}
 	return w.inject(w.cell.Settings.clockFaults())
 }
@@ -304,7 +309,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	}
 	after, _ := live.ReadPressure()
 	late := w.network.Lateness()
-	if _, err := w.readBack("after the trial"); err != nil {
+	if err := w.verifyAfterTrial(); err != nil {
 		return row, err
 	}
 	if err := w.inject(h.scheduler.state.Repairs()); err != nil {

@@ -10,7 +10,9 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"os/signal"
 	"slices"
+	"syscall"
 
 	"raftzab/bench/live"
 	"raftzab/bench/live/host"
@@ -148,6 +150,7 @@ func Serve(text string) error {
 	if system.serve == nil {
 		return fmt.Errorf("%s has no nodes of this program", p.System)
 	}
+	signal.Reset(syscall.SIGTERM) // a node has nothing to do before it exits
 	return system.serve(&p)
 }
 

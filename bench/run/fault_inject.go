@@ -59,8 +59,13 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 	if f.Kind == fault.Pause {
 		h.cause.rememberStatuses(f.Nodes)
 	}
-	if !f.Kind.Has(fault.Changes) { // the operator sends a request instead
-		h.err = cmp.Or(h.sys.Inject(f), h.err)
+	h.stopper.beforeFault(&f)
+	switch {
+	case f.Kind.Has(fault.Changes): // the operator sends a request instead
+	case f.Kind == fault.Stop && h.cell.Mode == Sim:
+		h.stopper.stop(now, f.Nodes)
+	default:
+		h.apply(f)
 	}
 	h.recordFault(now, f)
 	if h.safety != nil {
@@ -71,6 +76,8 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 		h.failover.onStepDown(now)
 	}
 }
+
+func (h *trialHandler) apply(f fault.Fault) { h.err = cmp.Or(h.sys.Inject(f), h.err) }
 
 func (h *trialHandler) recordFault(now Time, f fault.Fault) {
 	if h.record != nil {
@@ -91,7 +98,7 @@ func keepsMajority(f fault.Fault, leader NodeID, members *protocols.Members) boo
 // servers on the leader's side.
 func separatedServers(f fault.Fault, leader NodeID) []NodeID {
 	switch f.Kind {
-	case fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate:
+	case fault.Crash, fault.PowerOff, fault.Stop, fault.Pause, fault.Isolate:
 		return f.Nodes
 	case fault.Disk:
 		if f.Fail {

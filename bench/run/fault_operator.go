@@ -14,8 +14,10 @@ import (
 // the change is committed or finally refused. Only then do targets, clients and meters use the new members.
 type operator struct {
 	baseMeter
-	steps []protocols.Change // what is left of the current fault
-	last  protocols.RequestID
+	steps    []protocols.Change // what is left of the current fault
+	server   NodeID             // its target
+	mustHave protocols.EntryID  // see mayAsk
+	last     protocols.RequestID
 
 	// The last request is open while the same leader is in office.
 	asked   NodeID
@@ -41,6 +43,7 @@ func (o *operator) reset(h *trialHandler) bool {
 func (o *operator) begin(now Time, f *FaultSpec, id NodeID) bool {
 	h := o.trial
 	from := h.members().Configuration()
+	o.server, o.mustHave = id, protocols.EntryID{}
 	switch {
 	case f.Kind == fault.Remove:
 		o.steps = []protocols.Change{{To: from.Without(id)}}
@@ -64,14 +67,27 @@ func (o *operator) wake(now Time) Time {
 		return 0
 	}
 	h := o.trial
-	if leader := fault.Leading(h.cell.Settings.serverCount(), h.sys); leader != protocols.None && now >= o.retryAt { // the newcomer may lead
-		if status, _ := h.sys.Status(leader); o.asked == protocols.None || status.Epoch > o.epoch {
-			o.last.Seq++
-			o.steps[0].ID, o.asked, o.epoch = o.last, leader, status.Epoch
-			h.submit(now, leader, bench.Request{Command: o.steps[0].Command()})
-		}
+	leader := fault.Leading(h.cell.Settings.serverCount(), h.sys) // the newcomer may lead
+	if now < o.retryAt || !h.members().IsVoter(leader) && !o.steps[0].To.IsVoter(leader) {
+		return now + retryInterval
+	}
+	if status, _ := h.sys.Status(leader); (o.asked == protocols.None || status.Epoch > o.epoch) && o.mayAsk(&status) {
+		o.last.Seq++
+		o.steps[0].ID, o.asked, o.epoch = o.last, leader, status.Epoch
+		h.submit(now, leader, bench.Request{Command: o.steps[0].Command()})
 	}
 	return now + retryInterval
+}
+
+// mayAsk waits for the newcomer of a change with WhenReady, for the two products whose leaders cannot do that. The newcomer
+// must serve, and have what the leader had committed at first.
+func (o *operator) mayAsk(leader *protocols.Status) bool {
+	if system := o.trial.cell.System; !o.steps[0].WhenReady || system != "hashicorp" && system != "zookeeper" {
+		return true
+	}
+	o.mustHave = cmp.Or(o.mustHave, leader.Committed)
+	status, up := o.trial.sys.Status(o.server)
+	return up && status.Active && !status.Committed.Less(o.mustHave)
 }
 
 func (o *operator) onReply(now Time, r *bench.Reply) {

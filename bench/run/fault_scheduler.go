@@ -201,13 +201,15 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, b
 	}
 }
 
-// beginRepeating starts the sources of a stall, a flap or a chaos. It reports false for other faults.
+// beginRepeating starts the sources of a stall, a flap, a chaos or a rolling restart. It reports false for other faults.
 func (fs *faultScheduler) beginRepeating(p *pendingPlan, now Time) bool {
 	switch c := fs.cell; c.Settings.Faults[p.owner].Kind {
 	case fault.Chaotic:
 		fs.repeating = append(fs.repeating, repeatingSource{c.newChaosSource(p.owner, fs.trial, now, &fs.state), p.owner})
 	case fault.Flapping:
 		fs.repeating = append(fs.repeating, repeatingSource{c.newFlapSource(p.owner, fs.trial, now, p.Fault), p.owner})
+	case fault.Rolling:
+		fs.repeating = append(fs.repeating, repeatingSource{fs.newRollingSource(p.owner, now), p.owner})
 	case fault.Stalling:
 		for _, source := range c.newStallSources(p.owner, fs.trial, now, p.Target) {
 			fs.repeating = append(fs.repeating, repeatingSource{source, p.owner})

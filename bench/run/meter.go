@@ -44,6 +44,7 @@ type meters struct {
 	timers       timerMeter
 	timeline     timeline
 	operator     operator
+	stopper      stopper
 
 	inUse []meter
 
@@ -56,7 +57,8 @@ type meters struct {
 // resetMeters chooses the meters of a trial. At one instant, they send their requests in this order.
 func (m *meters) resetMeters(h *trialHandler) {
 	m.inUse = m.inUse[:0]
-	for _, x := range [...]meter{&m.availability, m.load, &m.requests, &m.splitBrain, &m.recovery, &m.join, &m.snapshots, &m.timers, &m.timeline, &m.operator} {
+	for _, x := range [...]meter{&m.availability, m.load, &m.requests, &m.splitBrain, &m.recovery, &m.join, &m.snapshots, &m.timers,
+		&m.timeline, &m.operator, &m.stopper} {
 		if x.reset(h) {
 			x.attach(h)
 			m.inUse = append(m.inUse, x)

@@ -21,6 +21,9 @@ func init() { register("etcd-server", etcdServerSystem) }
 
 var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "etcd"}
 
+// etcdHealthInterval is how long the members of etcd must have been connected before it accepts a change.
+const etcdHealthInterval = Time(5 * time.Second)
+
 var etcdServerNotes = []string{
 	"its clients reach it through a port of this project's nodes, without gRPC; it may take the requests of a session in any order",
 	"any server takes writes, and forwards them to the leader",

@@ -89,7 +89,7 @@ func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 		cfg.PreVote = *x.PreVote
 	}
 	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
-	cfg.SnapshotEntries = s.Cluster.SnapshotEntries
+	cfg.SnapshotEntries, cfg.Spares = s.Cluster.SnapshotEntries, s.Cluster.Spare
 	if x.Trailing != nil {
 		cfg.Trailing = *x.Trailing
 	}
@@ -113,7 +113,7 @@ func hashicorpWantSettings(s *Settings) map[string]string {
 func serveHashicorp(p *Process) error {
 	x := hashicorpnode.Default()
 	cfg := hashicorpConfig(&p.Scenario, 0)
-	x.Library, x.Trailing = cfg.Settings, cfg.Trailing
+	x.Library, x.Trailing, x.Spares = cfg.Settings, cfg.Trailing, p.Scenario.spareIDs()
 	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
 	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})

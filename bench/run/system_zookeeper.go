@@ -74,6 +74,7 @@ func checkZooKeeper(mode Mode, s *Settings) (unsupported []Unsupported) {
 func zookeeperConfig(s *Settings) zookeeper.Config {
 	cfg := zookeeper.Default()
 	cfg.Voters, cfg.Observers, cfg.Absent = s.Cluster.Voters, s.Cluster.Observers, s.Cluster.Absent
+	cfg.Spares, cfg.Reconfig = s.Cluster.Spare, s.Cluster.Spare > 0 || s.ChangesMembers()
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = time.Duration(s.Zab.Tick), s.Zab.InitLimit, s.Zab.SyncLimit
 	cfg.JVM, cfg.Keys = s.Zab.JVM, max(cfg.Keys, int(s.fenceKey())+1)
 	if s.Workload.Clients > 0 {

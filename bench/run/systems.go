@@ -84,6 +84,10 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 		return true
 	case k == fault.Flapping:
 		return s.Supports(w, fault.Isolate)
+	case k == fault.Rolling:
+		return s.Supports(w, fault.Stop)
+	case k == fault.Stop && w.Mode == Sim:
+		return s.Supports(w, fault.Crash)
 	case k == fault.Stalling:
 		return s.Supports(w, fault.Pause)
 	case w.Mode == Sim:

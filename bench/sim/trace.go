@@ -49,6 +49,9 @@ func (c *Cluster[M]) lossReason(from, to NodeID) string {
 func (c *Cluster[M]) traceEvent(h *host[M], e *protocols.Event) (asked bool) {
 	asked = c.listen&(1<<e.Kind) != 0
 	t := trace.Event{Kind: trace.Replica, Node: h.id, Peer: e.Peer, Type: e.Kind.String(), Epoch: e.Epoch, Position: e.At, Text: c.describeEvent(e), Quiet: !asked}
+	if e.Kind == protocols.Reconfigured {
+		t.Epoch, t.Quiet = 0, false // the text has the members
+	}
 	if e.ID != (protocols.RequestID{}) {
 		t.ID = requestID(e.ID)
 	}

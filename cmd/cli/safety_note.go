@@ -104,7 +104,7 @@ func (c *coverage) lacks() (all []string) {
 	if !c.has(fault.Partition, fault.Isolate, fault.Cut, fault.Flapping, fault.Chaotic) {
 		all = append(all, "no partition")
 	}
-	if !c.has(fault.Crash, fault.PowerOff, fault.Chaotic) {
+	if !c.has(fault.Crash, fault.PowerOff, fault.Stop, fault.Rolling, fault.Chaotic) {
 		all = append(all, "no crash")
 	}
 	if c.leaderChanges < 20 {

@@ -158,6 +158,9 @@ func (x *expansion) checkAssignment(a assignment) bool {
 		return false
 	}
 	f, err := fieldAt(settingsType, st)
+	if a.path == "fault" && strings.HasPrefix(a.value.at.key, "case[") { // a case can have its own faults
+		err = nil
+	}
 	if err != nil {
 		if _, known := lookup(documentType, st[0].name); known && !isSetting(st[0].name) {
 			err = fmt.Errorf("is the same for all cells and cannot be varied; remove it")

@@ -119,9 +119,11 @@ var foreignKeys = []foreignName{
 
 // foreignValues lists values of other tools. The field in names our keys that take the values.
 var foreignValues = []foreignName{
-	{"kind", "kill kill9 sigkill sigterm terminate stop die fail failure shutdown podKill containerKill processKill nodeKill killNode killLeader killer podChaos", "crash", ""},
+	{"kind", "kill kill9 sigkill die fail failure podKill containerKill processKill nodeKill killNode killLeader killer podChaos", "crash", ""},
 	{"kind", "powerFailure powerLoss powerCut halt podFailure nodeFailure machineFailure lazyfs loseUnfsyncedWrites", "power-off", ""},
-	{"kind", "reboot bounce rollingRestart nodeStartStopper", "crash", "with for, the time until the server starts again"},
+	{"kind", "sigterm terminate shutdown", "stop", ""},
+	{"kind", "rollingUpdate rollingUpgrade", "rolling-restart", ""},
+	{"kind", "reboot bounce nodeStartStopper", "crash", "with for, the time until the server starts again"},
 	{"kind", "wipe amnesia diskLoss", "crash", "with for and empty_disk = true"},
 	{"kind", "recover revive", "restart", ""},
 	{"kind", "sigstop freeze suspend hang hammerTime", "pause", ""},

@@ -186,7 +186,7 @@ func (n *node) assign(path []step, v *node, file string) error {
 		}
 		child := t.get(st.name)
 		if i == len(path)-1 {
-			t.set(st.name, v)
+			t.set(st.name, v.clone()) // a later assignment can change a part of a case's faults
 			return nil
 		}
 		if st.indexes == nil {

@@ -400,6 +400,9 @@ func (v *validator) checkServer(path string, id protocols.NodeID) {
 func (v *validator) checkSupported(w run.World, s *run.System) (unsupported []run.Unsupported) {
 	fixedMembers := fmt.Sprint("raftzab has no way to change its members when ", w)
 	for i, p := range v.s.Faults {
+		if p.Handover && !s.Supports(w, fault.Transfer) {
+			v.warnIgnored(element("fault", i)+".handover", "has no effect on "+s.Name+": it cannot transfer its leadership")
+		}
 		path := element("fault", i) + ".kind"
 		if v.d.isValid(path) && v.isSet(path) && !s.Supports(w, p.Kind) {
 			why := fmt.Sprintf("no fault of kind %s when %s", p.Kind, w)

@@ -30,7 +30,7 @@ func (v *validator) checkServerStates(plan []scheduledFault) {
 }
 
 // processKinds lists the kinds of fault that stop or start a server.
-var processKinds = []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Start}
+var processKinds = []fault.Kind{fault.Crash, fault.PowerOff, fault.Stop, fault.Restart, fault.Pause, fault.Resume, fault.Start}
 
 // checkTransition checks that fault x is possible after the previous fault on the same server.
 func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFault) {
@@ -75,7 +75,8 @@ func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFau
 	}
 }
 
-var verbs = map[fault.Kind]string{fault.Crash: "crashes", fault.PowerOff: "switches off", fault.Pause: "pauses", fault.Restart: "restarts", fault.Resume: "resumes"}
+var verbs = map[fault.Kind]string{fault.Crash: "crashes", fault.PowerOff: "switches off", fault.Stop: "stops",
+	fault.Pause: "pauses", fault.Restart: "restarts", fault.Resume: "resumes"}
 
 // describeNotPaused describes the state of a server that is not paused. The text is for the error message
 // about a resume fault.

@@ -36,6 +36,8 @@ var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string
 	fault.Reset:     {optional: []string{"to"}, oneOf: []string{"from", "target"}},
 	fault.Add:       {required: []string{"target"}, optional: []string{"role", "ready"}},
 	fault.Remove:    {required: []string{"target"}},
+	fault.Stop:      {required: []string{"target"}, optional: []string{"for", "ready", "empty_disk"}},
+	fault.Rolling:   {optional: []string{"order", "handover", "down", "up"}},
 }
 
 // A scheduledFault is a fault with the time ranges in which it can start and end.
@@ -131,6 +133,12 @@ func (v *validator) checkKind(path string, p *run.FaultSpec) {
 		v.checkReset(path)
 	case fault.Chaotic:
 		v.checkInterval(join(path, "every"), p.Every, "between two strikes")
+	case fault.Rolling:
+		v.checkInterval(join(path, "down"), p.Down, "for a stop")
+		v.checkInterval(join(path, "up"), p.Up, "between two stops")
+		if v.s.Observe == 0 && v.d.isValid("observe") {
+			v.fail(join(path, "kind"), `a rolling restart needs observe, long enough for all servers; write observe = "30s" above the first [section]`)
+		}
 	case fault.Stalling:
 		v.checkInterval(join(path, "down"), p.Down, "for a pause")
 		v.checkInterval(join(path, "up"), p.Up, "between two pauses")

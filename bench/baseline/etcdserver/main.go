@@ -7,15 +7,19 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"net/url"
+	"os"
+	"os/signal"
 	"strings"
+	"syscall"
 	"time"
 
-	"go.etcd.io/etcd/client/pkg/v3/types"
 	"go.etcd.io/etcd/server/v3/embed"
-	"go.etcd.io/etcd/server/v3/etcdserver/api/membership"
+	"go.etcd.io/etcd/server/v3/storage/datadir"
+	"go.etcd.io/etcd/server/v3/storage/wal"
 
 	"raftzab/bench/live/guest"
 	"raftzab/protocols"
@@ -30,7 +34,8 @@ func main() {
 type process struct {
 	guest.Process
 	Scenario struct {
-		Raft struct {
+		Cluster struct{ Voters int }
+		Raft    struct {
 			ElectionTimeout, Heartbeat string
 			PreVote                    bool
 		}
@@ -43,15 +48,37 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	m := &member{id: p.ID, ids: ids, reporter: v}
+	m := &member{id: p.ID, process: p, ids: ids, reporter: v}
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(m.newLogger())
+	life := &guest.Life{Look: func() { m.report(func() {}) }, Transfer: m.transfer, Describe: m.describe}
+	if !p.isSpare(p.ID) || wal.Exist(datadir.ToWALDir(p.Dir)) {
+		return m.begin, life, m.boot(cfg)
+	}
+	go func() {
+		cfg.InitialCluster, cfg.ClusterState = p.awaitAddition(ids), embed.ClusterStateFlagExisting
+		for m.boot(cfg) != nil { // it may have asked a member that lags, so it starts again, as under systemd
+			time.Sleep(100 * time.Millisecond)
+			cfg.InitialCluster = p.awaitAddition(ids)
+		}
+	}()
+	return m.begin, life, nil
+}
+
+// boot starts etcd. SIGTERM then has the effect that it has on etcd's own command.
+func (m *member) boot(cfg *embed.Config) error {
 	e, err := embed.StartEtcd(cfg)
 	if err != nil {
-		return nil, nil, fmt.Errorf("etcdserver: boot: %w", err)
+		return fmt.Errorf("etcdserver: boot: %w", err)
 	}
 	m.server.Store(e.Server)
 	go m.watchCommits()
-	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: m.transfer, Describe: m.describe}, nil
+	terminated, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	context.AfterFunc(terminated, func() {
+		e.Close()
+		stop()
+		os.Exit(0)
+	})
+	return nil
 }
 
 // clusterToken is the string from which etcd computes the member IDs.
@@ -64,14 +91,10 @@ const clientPort = 2379
 // etcd's member IDs to node IDs. The keys are the hexadecimal strings that etcd logs.
 func (p *process) newConfig() (*embed.Config, map[string]protocols.NodeID, error) {
 	cfg, ids := embed.NewConfig(), map[string]protocols.NodeID{}
-	cfg.Name, cfg.Dir, cfg.InitialClusterToken, cfg.InitialCluster = name(p.ID), p.Dir, clusterToken, ""
-	for id, at := range p.Peers {
-		urls := types.URLs{*httpURL(at)}
-		ids[membership.NewMember(name(id), urls, clusterToken, nil).ID.String()] = id
-		if cfg.InitialCluster != "" {
-			cfg.InitialCluster += ","
-		}
-		cfg.InitialCluster += name(id) + "=" + urls.String()
+	cfg.Name, cfg.Dir, cfg.InitialClusterToken = name(p.ID), p.Dir, clusterToken
+	cfg.InitialCluster = p.initialCluster(protocols.NumberedMembers(p.Scenario.Cluster.Voters, 0).Voters)
+	for id := range p.Peers {
+		ids[p.memberOf(id).ID.String()] = id
 	}
 	own, clients := *httpURL(p.Peers[p.ID]), *httpURL(netip.AddrPortFrom(p.Clients.Addr(), clientPort))
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{own}, []url.URL{own}

@@ -28,8 +28,9 @@ import (
 type member struct {
 	id       protocols.NodeID
 	ids      map[string]protocols.NodeID // node IDs by etcd's hexadecimal member ID
+	process  *process
 	reporter *guest.Voice
-	server   atomic.Pointer[etcdserver.EtcdServer] // nil while the server boots
+	server   atomic.Pointer[etcdserver.EtcdServer] // nil before the server has booted, and after its removal
 
 	// These fields may be used only inside the method report, which holds the lock.
 	role   protocols.Role
@@ -59,8 +60,11 @@ var errLagging = errors.New("the session has seen a newer state")
 
 func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 	s, ctx, key := m.server.Load(), context.Background(), fmt.Appendf(nil, "k%d", r.Key)
-	if uint64(s.KV().Rev()) < r.Seen.Index {
+	if s == nil || uint64(s.KV().Rev()) < r.Seen.Index {
 		return reply, errLagging
+	}
+	if change, ok := r.Change(); ok {
+		return m.reconfigure(s, change.To)
 	}
 	if r.Op == kv.Put {
 		value := make([]byte, max(8, int(r.Size)))
@@ -100,7 +104,7 @@ func (m *member) leader() protocols.NodeID {
 func (m *member) transfer(to protocols.NodeID) {
 	s := m.server.Load()
 	for number, id := range m.ids {
-		if target, err := strconv.ParseUint(number, 16, 64); id == to && err == nil && s.Leader() == s.MemberID() {
+		if target, err := strconv.ParseUint(number, 16, 64); id == to && err == nil && s != nil && s.Leader() == s.MemberID() {
 			go s.MoveLeader(context.Background(), s.Lead(), target) // the error is ignored; events name the next leader
 		}
 	}
@@ -109,16 +113,20 @@ func (m *member) transfer(to protocols.NodeID) {
 // describe returns the server's current list of members and the timeouts of its Raft library.
 func (m *member) describe() (effective.Config, error) {
 	s := m.server.Load()
-	tick := time.Duration(s.Cfg.TickMs) * time.Millisecond
-	c := effective.Config{Settings: map[string]string{"heartbeat-interval": tick.String(),
-		"election-timeout": (time.Duration(s.Cfg.ElectionTicks) * tick).String(), "pre-vote": fmt.Sprint(s.Cfg.PreVote)}}
-	if s.AppliedIndex() < uint64(len(m.ids)) { // a new server's list is incomplete until it has applied one entry per member
-		return c, nil
+	if s == nil || s.AppliedIndex() < uint64(m.process.Scenario.Cluster.Voters) { // the list is incomplete until one entry per member is applied
+		return effective.Config{}, nil
 	}
+	c, tick := m.membersAt(s), time.Duration(s.Cfg.TickMs)*time.Millisecond
+	c.Settings = map[string]string{"heartbeat-interval": tick.String(),
+		"election-timeout": (time.Duration(s.Cfg.ElectionTicks) * tick).String(), "pre-vote": fmt.Sprint(s.Cfg.PreVote)}
+	return c, nil
+}
+
+func (m *member) membersAt(s *etcdserver.EtcdServer) (c effective.Config) {
 	for _, x := range s.Cluster().Members() {
 		c.Add(m.ids[x.ID.String()], !x.IsLearner)
 	}
-	return c, nil
+	return c
 }
 
 // watchCommits emits the event Activated whenever this server, as leader, commits the first entry of its
@@ -128,7 +136,9 @@ func (m *member) watchCommits() {
 		select {
 		case <-s.FirstCommitInTermNotify():
 			m.report(m.activate)
-		case <-s.StopNotify():
+		case <-s.StoppingNotify():
+			m.server.Store(nil)
+			m.report(func() { m.changeRole("follower", m.term) })
 			return
 		}
 	}

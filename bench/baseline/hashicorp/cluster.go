@@ -103,7 +103,7 @@ func Trial(cfg Config, run func(bench.System) error) error {
 }
 
 func newCluster(cfg Config) *Cluster {
-	n := cfg.Voters
+	n := cfg.Network.Nodes
 	c := &Cluster{cfg: cfg, start: time.Now(), net: tcp.New[arrival](cfg.Network), clientStreams: map[clientConn]*connection{}, conns: map[clientConn]uint32{},
 		nodes: make([]*node, n+1), cuts: map[[2]NodeID]bool{}, wakeup: make(chan struct{}, 1)}
 	c.net.Deliver = func(arrive arrival, at Time) { arrive(at) }
@@ -296,7 +296,11 @@ func (c *Cluster) sendReply(conn uint32, r bench.Reply) {
 func (c *Cluster) serve(inc *incarnation, conn uint32, r *bench.Request) {
 	c.mu.Lock()
 	a := inc.newReply(r)
-	switch {
+	switch change, isChange := r.Change(); {
+	case isChange:
+		c.mu.Unlock()
+		go inc.reconfigure(conn, change)
+		return
 	case a.At.Less(r.Seen): // the session has seen a newer state than the node has
 		a.Outcome = bench.Refused
 	case r.Op != kv.Get:

@@ -40,10 +40,11 @@ type Settings struct {
 // A Config describes a cluster, its network and its disks.
 type Config struct {
 	Voters int
+	Spares int // servers that start with an empty disk, numbered after the voters
 	// Absent lists the nodes that Run does not start. Their machines are on, and a restart fault starts them.
 	Absent []NodeID
 	Settings
-	Network network.Config // Network.Nodes must equal Voters
+	Network network.Config // Network.Nodes must equal Voters plus Spares
 	Fsync   random.Distribution
 	Seed    uint64
 	Trial   int
@@ -85,7 +86,7 @@ func (c Config) Validate() error {
 	if c.Voters < 1 {
 		problems = append(problems, fmt.Errorf("hashicorp: %d voters; there must be one", c.Voters))
 	}
-	if c.Network.Nodes != c.Voters {
+	if c.Network.Nodes != c.Voters+c.Spares {
 		problems = append(problems, fmt.Errorf("hashicorp: a network of %d nodes for %d voters", c.Network.Nodes, c.Voters))
 	}
 	if c.SnapshotEntries < 0 || c.Trailing < 0 {

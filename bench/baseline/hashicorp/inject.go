@@ -19,7 +19,7 @@ func (c *Cluster) Supports(k fault.Kind) bool {
 // Inject applies a fault. A partition replaces all earlier link cuts. Inject skips a node to which the fault
 // does not apply. For example, a restart skips a running node.
 func (c *Cluster) Inject(f fault.Fault) error {
-	if err := f.CheckNodes(c.cfg.Voters); err != nil {
+	if err := f.CheckNodes(c.cfg.Network.Nodes); err != nil {
 		return fmt.Errorf("hashicorp: %w", err)
 	}
 	waitIdle() // a node must not crash in the middle of a step
@@ -53,7 +53,7 @@ func (c *Cluster) Inject(f fault.Fault) error {
 	defer c.mu.Unlock()
 	switch f.Kind {
 	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal:
-		f.SetCuts(c.cfg.Voters, func(a, b NodeID, cut bool) { c.cuts[[2]NodeID{a, b}] = cut })
+		f.SetCuts(c.cfg.Network.Nodes, func(a, b NodeID, cut bool) { c.cuts[[2]NodeID{a, b}] = cut })
 	case fault.Link:
 		f.EachLink(func(a, b NodeID) {
 			wire := c.net.Link(a, b)

@@ -49,6 +49,9 @@ type incarnation struct {
 // bootstrap creates the disk of a new server. The first log entry lists the members.
 func (n *node) bootstrap() {
 	n.store, n.log, n.snapshots = raft.NewInmemStore(), new(entryLog), nil
+	if int(n.id) > n.c.cfg.Voters {
+		return // a spare waits for a leader
+	}
 	_ = n.store.SetUint64([]byte(KeyTerm), 1) // never fails
 	n.log.put(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(n.c.cfg.initialMembers())})
 }

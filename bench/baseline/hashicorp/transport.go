@@ -48,7 +48,7 @@ type callResult struct {
 }
 
 func newTransport(inc *incarnation) *transport {
-	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Voters+1), pipelines: map[NodeID]*connection{}}
+	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Network.Nodes+1), pipelines: map[NodeID]*connection{}}
 }
 
 // newCall returns a call that has a connection to a peer. The caller must hold Cluster.mu.

@@ -17,6 +17,7 @@ type requestHandler struct {
 	raft        *raft.Raft
 	machine     *stateMachine
 	leader      func() NodeID
+	addressOf   func(NodeID) raft.ServerAddress
 	barrierTerm atomic.Uint64 // last term in which a Barrier has completed
 }
 
@@ -36,6 +37,13 @@ var verifyLeader = (*raft.Raft).VerifyLeader
 
 // begin passes a request to the library. It blocks until the library can accept the request.
 func (h *requestHandler) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.Reply) {
+	if change, ok := r.Change(); ok {
+		return func() bench.Reply {
+			a := bench.Reply{ID: r.ID, Node: h.id}
+			hashicorp.Reconfigure(&a, h.raft, change.To, h.addressOf)
+			return a
+		}
+	}
 	a := &pendingRequest{request: r}
 	switch {
 	case h.machine.lastApplied().Less(r.Seen): // the session has seen a newer state than the server has

@@ -25,6 +25,7 @@ type (
 type Settings struct {
 	ID      NodeID
 	Peers   map[NodeID]netip.AddrPort // Raft addresses of all members, including this server
+	Spares  []NodeID                  // the peers that are no members at first
 	Clients netip.AddrPort            // address on which this server listens for clients
 	Dir     string                    // data directory; created if it does not exist
 	Start   int64                     // start time of the run on CLOCK_MONOTONIC; timestamps count from it
@@ -98,7 +99,7 @@ func (s *Settings) libraryConfig(log hclog.Logger) *raft.Config {
 // initialMembers returns the Raft configuration for the first entry of the log.
 func (s *Settings) initialMembers() raft.Configuration {
 	var m raft.Configuration
-	for _, id := range slices.Sorted(maps.Keys(s.Peers)) {
+	for _, id := range slices.DeleteFunc(slices.Sorted(maps.Keys(s.Peers)), s.isSpare) {
 		m.Servers = append(m.Servers, raft.Server{Suffrage: raft.Voter, ID: hashicorp.ServerID(id), Address: s.address(id)})
 	}
 	return m
@@ -124,3 +125,5 @@ func (c *Config) logger() hclog.Logger {
 	}
 	return hclog.New(&hclog.LoggerOptions{Name: fmt.Sprintf("server %d", c.ID), Level: hclog.Info, Output: c.Log})
 }
+
+func (s *Settings) isSpare(id NodeID) bool { return slices.Contains(s.Spares, id) }

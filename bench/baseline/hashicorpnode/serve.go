@@ -56,8 +56,10 @@ func (n *node) start() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.disk.bootstrap(cfg.initialMembers()); err != nil {
-		return err
+	if !cfg.isSpare(cfg.ID) {
+		if err := n.disk.bootstrap(cfg.initialMembers()); err != nil {
+			return err
+		}
 	}
 	n.reporter.lastVote, err = n.disk.files.readVote()
 	if err != nil {
@@ -79,7 +81,7 @@ func (n *node) start() (err error) {
 	}
 	n.reporter.report(func() { n.reporter.watch.Raft = n.raft })
 	n.raft.RegisterObserver(raft.NewObserver(nil, false, n.reporter.observe))
-	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader}
+	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader, addressOf: cfg.address}
 	n.clients, err = guest.Listen(cfg.Clients, d.begin)
 	return err
 }

@@ -22,6 +22,8 @@ type Config struct {
 	Network    lan.Network
 	Voters     int                // number of voters, with IDs 1 to Voters
 	Observers  int                // number of observers, whose IDs follow the voters' IDs
+	Spares     int                // number of servers that are no members at first, numbered last
+	Reconfig   bool               // whether clients may change the members
 	Absent     []protocols.NodeID // servers that do not start until a restart fault is injected
 	Tick       time.Duration      // tickTime, in whole milliseconds
 	InitLimit  int                // number of ticks that a learner may take to connect and synchronise
@@ -42,7 +44,7 @@ type Program struct {
 	History func(data string) (History, error) // reads the data directory for Compare
 }
 
-func (c Config) members() int { return c.Voters + c.Observers }
+func (c Config) members() int { return c.Voters + c.Observers + c.Spares }
 
 // Default returns three voters with the timeouts of ZooKeeper's own sample
 // configuration, zoo_sample.cfg.
@@ -139,14 +141,22 @@ func (c Config) formatZooCfg(dir string, id protocols.NodeID, all []netip.Addr) 
 	// because a short tick would otherwise expire the clients' sessions.
 	set("minSessionTimeout", 1000)
 	set("maxSessionTimeout", 2*sessionTimeout.Milliseconds())
+	if c.Reconfig {
+		set("reconfigEnabled", true)
+		set("standaloneEnabled", false)
+		set("skipACL", "yes")
+	}
 	for k, address := range all {
+		if k >= c.Voters+c.Observers && k+1 != int(id) {
+			continue // a spare lists the members, and itself as an observer
+		}
 		kind := ""
 		if k >= c.Voters {
 			kind = ":observer"
 		}
 		set(fmt.Sprintf("server.%d", k+1), fmt.Sprintf("%v:%d:%d%s", address, quorumPort, electionPort, kind))
 	}
-	if int(id) > c.Voters {
+	if int(id) > c.Voters && !c.Reconfig {
 		set("peerType", "observer")
 	}
 	return b.String()

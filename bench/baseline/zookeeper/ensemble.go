@@ -9,7 +9,9 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -289,6 +291,8 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		}
 	case inc.killed || inc != inc.server.current:
 		// Ignore late output of a process that was killed.
+	case x.exited && e.cfg.Reconfig && strings.Contains(inc.server.logTail(), "not in the peer list"): // a removed server cannot restart
+		inc.killed = true
 	case x.exited:
 		inc.killed = true
 		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
@@ -320,7 +324,7 @@ func (e *Ensemble) leaderAt(leaderAddr netip.Addr) protocols.NodeID {
 // are refused until the server has accepted the session. Submit ignores r.Seen, because ZooKeeper checks the
 // last seen zxid only when a client connects.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
-	if int(r.Key) >= e.cfg.Keys || r.Op != kv.Put && r.Op != kv.Get {
+	if int(r.Key) >= e.cfg.Keys || r.Op != kv.Put && r.Op != kv.Get && r.Op != protocols.OpReconfigure {
 		panic(fmt.Sprintf("zookeeper: request %v: operation %d on key %d of %d", r.ID, r.Op, r.Key, e.cfg.Keys))
 	}
 	at := sessionKey{r.ID.Session, to}
@@ -332,7 +336,7 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 			e.in.put(inboxEvent{err: err})
 			return
 		}
-		e.sessions[at] = s
+		e.sessions[at], s.serverLines = s, e.serverLines
 	}
 	s.submit(r)
 }
@@ -351,7 +355,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		return fmt.Errorf("zookeeper: %v: not here", f)
 	}
 	switch f.Kind {
-	case fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume:
+	case fault.Crash, fault.Stop, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume:
 	default:
 		if err := e.network.Inject(f); err != nil {
 			return fmt.Errorf("zookeeper: %w", err)
@@ -370,6 +374,9 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 			err = errors.New("it is down")
 		case f.Kind == fault.Crash:
 			err = inc.kill()
+		case f.Kind == fault.Stop:
+			inc.killed = true
+			err = errors.Join(resume(inc.cmd.Process), inc.cmd.Process.Signal(syscall.SIGTERM))
 		case f.Kind == fault.PowerOff:
 			s.poweredOff, s.wasPoweredOff = true, true
 			err = errors.Join(e.network.PowerOff(id), inc.kill()) // power off first, so the peers do not see the sockets close
@@ -380,7 +387,8 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 			inc.paused = false
 			err = resume(inc.cmd.Process)
 		case f.Kind == fault.Restart:
-			<-inc.exited // blocks only if the process was just killed and is not yet reaped
+			_ = inc.kill() // it may not have finished its shutdown
+			<-inc.exited   // blocks only if the process was just killed and is not yet reaped
 			if s.poweredOff {
 				err = e.network.PowerOn(id)
 				if err != nil {
@@ -400,7 +408,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 // Supports implements bench.System.
 func (e *Ensemble) Supports(k fault.Kind) bool {
 	switch k {
-	case fault.Crash, fault.Restart, fault.Pause, fault.Resume:
+	case fault.Crash, fault.Stop, fault.Restart, fault.Pause, fault.Resume:
 		return true
 	}
 	return e.network.Supports(k)

@@ -40,6 +40,8 @@ type session struct {
 	up      atomic.Bool                    // the server has accepted the session
 	sending atomic.Pointer[pendingRequest] // request that the library has not yet fully written
 
+	serverLines func(protocols.Configuration) []string
+
 	// The field generation counts the calls of dropPending. Replies to requests of an older generation are
 	// dropped. Only the goroutine of Run uses this field.
 	generation uint32
@@ -158,6 +160,9 @@ func (a *pendingRequest) execute(before <-chan struct{}) {
 
 func (a *pendingRequest) call() (bench.Reply, error) {
 	client, path := a.session.client, path(a.request.Key)
+	if change, ok := a.request.Change(); ok {
+		return a.session.reconfig(change.To)
+	}
 	if a.request.Op == kv.Put {
 		stat, err := client.Set(path, znodeData(&a.request.Command), -1)
 		if err != nil {

@@ -14,7 +14,7 @@ var systems = []*System{
 	{
 		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true, Lacks: raftLacks,
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(SimulatedFaults)},
-		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(withProcessFaults(fault.Transfer, fault.Disk, fault.Clock))},
+		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer, fault.Disk, fault.Clock))},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms", "timer_refusal_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
@@ -22,7 +22,7 @@ var systems = []*System{
 	{
 		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true, Lacks: zabLacks,
 		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: withChanges(machineFaults)},
-		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withChanges(withProcessFaults(fault.Disk, fault.Clock))},
+		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Disk, fault.Clock))},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
 		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
@@ -39,8 +39,9 @@ var systems = []*System{
 		Product: &Product{Name: "hashicorp", Title: "hashicorp/raft", Library: "github.com/hashicorp/raft"},
 		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Revision: 1, Faults: []fault.Kind{
 			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer, fault.Reset,
+			fault.Add, fault.Remove,
 		}},
-		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer)},
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer))},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true,
 		Columns: []string{"paper_ms"},
@@ -48,7 +49,7 @@ var systems = []*System{
 	},
 	{
 		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd, Lacks: etcdServerLacks,
-		Live:     &Live{Reads: reads{local, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram},
+		Live:     &Live{Reads: reads{local, readIndex}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer)), Runtime: GoProgram},
 		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true,
 		Look: Look{DarkGrey, 1.2, []float64{4, 1.5, 1, 1.5}, "triangle down"},
 	},
@@ -70,7 +71,7 @@ var systems = []*System{
 		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper, Lacks: zookeeperLacks,
 		Sim: &Simulated{Reads: reads{local, sync}, Faults: machineFaults,
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
-		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
+		Live:     &Live{Reads: reads{local, sync}, Faults: withChanges(withProcessFaults(fault.Stop)), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"connect_retries", "votes_unheard"},
 		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},

@@ -79,7 +79,7 @@ func (s *State) Reset(members *protocols.Members, servers, owners int) {
 func (s *State) Apply(e *Event, v fault.View) []fault.Fault {
 	s.out = s.out[:0]
 	switch e.Kind {
-	case fault.Crash, fault.PowerOff:
+	case fault.Crash, fault.PowerOff, fault.Stop:
 		s.stop(e)
 	case fault.Restart:
 		s.restart(e)
@@ -117,7 +117,7 @@ func (s *State) WouldChange(f *fault.Fault) bool {
 		return slices.ContainsFunc(f.Nodes, func(id protocols.NodeID) bool { return (s.latest(c, id) != nil) == inForce })
 	}
 	switch f.Kind {
-	case fault.Crash, fault.PowerOff:
+	case fault.Crash, fault.PowerOff, fault.Stop:
 		return some(stopped, false)
 	case fault.Restart:
 		return some(stopped, true)

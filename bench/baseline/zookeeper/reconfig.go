@@ -1,0 +1,44 @@
+package zookeeper
+
+import (
+	"fmt"
+
+	"github.com/go-zookeeper/zk"
+
+	"raftzab/bench"
+	"raftzab/protocols"
+)
+
+// serverLines returns members in the form of the command reconfig.
+func (e *Ensemble) serverLines(c protocols.Configuration) (lines []string) {
+	for _, s := range e.servers {
+		role := "participant"
+		if c.IsObserver(s.id) {
+			role = "observer"
+		}
+		if c.IsMember(s.id) {
+			lines = append(lines, fmt.Sprintf("server.%d=%s:%d:%d:%s;%[2]s:%[6]d", s.id, s.address, quorumPort, electionPort, role, clientPort))
+		}
+	}
+	return lines
+}
+
+// refusals has the errors with which ZooKeeper refuses a change. The library has no names for two of them.
+var refusals = map[string]protocols.Admission{
+	"unknown error: -13":       protocols.NoQuorum,      // NewConfigNoQuorum
+	"unknown error: -14":       protocols.ChangePending, // ReconfigInProgress
+	zk.ErrBadArguments.Error(): protocols.InvalidChange,
+}
+
+// reconfig sends the whole list of members, so a repetition is harmless. A removed leader often closes the connection
+// before it answers.
+func (s *session) reconfig(to protocols.Configuration) (bench.Reply, error) {
+	stat, err := s.client.Reconfig(s.serverLines(to), -1)
+	if err == nil {
+		return bench.Reply{At: splitZxid(stat.Mzxid)}, nil
+	}
+	if admission, ok := refusals[err.Error()]; ok {
+		return bench.Reply{Outcome: bench.Refused, Value: uint64(admission)}, nil
+	}
+	return bench.Reply{}, err
+}

@@ -1,0 +1,82 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A stopper simulates SIGTERM. Most servers simply exit. A leader of etcd first transfers its leadership to the voter that
+// has been connected longest. It then looks once per heartbeat whether that has worked (EtcdServer.Stop, MoveLeader).
+type stopper struct {
+	baseMeter
+	restarted []NodeID // in the order of their last starts
+
+	leaving, successor NodeID // None unless a transfer delays an exit
+	lookAt, giveUpAt   Time
+}
+
+func (m *stopper) reset(h *trialHandler) bool {
+	*m = stopper{}
+	for i := range h.cell.Settings.Faults {
+		if k := h.cell.Settings.Faults[i].Kind; k == fault.Stop || k == fault.Rolling {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *stopper) stop(now Time, ids []NodeID) {
+	h := m.trial
+	leader, x := h.currentLeader(), &h.cell.Settings.Raft
+	others := slices.DeleteFunc(slices.Clone(h.members().Voters), h.scheduler.state.IsDown)
+	if h.cell.System == "etcd" && slices.Contains(ids, leader) && len(others) > 0 {
+		m.exit()
+		m.successor = slices.MinFunc(others, func(a, b NodeID) int { return slices.Index(m.restarted, a) - slices.Index(m.restarted, b) })
+		m.leaving, m.lookAt, m.giveUpAt = leader, now+x.Heartbeat.Time(), now+Time(5*time.Second)+2*x.ElectionTimeout.Min.Time()
+		h.apply(fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{m.successor}})
+		ids = slices.DeleteFunc(slices.Clone(ids), func(id NodeID) bool { return id == leader })
+	}
+	if len(ids) > 0 {
+		h.apply(fault.Fault{Kind: fault.Crash, Nodes: ids})
+	}
+}
+
+// beforeFault ends a server that is still handing over, if a fault stops or starts it.
+func (m *stopper) beforeFault(f *fault.Fault) {
+	if (f.Kind == fault.Restart || f.Kind.Has(fault.Stops)) && slices.Contains(f.Nodes, m.leaving) {
+		m.exit()
+	}
+	if f.Kind == fault.Restart && m.trial != nil {
+		m.restarted = append(slices.DeleteFunc(m.restarted, func(id NodeID) bool { return slices.Contains(f.Nodes, id) }), f.Nodes...)
+	}
+}
+
+func (m *stopper) wake(now Time) Time {
+	if m.leaving != protocols.None && now >= m.lookAt {
+		m.lookAt += m.trial.cell.Settings.Raft.Heartbeat.Time()
+		if status, _ := m.trial.sys.Status(m.leaving); status.Leader == m.successor || now >= m.giveUpAt {
+			m.exit()
+		}
+	}
+	return m.lookAt
+}
+
+func (m *stopper) exit() {
+	if m.leaving != protocols.None {
+		m.trial.apply(fault.Fault{Kind: fault.Crash, Nodes: []NodeID{m.leaving}})
+		m.leaving, m.lookAt = protocols.None, 0
+	}
+}
+
+// report censors a trial that has ended during a rolling restart, because its sums would be too small.
+func (m *stopper) report(row *results.Trial) {
+	for _, s := range m.trial.scheduler.repeating {
+		if _, rolls := s.faultSource.(*rollingSource); rolls && s.Next() != 0 {
+			row.Outcome, row.DownMS, row.Up, row.LeaderChanges, row.Terms = results.Censored, results.None, results.None, results.None, results.None
+		}
+	}
+}
