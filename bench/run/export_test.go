@@ -28,7 +28,7 @@ func Effective(c *Cell) string {
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		text += fmt.Sprintf("%v %v %v %v %v %+v\n", f.At, f.Phase, f.Measure, f.OneWay, f.Spread, faultPlan(f, s))
-		for _, d := range []any{f.Every, f.Down, f.Up} {
+		for _, d := range []any{f.Every, f.Down, f.Up, f.Role, f.Order, f.Handover} {
 			text += fmt.Sprintln(d)
 		}
 	}

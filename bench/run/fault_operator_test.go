@@ -14,7 +14,7 @@ func change(kind, target, keys string) string {
 const withSpares = withProbes + "timeouts = 'matched'\nobserve = '4s'\ncluster.spare = 2\n"
 
 func TestClientsAndTargetsFollowTheMembers(t *testing.T) {
-	for _, system := range []string{"raft", "zab", "etcd"} {
+	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
 		rows := runFaults(t, system, 10, withSpares+"workload = {clients = 6, rate = 100, reads = 0.5}", change("add", "spare", ", ready = true"), change("add", "spare", ""),
 			change("remove", "node:1", ""), change("remove", "node:2", ""), change("remove", "node:3", ""), `{at = "4s", kind = "power-off", target = [1, 2, 3]}`)
 		for _, r := range rows {

@@ -15,9 +15,12 @@ type stopper struct {
 	baseMeter
 	restarted []NodeID // in the order of their last starts
 
-	leaving, successor NodeID // None unless a transfer delays an exit
+	leaving, successor NodeID // None unless the exit of a leader is delayed
 	lookAt, giveUpAt   Time
 }
+
+// jvmExit is how long a JVM keeps its connections open after SIGTERM, without serving.
+const jvmExit = Time(300 * time.Millisecond)
 
 func (m *stopper) reset(h *trialHandler) bool {
 	*m = stopper{}
@@ -33,13 +36,19 @@ func (m *stopper) stop(now Time, ids []NodeID) {
 	h := m.trial
 	leader, x := h.currentLeader(), &h.cell.Settings.Raft
 	others := slices.DeleteFunc(slices.Clone(h.members().Voters), h.scheduler.state.IsDown)
-	if h.cell.System == "etcd" && slices.Contains(ids, leader) && len(others) > 0 {
+	switch {
+	case !slices.Contains(ids, leader) || len(others) == 0:
+	case h.cell.System == "etcd":
 		m.exit()
 		m.successor = slices.MinFunc(others, func(a, b NodeID) int { return slices.Index(m.restarted, a) - slices.Index(m.restarted, b) })
 		m.leaving, m.lookAt, m.giveUpAt = leader, now+x.Heartbeat.Time(), now+Time(5*time.Second)+2*x.ElectionTimeout.Min.Time()
 		h.apply(fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{m.successor}})
-		ids = slices.DeleteFunc(slices.Clone(ids), func(id NodeID) bool { return id == leader })
+	case h.cell.System == "zookeeper":
+		m.exit()
+		m.leaving, m.lookAt, m.giveUpAt = leader, now+jvmExit, now+jvmExit
+		h.apply(fault.Fault{Kind: fault.Pause, Nodes: []NodeID{leader}})
 	}
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id NodeID) bool { return id == m.leaving })
 	if len(ids) > 0 {
 		h.apply(fault.Fault{Kind: fault.Crash, Nodes: ids})
 	}

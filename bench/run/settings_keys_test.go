@@ -31,6 +31,8 @@ var (
 	datagram           = `network.channel = "datagram"`
 	request            = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
 	partition          = []string{`fault.at = "2s"`, `fault.kind = "partition"`, "fault.groups = [[1], [2, 3, 4, 5]]"}
+	rolling            = []string{`observe = "20s"`, `fault.at = "2s"`, `fault.kind = "rolling-restart"`}
+	addition           = []string{`cluster.spare = 1`, `fault.at = "2s"`, `fault.kind = "add"`, `fault.target = "spare"`}
 	flapSource         = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )
 
@@ -101,6 +103,9 @@ var samples = map[string]sample{
 	"fault.target":                  {`"follower"`, fault},
 	"fault.for":                     {`"2s"`, fault},
 	"fault.every":                   {`"100ms"`, []string{`fault.at = "2s"`, `fault.kind = "chaos"`, `fault.for = "5s"`}},
+	"fault.order":                   {`"leader-first"`, rolling},
+	"fault.handover":                {"true", rolling},
+	"fault.role":                    {`"observer"`, addition},
 	"fault.down":                    {`"400ms"`, flapSource},
 	"fault.up":                      {`"400ms"`, flapSource},
 	"fault.groups":                  {"[[1, 2], [3, 4, 5]]", partition},

@@ -17,11 +17,10 @@ const (
 )
 
 const (
-	changeMembers = `write a [[fault]] with kind = "add" or "remove", and spare in [cluster] for new servers`
-	noDeployment  = "raftzab chooses addresses, folders, logging and access itself; remove it"
-	noCorruption  = `stored data are never damaged; kind = "crash" with empty_disk = true loses a disk, and kind = "disk" with fail = true fails an fsync`
-	noStress      = `use kind = "stall" for a server that pauses repeatedly, or cpu.message or cpu.quota for slow servers`
-	jitterNote    = `with the jitter in a distribution, for instance delay = "uniform(4ms, 6ms)"`
+	noDeployment = "raftzab chooses addresses, folders, logging and access itself; remove it"
+	noCorruption = `stored data are never damaged; kind = "crash" with empty_disk = true loses a disk, and kind = "disk" with fail = true fails an fsync`
+	noStress     = `use kind = "stall" for a server that pauses repeatedly, or cpu.message or cpu.quota for slow servers`
+	jitterNote   = `with the jitter in a distribution, for instance delay = "uniform(4ms, 6ms)"`
 )
 
 // foreignKeys lists keys and sections of other tools. The first matching row counts, so a row for some
@@ -80,7 +79,8 @@ var foreignKeys = []foreignName{
 	{"", "maxInflightMsgs maxInflight maxInflightBytes maxRPCsInFlight", "raft.window", "a number of messages"},
 	{"", "trailingLogs raftTrailingLogs snapshotCatchupEntries", "raft.trailing", ""},
 	{"", "forceSync unsafeNoFsync noSync fsyncLatency diskLatency", "disk.fsync", "the duration of one fsync"},
-	{"", "reconfig reconfigEnabled dynamicConfigFile strictReconfigCheck initialClusterState shutdownOnRemove autopilot leaveOnTerminate retryJoin membership", "", changeMembers},
+	{"", "reconfig reconfigEnabled dynamicConfigFile strictReconfigCheck initialClusterState shutdownOnRemove autopilot leaveOnTerminate retryJoin membership",
+		"cluster.spare", `for new servers; a [[fault]] with kind = "add" or "remove" changes the members`},
 	{"", "weight group priority quorum quorumSize", "", "a quorum is a majority of cluster.voters; election_timeout in [[node]] lets a server win more often"},
 	{"", "autopurge snapRetainCount purgeInterval preAllocSize maxSnapshots maxWals autoCompactionMode autoCompactionRetention quotaBackendBytes backendBatchInterval backendBatchLimit", "", "raftzab manages the storage itself; cluster.snapshot_entries sets how often the log is compacted"},
 	{"", "maxClientCnxns globalOutstandingLimit maxRequestBytes maxTxnOps maxbuffer jute", "", "servers have no settings that limit clients; workload.clients, workload.rate and workload.value_size set the load"},
@@ -143,8 +143,10 @@ var foreignValues = []foreignName{
 	{"kind", "moveLeader transferLeader transferLeadership leaderTransfer leadershipTransfer stepDown handover", "transfer", ""},
 	{"kind", "random monkey nemesis", "chaos", ""},
 	{"kind", "flapping", "flap", ""},
-	{"kind", "join leave member membership reconfig reconfigure grow shrink replace promote demote decommission forceLeave addNode removeNode addServer removeServer " +
-		"addMember removeMember memberAdd memberRemove addVoter addNonvoter demoteVoter addLearner addPeer removePeer", "", changeMembers},
+	{"kind", "member membership reconfig reconfigure replace", "add", `or "remove"; cluster.spare provides new servers`},
+	{"kind", "join grow promote addNode addServer addMember memberAdd addVoter addPeer", "add", "with cluster.spare for new servers"},
+	{"kind", "demote demoteVoter addNonvoter addLearner", "add", `with role = "observer"`},
+	{"kind", "leave shrink decommission forceLeave removeNode removeServer removeMember memberRemove removePeer", "remove", ""},
 	{"kind", "corruption bitflip truncate truncateFile corruptFile fileCorruption mistake attrOverride", "", noCorruption},
 	{"kind", "stress stressChaos cpu cpuStress cpuBurn memory memoryStress oom", "", noStress},
 	{"kind", "resetPeer rst tcpReset tcpKill closeConnection", "reset", ""},

@@ -172,7 +172,7 @@ at = "2s"
 kind = "crash"
 target = "leeder"
 `,
-		`x.toml:13: fault[0].target: "leeder" is not a target; write leader, follower, best, random, minority, majority, observer or for instance node:3; the nearest is leader`},
+		`x.toml:13: fault[0].target: "leeder" is not a target; write leader, follower, best, random, minority, majority, observer, spare, down or for instance node:3; the nearest is leader`},
 	{`a target that a case takes away`, `[[fault]]
 at = "2s"
 kind = "crash"
@@ -195,7 +195,7 @@ at = "2s"
 kind = "poweroff"
 target = "leader"
 `,
-		`x.toml:12: fault[0].kind: unknown kind of fault "poweroff"; write one of crash, power-off, restart, pause, resume, partition, isolate, cut, heal, link, disk, clock, transfer, chaos, start, flap, stall, reset; the nearest is power-off`},
+		`x.toml:12: fault[0].kind: unknown kind of fault "poweroff"; write one of crash, power-off, restart, pause, resume, partition, isolate, cut, heal, link, disk, clock, transfer, chaos, start, flap, stall, reset, add, remove, stop, rolling-restart; the nearest is power-off`},
 	{`a reset that lasts`, `[[fault]]
 at = "2s"
 kind = "reset"

@@ -78,7 +78,7 @@ clients = 10
 read_mode = "readindex"
 attach = "followers"
 ` + observedFor5s,
-		`x.toml:13: workload.attach: reads of mode "readindex" are served only by the leader; write "leader", or remove it`},
+		`x.toml:13: workload.attach: reads of mode "readindex" are served only by the leader; write "leader", or remove it, or set forward = true in [etcd]`},
 	{`observers that there are not`, `[workload]
 clients = 10
 attach = "observers"

@@ -37,7 +37,7 @@ func TestNamesOfOtherToolsGetAdvice(t *testing.T) {
 		"[sweep]\n\"network.latency\" = [\"5ms\"]":                 "write network.delay,",
 		fault + "kind = \"link\"\nlatency = \"5ms\"":               "write fault[0].delay,",
 		fault + "kind = \"crash\"\nduration = \"1s\"":              "write fault[0].for",
-		fault + "kind = \"remove\"":                                `unknown kind of fault "remove"; this is not supported: the members of a cluster are fixed`,
+		fault + "kind = \"decommission\"":                          `write "remove"`,
 		fault + "kind = \"pod-kill\"":                              `unknown kind of fault "pod-kill"; write "crash"`,
 		fault + "kind = \"Power_Off\"":                             "the nearest is power-off",
 		fault + "kind = \"crash\"\ntarget = \"primary\"":           `"primary" is not a target; write "leader"`,

@@ -192,6 +192,7 @@ func (v *view) startLooking(emit func(protocols.Event)) {
 func (v *view) changeState(state string, established uint64, emit func(protocols.Event)) {
 	role, rest, _ := strings.Cut(state, " - ")
 	zab, _, _ := strings.Cut(rest, " - ")
+	before := v.role
 	switch role {
 	case "looking":
 		v.startLooking(emit)
@@ -204,6 +205,9 @@ func (v *view) changeState(state string, established uint64, emit func(protocols
 		v.become(protocols.Observer, emit)
 	default:
 		return
+	}
+	if before != protocols.Candidate && before != v.role {
+		return // after a reconfig, the line still has the phase of the old role
 	}
 	var phase protocols.Phase
 	switch zab {

@@ -19,13 +19,27 @@ import (
 	"raftzab/results"
 )
 
-// generateWithChanges is like generate, but adds spare servers and changes of the members among the faults.
+// generateWithChanges is like generate, but adds spare servers, changes of the members and planned stops.
 func generateWithChanges(seed uint64) *generator {
 	g := generate(seed)
 	if g.hasRegions || strings.Contains(format(g.sections), "behind") { // these keys describe fixed members
 		return generateWithChanges(seed + 1<<32)
 	}
 	g.sections[2].set("spare", 2)
+	if strings.Contains(format(g.sections[:1]), "observe") && g.chance(40) {
+		s := g.add("[[fault]]")
+		s.set("at", g.faultTime())
+		s.set("kind", "rolling-restart")
+		s.set("down", 100*ms)
+		g.maybe(50, s, "order", "leader-first")
+		g.maybe(50, s, "handover", true)
+	} else if g.chance(20) {
+		s := g.add("[[fault]]")
+		s.set("at", g.faultTime())
+		s.set("kind", "stop")
+		s.set("target", pick(g, "leader", "random"))
+		g.maybe(70, s, "for", g.drawLength())
+	}
 	at, spares := g.firstFault, 2
 	for range pick(g, 1, 2, 2, 3, 4) {
 		s := g.add("[[fault]]")

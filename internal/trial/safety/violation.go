@@ -67,7 +67,8 @@ func versionTooLow(op, before *Op) *Violation {
 // readWithoutWrite returns the violation of a read whose value no write can have restored. The argument
 // before shows that the key had another value.
 func readWithoutWrite(read, before *Op) *Violation {
-	v := newViolation(read, []*Op{before}, "The key had the value %s, and no write can have changed it to the value %s that the read returned.", before.Value, read.Value)
+	v := newViolation(read, []*Op{before},
+		"The key had the value %s, and no write can have changed it to the value %s that the read returned.", before.Value, read.Value)
 	if read.Value == 0 {
 		v.why, v.values = "The key had the value %s, but the read found the key empty.", v.values[:1]
 	}
@@ -89,9 +90,11 @@ func (r *register) explainConflict(a, b *cluster) (v *Violation) {
 	case a.write == nil:
 		return readWithoutWrite(read, cmp.Or(between, b.first))
 	case between != nil:
-		v = newViolation(read, []*Op{a.write, a.first, between}, "The value %s had replaced the value %s before the final read began, but that read returned the old value.", between.Value, read.Value)
+		v = newViolation(read, []*Op{a.write, a.first, between},
+			"The value %s had replaced the value %s before the final read began, but that read returned the old value.", between.Value, read.Value)
 	default:
-		v = newViolation(read, []*Op{a.write, a.first, b.first, b.last}, "Each of the values %s and %s was there after the other one had taken effect, but each was written only once.", read.Value, b.first.Value)
+		v = newViolation(read, []*Op{a.write, a.first, b.first, b.last},
+			"Each of the values %s and %s was there after the other one had taken effect, but each was written only once.", read.Value, b.first.Value)
 	}
 	v.Lost = a.last.Kind == LastRead
 	return v
