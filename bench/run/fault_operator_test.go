@@ -41,3 +41,9 @@ func TestZabDesignatesTheSuccessorOfARemovedLeader(t *testing.T) {
 		t.Errorf("raft: %+v\nzab: %+v", raft, zab)
 	}
 }
+
+func TestMembersChangeWhileTimersAreMeasured(t *testing.T) {
+	if r := runFaults(t, "raft", 1, "columns = ['timer_min_ms']", change("remove", "leader", ""))[0]; r.Members != 2 || !(r.TimerLeast >= 150) {
+		t.Errorf("%+v", r)
+	}
+}

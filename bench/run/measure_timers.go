@@ -97,3 +97,12 @@ func (o *timerObserver[M]) Transfer(now Time, to NodeID, out *protocols.Output[M
 		t.Transfer(now, to, out)
 	}
 }
+
+// Reconfigure calls the wrapped replica. Scenarios change the members only in systems that support it.
+func (o *timerObserver[M]) Reconfigure(now Time, c protocols.Change, out *protocols.Output[M]) protocols.Admission {
+	return o.Replica.(protocols.Reconfigurer[M]).Reconfigure(now, c, out)
+}
+
+func (o *timerObserver[M]) Members() (committed, latest protocols.Configuration) {
+	return o.Replica.(protocols.Reconfigurer[M]).Members()
+}
