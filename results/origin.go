@@ -19,6 +19,7 @@ type Origin struct {
 	Machine  Machine           `json:"machine"`
 	Versions map[string]string `json:"versions,omitempty"` // versions of the measured product and of Java
 	Revision int               `json:"revision"`           // number of corrections to how raftzab measures the system
+	Rules    []string          `json:"rules,omitempty"`    // checksums of the rules that the scenario had before these live trials
 }
 
 // String returns the commit, the date and the machine.

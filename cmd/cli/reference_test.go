@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -116,5 +117,34 @@ func TestResultsOfAnEarlierModelAreReportedAndNotMixed(t *testing.T) {
 			t.Errorf("data, without %s: exit %d\n%s", name, code, errs)
 		}
 		checkSameFiles(t, filesIn(t, plainDir), want)
+	}
+}
+
+func TestARuleIsUnconfirmedUntilLaterLiveTrials(t *testing.T) {
+	if testing.Short() || runtime.GOOS != "linux" {
+		t.Skip("runs real processes")
+	}
+	t.Chdir(t.TempDir())
+	writeFile(t, "x.toml", `title = "t"
+question = "q"
+claims = ["R3"]
+seed = 1
+warmup = "100ms"
+cluster.voters = 3
+fault = [{at = "200ms", kind = "crash", target = "leader"}]
+run = [{mode = "live", systems = ["raft"], trials = 1, loopback = true}]
+verdict = [{claim = "R3", says = "s", n = 1, holds = "max(raft.rounds) < 100"}]
+`)
+	for _, step := range []struct{ old, new, flag, want string }{
+		{"< 100", "< 99", "--force", "0 of 1 are unconfirmed"},
+		{"< 99", "< 50", "--keep-live", "**holds**, *unconfirmed*"},
+		{"< 50", "<50", "--force", "0 of 1 are unconfirmed"},
+	} {
+		edit(t, ".", "x.toml", step.old, step.new)
+		mustRun(t, "run", "x.toml", step.flag)
+		mustRun(t, "report", "results")
+		if page := string(read(t, "results/CLAIMS.md")); !strings.Contains(page, step.want) {
+			t.Fatalf("%+v:\n%s", step, page)
+		}
 	}
 }

@@ -38,8 +38,8 @@ func TestZooKeeperModel(t *testing.T) {
 		return
 	}
 	fitted, tested := compareModel(t, 200)
-	if tested.met < len(tested.rows)*9/10 {
-		t.Errorf("only %d of %d cells that were not fitted meet the goal", tested.met, len(tested.rows))
+	if model, rival := tested.score(); model <= rival {
+		t.Errorf("the model meets the goal in %d cells, but Zab plus a constant in %d", model, rival)
 	}
 	const heading = "## Cells that were not fitted\n\n"
 	text := string(read(t, modelPage))
@@ -63,7 +63,7 @@ func TestZooKeeperModel(t *testing.T) {
 // modelFingerprint returns a checksum of the live means, the first simulated trials, the page and this test.
 func modelFingerprint(t *testing.T) string {
 	fitted, tested := compareModel(t, 4)
-	return owned.Sum(fmt.Append(nil, fitted.rows, tested.rows, read(t, modelPage), read(t, "internal/tests/zookeeper_model_test.go"))) + "\n"
+	return owned.Sum(fmt.Append(nil, fitted.String(), tested.String(), read(t, modelPage), read(t, "internal/tests/zookeeper_model_test.go"))) + "\n"
 }
 
 // compareModel compares each live cell with the given number of simulated trials.
@@ -80,7 +80,7 @@ func compareModel(t *testing.T, trials int) (fitted, tested modelTable) {
 			if err := json.Unmarshal(c.Settings, &s); err != nil {
 				t.Fatal(err)
 			}
-			if len(s.Faults) != 1 || s.Faults[0].Kind == fault.Chaotic || len(live.Sample("elect_ms").Sample) == 0 {
+			if len(s.Faults) != 1 || slices.Contains([]fault.Kind{fault.Chaotic, fault.Remove, fault.Rolling}, s.Faults[0].Kind) {
 				continue
 			}
 			table, name := &tested, []string{d.Manifest.Scenario, c.Case}
@@ -93,59 +93,111 @@ func compareModel(t *testing.T, trials int) (fitted, tested modelTable) {
 				}
 			}
 			label := strings.Join(slices.DeleteFunc(name, func(part string) bool { return part == "" }), ", ")
-			table.add(t, fmt.Sprintf("%s | %d", label, s.Cluster.Voters),
+			table.add(t, fmt.Sprintf("%s | %d | %d", label, s.Cluster.Voters, len(live.Rows)),
 				live, simulateLike(t, "zookeeper", c, s, trials), simulateLike(t, "zab", c, s, trials))
 		}
 	}
 	return fitted, tested
 }
 
-// A modelTable compares live cells with the model, and with the simulated Zab.
-type modelTable struct {
-	rows        []string
-	met, zabMet int // number of cells in which the model and Zab meet the goal
+// rivalOffsetMS makes a simple rival of the model from our Zab. A test that the rival passes shows little.
+const rivalOffsetMS = 225
+
+// A modelComparison has the live value of one quantity in one cell, and its two predictions. A missing value is NaN.
+type modelComparison struct {
+	live, model, rival float64
+	tolerance          float64
+	interval           metric.Interval // of the live value
 }
 
+func (c modelComparison) accepts(x float64) bool {
+	return math.IsNaN(c.live) || math.Abs(x-c.live) <= c.tolerance || c.interval.Contains(x)
+}
+
+func (c modelComparison) String() string {
+	live := fmt.Sprintf("%.0f", c.live)
+	if !math.IsNaN(c.interval.Low) {
+		live += fmt.Sprintf(" (%.0f-%.0f)", c.interval.Low, c.interval.High)
+	}
+	prediction := func(x float64) string {
+		if c.accepts(x) {
+			return fmt.Sprintf("%.0f", x)
+		}
+		return fmt.Sprintf("**%.0f**", x)
+	}
+	return strings.ReplaceAll(live+" | "+prediction(c.model)+" | "+prediction(c.rival), "NaN", "none")
+}
+
+type modelRow struct {
+	label                    string
+	leader, election, outage modelComparison
+}
+
+// A modelTable has a row for each live cell.
+type modelTable []modelRow
+
 func (m *modelTable) add(t *testing.T, label string, live, model, zab *analysis.Cell) {
-	row := fmt.Sprintf("| %s | %d |", label, len(live.Rows))
-	modelMeets, zabMeets := true, true
-	for _, column := range []string{"elect_ms", "outage_ms"} {
-		x := live.ProbedSample(column)
-		if len(x.Sample) == 0 {
-			row += " | | |"
-			continue
+	compare := func(expression string, value func(*results.Trial) results.Number) modelComparison {
+		mean, n := meanOf(live, value)
+		ofModel, _ := meanOf(model, value)
+		ofZab, _ := meanOf(zab, value)
+		c := modelComparison{mean, ofModel, ofZab + rivalOffsetMS, 0.2 * mean, analysis.NoInterval}
+		if n >= results.LeastForInterval {
+			c.interval = meanInterval(t, live, expression)
 		}
-		mean, interval := x.Mean(), metric.Interval{Low: math.NaN(), High: math.NaN()}
-		row += fmt.Sprintf(" %.0f", mean)
-		if len(x.Sample) >= results.LeastForInterval {
-			interval = meanInterval(t, live, column)
-			row += fmt.Sprintf(" (%.0f-%.0f)", interval.Low, interval.High)
+		return c
+	}
+	*m = append(*m, modelRow{
+		label:    label,
+		leader:   modelComparison{percentWithLeader(live), percentWithLeader(model), percentWithLeader(zab), 20, analysis.NoInterval},
+		election: compare("elect_ms - detect_ms", func(r *results.Trial) results.Number { return r.ElectMS - r.DetectMS }),
+		outage:   compare("outage_ms", func(r *results.Trial) results.Number { return r.OutageMS }),
+	})
+}
+
+// meanOf returns the mean of the trials that have a value, and their number.
+func meanOf(c *analysis.Cell, value func(*results.Trial) results.Number) (mean float64, n int) {
+	sum := 0.0
+	for _, r := range c.Select(true) {
+		if x := float64(value(r)); !math.IsNaN(x) {
+			sum, n = sum+x, n+1
 		}
-		meets := func(y float64) bool { return math.Abs(y/mean-1) <= 0.2 || interval.Contains(y) }
-		ofModel, ofZab := model.ProbedSample(column).Mean(), zab.ProbedSample(column).Mean()
-		text := fmt.Sprintf("%.0f (%+d %%)", ofModel, int(math.Round(100*(ofModel/mean-1))))
-		if !meets(ofModel) {
-			text, modelMeets = "**"+text+"**", false
+	}
+	return sum / float64(n), n
+}
+
+// percentWithLeader returns the share of trials in which the leader stayed or was replaced.
+func percentWithLeader(c *analysis.Cell) float64 {
+	percent, _ := meanOf(c, func(r *results.Trial) results.Number {
+		if r.ElectMS >= 0 || r.LeaderStayed == 1 || r.Settled == results.Stable {
+			return 100
 		}
-		zabMeets = zabMeets && meets(ofZab)
-		row += strings.Replace(fmt.Sprintf(" | %s | %.0f |", text, ofZab), "NaN", "no leader", 1)
+		return 0
+	})
+	return percent
+}
+
+// score returns the number of cells in which the model and its rival meet the goal for all quantities.
+func (m modelTable) score() (model, rival int) {
+	for _, r := range m {
+		all := []modelComparison{r.leader, r.election, r.outage}
+		if !slices.ContainsFunc(all, func(c modelComparison) bool { return !c.accepts(c.model) }) {
+			model++
+		}
+		if !slices.ContainsFunc(all, func(c modelComparison) bool { return !c.accepts(c.rival) }) {
+			rival++
+		}
 	}
-	m.rows = append(m.rows, row+"\n")
-	if modelMeets {
-		m.met++
-	}
-	if zabMeets {
-		m.zabMet++
-	}
+	return model, rival
 }
 
 // meanInterval returns the interval that figures show for the mean of a live cell. All reference results have seed 1.
-func meanInterval(t *testing.T, live *analysis.Cell, column string) metric.Interval {
+func meanInterval(t *testing.T, live *analysis.Cell, expression string) metric.Interval {
 	var rows verdict.Data
 	for _, row := range live.Rows {
 		rows.Add(*row)
 	}
-	m, err := verdict.CompileMeasure("mean("+column+")", verdict.Scope{Cells: []verdict.Cell{verdict.Cell(live.ID)}})
+	m, err := verdict.CompileMeasure("mean("+expression+")", verdict.Scope{Cells: []verdict.Cell{verdict.Cell(live.ID)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,9 +208,15 @@ func meanInterval(t *testing.T, live *analysis.Cell, column string) metric.Inter
 	return *v.Interval
 }
 
-func (m *modelTable) String() string {
-	return fmt.Sprintf("The model meets the goal in %d of %d cells. The simulated Zab meets it in %d.\n\n", m.met, len(m.rows), m.zabMet) +
-		"| cell | voters | n | new leader, live | model | Zab | write succeeds, live | model | Zab |\n|---|---|---|---|---|---|---|---|---|\n" + strings.Join(m.rows, "")
+func (m modelTable) String() string {
+	model, rival := m.score()
+	text := fmt.Sprintf("The model meets the goal in %d of %d cells. The rival meets it in %d.\n\n", model, len(m), rival) +
+		"| cell | voters | n | with a leader, % | model | rival | election, ms | model | rival | write succeeds, ms | model | rival |\n" +
+		strings.Repeat("|---", 12) + "|\n"
+	for _, r := range m {
+		text += fmt.Sprintf("| %s | %v | %v | %v |\n", r.label, r.leader, r.election, r.outage)
+	}
+	return text
 }
 
 // isFitted reports whether the model's costs come from a cell with these settings.

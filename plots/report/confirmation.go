@@ -1,6 +1,12 @@
 package report
 
-import "raftzab/results"
+import (
+	"slices"
+	"strings"
+
+	"raftzab/internal/scenario/outline"
+	"raftzab/results"
+)
 
 // Confirmed returns the verdict on part p in the confirmation run, which uses another seed. It returns "" if
 // no confirmation run has a verdict on p.
@@ -38,4 +44,28 @@ func (c *Claim) Confirmation() (verdict string) {
 		verdict, _ = Overall(parts)
 	}
 	return verdict
+}
+
+// restsOnLiveTrials reports whether live trials decide the verdict on part p.
+func (c *Claim) restsOnLiveTrials(p Part) bool {
+	bySeed := c.Confirmed(p)
+	return p.Repeat == results.Nothing && p.Verdict.Verdict != results.NotMeasured && (bySeed == "" || bySeed == results.Unconfirmable)
+}
+
+// Unconfirmed reports whether the verdict on part p rests on live trials that may be older than its rule. Such a
+// rule may have been fitted to these trials.
+func (c *Claim) Unconfirmed(p Part) bool {
+	sum := outline.RuleSum(p.Rule, p.Limited, p.RefutedBy)
+	olderThanRule := func(cell results.CellRun) bool {
+		isRead := cell.Mode == "live" && strings.Contains(p.Rule+p.Limited+p.RefutedBy, strings.ReplaceAll(cell.System, "-", "_"))
+		return isRead && (cell.Origin == nil || !slices.Contains(cell.Origin.Rules, sum))
+	}
+	return c.restsOnLiveTrials(p) && slices.ContainsFunc(c.By, func(s *Scenario) bool {
+		return s.Name == p.Scenario && slices.ContainsFunc(s.Data.Run.Cells, olderThanRule)
+	})
+}
+
+// RestsOnUnconfirmed reports whether a rule that decides the claim is unconfirmed.
+func (c *Claim) RestsOnUnconfirmed() bool {
+	return slices.ContainsFunc(decidingParts(c.Parts), c.Unconfirmed)
 }

@@ -38,6 +38,7 @@ Introductions to Raft make these statements about Raft and ZooKeeper. Each part 
 - **Holds with a limit:** it is true in the case that the source describes. A further fault, load, option or implementation makes a part false.
 - **Refuted:** a part is false even in that case. The verdict names this part.
 - **Undecided:** chance could explain the data.
+- *Unconfirmed:* a rule was written after its live trials, so it may fit only these trials.
 
 Numbers have their 95 % interval.` + r.productVersions() + `
 [report.html](report.html) has all rules with their numbers, and ` + r.verdictsPage(out) + " explains them. `raftzab report`" + ` writes this page.
@@ -64,6 +65,7 @@ Numbers have their 95 % interval.` + r.productVersions() + `
 	w.simulatedParts(r.Claims)
 	w.exceptions(r.Claims)
 	w.confirmations(r.Claims)
+	w.liveRules(r.Claims)
 	return []byte(w.String())
 }
 
@@ -125,6 +127,9 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 	verdict := bold(c.Verdict)
 	if c.Verdict == results.Refuted && slices.ContainsFunc(decidingParts(c.Parts), func(p Part) bool { return p.Verdict.Verdict != results.Refuted }) {
 		verdict += " in one part"
+	}
+	if c.RestsOnUnconfirmed() {
+		verdict += ", *unconfirmed*"
 	}
 	var evidence []string
 	if m := c.Main(); m != nil {
@@ -193,7 +198,7 @@ func (w *claimsWriter) confirmations(claims []*Claim) {
 			}
 			confirmable++
 			if is != p.Verdict.Verdict {
-				rows = append(rows, []string{c.ID, map[bool]string{true: "Main rule: "}[p.Main] + escape.Markdown(p.Says), p.Verdict.Verdict, is, w.link(&p)})
+				rows = append(rows, []string{c.ID, ruleText(&p), p.Verdict.Verdict, is, w.link(&p)})
 			}
 		}
 	}
@@ -202,6 +207,35 @@ func (w *claimsWriter) confirmations(claims []*Claim) {
 		w.WriteString("\n## Confirmation\n\n" + summary + "\n")
 	}
 	w.table("Confirmation", summary, []string{"claim", "rule", "verdict", "with another seed", "scenario"}, rows)
+}
+
+// liveRules lists the rules that rest on live trials, and says which of them are unconfirmed.
+func (w *claimsWriter) liveRules(claims []*Claim) {
+	var rows [][]string
+	unconfirmed := 0
+	for _, c := range claims {
+		for _, p := range c.Parts {
+			if !c.restsOnLiveTrials(p) {
+				continue
+			}
+			written := "before the trials"
+			if c.Unconfirmed(p) {
+				written = "after the trials: *unconfirmed*"
+				unconfirmed++
+			}
+			rows = append(rows, []string{c.ID, ruleText(&p), written, w.link(&p)})
+		}
+	}
+	summary := fmt.Sprintf("Another seed cannot confirm these rules; only later live trials can. %d of %d are unconfirmed. "+
+		"If results do not record when a rule was written, it counts as written after the trials.", unconfirmed, len(rows))
+	w.table("Rules on live trials", summary, []string{"claim", "rule", "written", "scenario"}, rows)
+}
+
+func ruleText(p *Part) string {
+	if p.Main {
+		return "Main rule: " + escape.Markdown(p.Says)
+	}
+	return escape.Markdown(p.Says)
 }
 
 // decidingNumber formats the first number of a part. The number is labelled with its description, or with its

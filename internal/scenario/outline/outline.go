@@ -3,10 +3,13 @@
 package outline
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/BurntSushi/toml"
 
@@ -110,4 +113,10 @@ func Reword(d *results.Data, text []byte) error {
 	}
 	d.Manifest.Text = string(text)
 	return nil
+}
+
+// RuleSum returns a short checksum of the expressions of a rule. It ignores their layout.
+func RuleSum(holds, limited, refuted string) string {
+	sum := sha256.Sum256([]byte(strings.Join(strings.Fields(holds+";"+limited+";"+refuted), "")))
+	return hex.EncodeToString(sum[:6])
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/scenario/outline"
 	"raftzab/internal/study/store"
 	"raftzab/results"
 )
@@ -107,6 +108,11 @@ func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
 	origin.Revision, origin.Versions = revisionOf(c.cell), installedVersions(c.cell)
 	for _, v := range sum.Versions {
 		origin.Versions[v.Of] = v.Is
+	}
+	if c.cell.Mode == run.Live {
+		for _, r := range sr.s.Rules {
+			origin.Rules = append(origin.Rules, outline.RuleSum(r.Holds, r.Limited, r.Refuted))
+		}
 	}
 	return &origin
 }

@@ -11,22 +11,28 @@ import (
 // A set is a list of cells that are drawn from one seed.
 type set struct {
 	name  string // prefix of the cells' names
+	title string
 	seed  uint64
 	cells int
 }
 
-var (
-	// The model was developed with the results of developmentSet at hand.
-	developmentSet = set{"cell", 1, 40}
+// The model was developed with the results of developmentSet at hand.
+var developmentSet = set{"cell", "development", 1, 40}
 
-	// The cells of testSet are measured once, when the model is finished.
-	testSet = set{"test", 2, 12}
-)
+// The cells of each other set are a test. They are measured once, when the model is finished.
+var sets = []set{developmentSet, {"test", "test on a busy machine", 2, 12}, {"blind", "test", 3, 30}}
+
+func allCells() (cells []*cell) {
+	for _, s := range sets {
+		cells = append(cells, s.draw()...)
+	}
+	return cells
+}
 
 // A cell is one drawn scenario. It has one system and one quantity, and runs simulated and live.
 type cell struct {
 	name     string
-	test     bool // whether the cell belongs to testSet
+	set      set
 	system   string
 	quantity string // column whose medians are compared; the unit is ms
 	event    string // the fault and the load, in words
@@ -60,7 +66,7 @@ func (s set) draw() (cells []*cell) {
 	for i := range s.cells {
 		r := rand.New(rand.NewPCG(s.seed, uint64(i)))
 		c := &cell{
-			name: fmt.Sprintf("%s-%02d", s.name, i+1), test: s == testSet, system: systems[i%len(systems)],
+			name: fmt.Sprintf("%s-%02d", s.name, i+1), set: s, system: systems[i%len(systems)],
 			voters:    pick(r, 3, 5),
 			delay:     pick(r, ms/2, 1*ms, 2*ms, 5*ms, 10*ms, 20*ms, 40*ms),
 			jitter:    pick(r, 2, 10, 20, 50),

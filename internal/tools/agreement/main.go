@@ -62,7 +62,7 @@ func runSteps() error {
 	}
 	cells := developmentSet.draw()
 	if *test {
-		cells = append(cells, testSet.draw()...)
+		cells = allCells()
 	}
 	cells = slices.DeleteFunc(cells, func(c *cell) bool { return !pattern.MatchString(c.name) })
 	if len(cells) == 0 {

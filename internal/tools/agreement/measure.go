@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -51,9 +50,9 @@ type measured struct {
 	version string // version of the product; empty for raft and zab
 }
 
-// measuredCells returns the cells of both sets that have live results in dir.
+// measuredCells returns the cells of all sets that have live results in dir.
 func measuredCells(dir string) (all []measured) {
-	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+	for _, c := range allCells() {
 		if m, ok := c.readLive(dir); ok {
 			all = append(all, m)
 		}

@@ -60,7 +60,7 @@ func compare(dir string) (all []comparison, err error) {
 			return nil, fmt.Errorf("%s has no prediction; run make agreement", m.name)
 		}
 		live := m.sample(m.rows)
-		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(), Interval: analysis.NoInterval, Test: m.test}}
+		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(), Interval: analysis.NoInterval, Test: m.set != developmentSet}}
 		if p.Median != nil {
 			c.Simulated = *p.Median
 		}
@@ -111,10 +111,10 @@ func writeReport(dir, page string) error {
 // sharesTable returns a header, and a row for each set that has results.
 func sharesTable(all []comparison) [][]string {
 	rows := [][]string{{"set", "cells", "close", "agree", "percent", "far"}}
-	for _, name := range []string{"development", "test"} {
+	for _, s := range sets {
 		var cells, near, agree, far int
 		for _, c := range all {
-			if c.test != (name == "test") {
+			if c.set != s {
 				continue
 			}
 			cells++
@@ -129,7 +129,7 @@ func sharesTable(all []comparison) [][]string {
 			}
 		}
 		if cells > 0 {
-			rows = append(rows, strings.Fields(fmt.Sprint(name, " ", cells, near, agree, 100*agree/cells, far)))
+			rows = append(rows, append([]string{s.title}, strings.Fields(fmt.Sprint(cells, near, agree, 100*agree/cells, far))...))
 		}
 	}
 	return rows

@@ -36,9 +36,9 @@ func TestReferenceIsUpToDate(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v; run make agreement", err)
 	}
-	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+	for _, c := range allCells() {
 		p, ok := predictions[c.name]
-		if !ok && c.test {
+		if !ok && c.set != developmentSet {
 			continue
 		}
 		if now, err := c.fingerprint(t.Context()); err != nil || now != p.Fingerprint {
@@ -59,7 +59,7 @@ func TestReferenceIsUpToDate(t *testing.T) {
 
 func TestCheckWarnsOfEachCause(t *testing.T) {
 	t.Chdir("../../..")
-	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+	for _, c := range allCells() {
 		all, err := scenario.Load([]string{filepath.Join(referenceDir, c.name+".toml")}, scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -90,7 +90,7 @@ func TestTablesCountAndOrderTheCells(t *testing.T) {
 			t.Errorf("%v: agrees is %v", c, !c.agrees)
 		}
 	}
-	all[0].test = true
+	all[0].set = sets[2]
 	want := [][]string{{"development", "6", "0", "1", "16", "3"}, {"test", "1", "1", "1", "100", "0"}}
 	if got := sharesTable(all)[1:]; !slices.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("the shares are %q, want %q", got, want)
