@@ -182,3 +182,19 @@ func TestCheckSaysWhichOfSeveralFaultsCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestAnElectionThatTakesNoTimeIsNotCensored(t *testing.T) {
+	const text = `title = "t"
+question = "q"
+seed = 1
+cluster.voters = 1
+zab.finalize_early = true
+run = [{mode = "sim", systems = ["zab"], trials = 1}]`
+	s, err := experiments.LoadText("x.toml", []byte(text), experiments.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if sum, err := run.Run(t.Context(), &s.Cells[0], run.Options{}); err != nil || sum.Counts[results.OK] != 1 {
+		t.Error(err, sum.Counts)
+	}
+}

@@ -77,7 +77,7 @@ func (c *causeTracker) beforeFault(owner int) situation {
 	s.reachesMajority = s.leader != protocols.None && c.faults.state.ReachesMajority(s.leader, c.faultsBeside(owner))
 	switch {
 	case !c.open:
-	case c.failover.activeAt == 0:
+	case c.failover.winner == 0:
 		s.leaderHealthy, s.inForce = c.leaderIsHealthy(), c.suspectInForce()
 	case c.suspect.background:
 		s.endedInBackground = true
@@ -211,7 +211,7 @@ func (c *causeTracker) closeSuspect() {
 	if !c.open {
 		return
 	}
-	if c.failover.activeAt != 0 {
+	if c.failover.winner != 0 {
 		c.backgroundRow, c.hasBackgroundRow, c.backgroundSince = results.NewTrial(), true, c.suspect.since
 		c.reportFailover(&c.backgroundRow)
 	}
@@ -230,7 +230,7 @@ func (c *causeTracker) poll(now Time) {
 // pollSuspect closes the suspect if the leader has survived it.
 func (c *causeTracker) pollSuspect(now Time) {
 	s := &c.suspect
-	if !c.open || c.failover.activeAt != 0 {
+	if !c.open || c.failover.winner != 0 {
 		return
 	}
 	inForce := c.suspectInForce()
@@ -252,7 +252,7 @@ func (c *causeTracker) isDone() bool {
 	m := c.failover
 	switch {
 	case m.begun:
-		measured := m.activeAt != 0 && (c.trial.figure16 == nil || m.allHeard()) &&
+		measured := m.winner != 0 && (c.trial.figure16 == nil || m.allHeard()) &&
 			(!c.trial.probed || c.outage.ended) && (!c.trial.awaitStepDown || m.steppedDownAt != 0)
 		return measured && !c.awaitsForeground()
 	case c.trial.probed && c.awaitsWrite():
@@ -284,7 +284,7 @@ func (c *causeTracker) reportFailover(row *results.Trial) {
 	if c.trial.probed && c.outage.ended {
 		row.OutageMS = milliseconds(c.outage.length)
 	}
-	if c.open && c.failover.activeAt != 0 {
+	if c.open && c.failover.winner != 0 {
 		row.Cause = results.Number(c.suspect.owner)
 	}
 }

@@ -113,14 +113,14 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 }
 
 // inProgress reports whether t0 has passed and no new leader is active yet.
-func (m *failoverMeter) inProgress() bool { return m.begun && m.activeAt == 0 }
+func (m *failoverMeter) inProgress() bool { return m.begun && m.winner == 0 }
 
 // onFault handles a repair that happens before a new leader is active. The repaired servers then count as
 // participants in the election.
 func (m *failoverMeter) onFault(f fault.Fault) {
 	for id := range m.nodes {
 		back := f.Kind == fault.Heal || (f.Kind == fault.Restart || f.Kind == fault.Resume) && slices.Contains(f.Nodes, NodeID(id))
-		if back && m.activeAt == 0 {
+		if back && m.winner == 0 {
 			m.nodes[id].separated = false
 		}
 	}
@@ -264,7 +264,7 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	if m.allHeardAt != 0 {
 		row.PaperMS = milliseconds(m.allHeardAt - m.t0)
 	}
-	if m.activeAt == 0 {
+	if m.winner == 0 {
 		return
 	}
 	w := &m.nodes[m.winner]
@@ -314,7 +314,7 @@ func (m *failoverMeter) traceMarks() (marks []trace.Mark) {
 	if m.detectedAt != 0 {
 		marks = append(marks, trace.Mark{At: m.detectedAt, Name: "detect"})
 	}
-	if m.activeAt == 0 {
+	if m.winner == 0 {
 		return marks
 	}
 	if w := &m.nodes[m.winner]; m.detectedAt != 0 && w.electedAt >= m.detectedAt {

@@ -69,7 +69,7 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 	if left := e.bestWon(); left != 1 {
 		t.Errorf("3 won before 4 was back: %v", left)
 	}
-	e.activeAt = 0
+	e.winner = 0
 	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
 	if back := e.bestWon(); back != 0 {
 		t.Errorf("3 won although 4 was back: %v", back)

@@ -112,7 +112,7 @@ func (m *splitBrainMeter) wake(now Time) Time {
 	if w := &m.minority; m.splitAt != 0 && w.sentAt == 0 && now >= m.splitAt+m.interval {
 		m.write(now, w)
 	}
-	if w := &m.majority; m.trial.failover.activeAt != 0 && m.splitAt != 0 && (w.sentAt == 0 || w.repliedAt != 0 && w.outcome == bench.Refused) {
+	if w := &m.majority; m.trial.failover.winner != 0 && m.splitAt != 0 && (w.sentAt == 0 || w.repliedAt != 0 && w.outcome == bench.Refused) {
 		w.node = m.trial.failover.winner
 		m.write(now, w)
 	}

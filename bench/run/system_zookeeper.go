@@ -175,7 +175,7 @@ var stepNames = [...]string{"from the kill to a server reading the end of its co
 // recordSteps records the duration of each election step that appears in the server logs.
 func (w *zookeeperWorker) recordSteps() {
 	m, logged := &w.handler.failover, w.hindrances
-	if m.activeAt == 0 {
+	if m.winner == 0 {
 		return
 	}
 	won := m.nodes[m.winner].electedAt
