@@ -32,6 +32,9 @@ type Config struct {
 	// not have this option.
 	FinalizeEarly bool
 
+	// ConnectedCandidates keeps a server from winning votes while it cannot gather a quorum. ZooKeeper does not have this option.
+	ConnectedCandidates bool
+
 	// MinNotificationInterval is how long a server waits for a notification before it
 	// repeats its vote. Each repetition doubles the interval, up to
 	// MaxNotificationInterval. The maximum must be greater than FinalizeWait. Otherwise

@@ -424,7 +424,8 @@ func (r *Replica) sendLeaderInfo(now Time, to NodeID, out *Output) {
 // learner.
 //
 // If a voter has a more recent history during discovery, that voter is a better leader, and this leader
-// resigns. ZooKeeper's leader instead drops that learner and waits for others.
+// resigns. ZooKeeper's leader instead drops that learner and waits for others. So does a leader with ConnectedCandidates,
+// because the better server may be unable to gather a quorum.
 //
 // A follower without a vote in the active configuration may be ahead. It counts, and its log is truncated. What only the
 // pending majority has is not committed (Shraer 3.2).
@@ -444,9 +445,9 @@ func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output)
 	}
 	isAhead := m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid)
 	if isAhead && (r.isVoter(from) || l.observes) {
-		if r.isVoter(from) {
+		if r.isVoter(from) && !r.cfg.ConnectedCandidates {
 			r.returnToElection(now, out)
-		} else { // the observer may have followed a leader that was never established
+		} else { // an observer may have followed a leader that was never established
 			r.closeLearner(from, out)
 		}
 		return

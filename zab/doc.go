@@ -115,6 +115,8 @@
 //   - With Config.FinalizeEarly, finalizeWait ends when all voters agree, except the previous
 //     leader. This option is off by default. ZooKeeper always waits (see maybeFinalizeEarly
 //     and testdata/options).
+//   - With Config.ConnectedCandidates, a server stands only if it can gather a quorum. This option is
+//     off by default (see connected.go and testdata/options).
 //
 // Discovery:
 //

@@ -18,6 +18,10 @@ import "raftzab/protocols"
 // An observer that has lost its leader first waits for a random time. This gives the voters time to elect a
 // new leader (QuorumPeer.run, Observer.waitForObserverElectionDelay).
 func (r *Replica) lookForLeader(now Time, out *Output) {
+	wasFollowing := r.role == protocols.Follower && r.phase == protocols.Broadcast
+	if r.phase == protocols.Broadcast {
+		r.failedLeads = 0
+	}
 	r.startLooking(out)
 	if r.isObserver() && r.logicalClock > 0 && r.cfg.ObserverElectionDelay > 0 {
 		r.lookAt = now + Time(r.rng.Int64N(int64(r.cfg.ObserverElectionDelay)))
@@ -25,7 +29,7 @@ func (r *Replica) lookForLeader(now Time, out *Output) {
 			return
 		}
 	}
-	r.beginRound(now, out)
+	r.beginRound(now, wasFollowing, out)
 }
 
 func (r *Replica) startLooking(out *Output) {
@@ -40,10 +44,14 @@ func (r *Replica) enterPhase(p protocols.Phase, epoch uint64, out *Output) {
 	out.Emit(Event{Kind: protocols.PhaseEntered, Phase: p, Role: r.role, Peer: r.leader, Epoch: epoch})
 }
 
-// beginRound starts a round of the election, like the first lines of FastLeaderElection.lookForLeader.
-func (r *Replica) beginRound(now Time, out *Output) {
+// beginRound starts a round of the election, like the first lines of FastLeaderElection.lookForLeader. A follower
+// that has just lost its leader always stands at once, so ConnectedCandidates does not slow an ordinary failover.
+func (r *Replica) beginRound(now Time, wasFollowing bool, out *Output) {
 	r.logicalClock++
 	r.initialVote = r.ownVote()
+	if !wasFollowing {
+		r.beginWithPreVote(now)
+	}
 	clear(r.recvset)
 	clear(r.outofelection)
 	r.backoff = r.cfg.MinNotificationInterval
@@ -66,9 +74,10 @@ func (r *Replica) ownVote() Vote {
 // counted.
 func (r *Replica) castVote(now Time, v Vote, out *Output) {
 	r.proposedVote = v
-	if r.isVoter(r.cfg.ID) {
+	if r.isVoter(r.cfg.ID) && !v.isPreVote() {
 		out.Emit(Event{Kind: protocols.VoteCast, Peer: v.Leader, Epoch: r.logicalClock})
-	} else if !r.isObserver() { // the winner may need this server, but not all voters tell it their votes unasked
+	}
+	if !r.isObserver() && (!r.isVoter(r.cfg.ID) || r.cfg.ConnectedCandidates) { // the winner may need this server, which must ask for the result
 		r.backoff, r.notifyAt = r.cfg.MinNotificationInterval, now+r.cfg.MinNotificationInterval
 	}
 	r.broadcastVote(now, out)
@@ -216,14 +225,18 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	if r.finalizeAt != 0 {
 		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.
 		if !n.vote.isBetterThan(r.proposedVote) {
-			r.finalizeAt = now + r.cfg.FinalizeWait
+			if !r.isRepetition(from, n) {
+				r.finalizeAt = now + r.cfg.FinalizeWait
+			}
 			r.maybeFinalizeEarly(now, from, n, out)
 			return
 		}
 		r.finalizeAt = 0
 		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock})
 	}
-	r.notifyAt = now + r.backoff
+	if !r.cfg.ConnectedCandidates || r.notifyAt == 0 {
+		r.notifyAt = now + r.backoff
+	}
 	switch {
 	case !r.isVoter(n.vote.Leader) && (r.isVoter(from) || n.state != protocols.Candidate || n.vote != Vote{}): // a newcomer begins with an empty vote
 	case n.state == protocols.Candidate:
@@ -246,14 +259,15 @@ func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 		// vote.
 		r.logicalClock = n.round
 		clear(r.recvset)
-		if n.vote.isBetterThan(r.initialVote) {
+		r.beginWithPreVote(now)
+		if n.vote.replaces(r.initialVote) {
 			r.castVote(now, n.vote, out)
 		} else {
 			r.castVote(now, r.initialVote, out)
 		}
 	case n.round < r.logicalClock:
 		return // ignore the vote of an old round; handleNotification has answered it
-	case n.vote.isBetterThan(r.proposedVote):
+	case n.vote.replaces(r.proposedVote):
 		r.castVote(now, n.vote, out)
 	case r.proposedVote.isBetterThan(n.vote) && now-r.voteSentAt > longSilence*r.cfg.MinNotificationInterval && !r.isObserver():
 		// The sender has missed this server's better vote, because the sender still had a leader when that
@@ -261,8 +275,12 @@ func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 		r.backoff = r.cfg.MinNotificationInterval
 		r.notifyAt = now + r.backoff
 	}
+	r.answerPreVote(now, from, n, out)
 	r.recvset[from] = n
-	if r.hasQuorum(r.recvset, ballot{vote: r.proposedVote, round: r.logicalClock, state: protocols.Candidate}) {
+	if r.mayStand(now) {
+		r.castVote(now, r.ownVote(), out)
+	}
+	if !r.proposedVote.isPreVote() && r.hasQuorum(r.recvset, ballot{vote: r.proposedVote, round: r.logicalClock, state: protocols.Candidate}) {
 		r.finalizeAt, r.notifyAt = now+r.cfg.FinalizeWait, 0
 		if r.cfg.FinalizeWait == 0 {
 			r.decide(now, r.proposedVote, out)
@@ -294,7 +312,7 @@ func (r *Replica) maybeFinalizeEarly(now Time, from NodeID, n ballot, out *Outpu
 func (r *Replica) handleResult(now Time, from NodeID, n ballot, out *Output) {
 	if n.round == r.logicalClock {
 		r.recvset[from] = n
-		if r.hasQuorum(r.recvset, n) && r.checkLeader(r.recvset, n) {
+		if r.hasQuorum(r.recvset, n) && r.checkLeader(r.recvset, n) || r.isOwnCandidateLeading(n) {
 			r.decide(now, n.vote, out)
 			return
 		}

@@ -233,7 +233,7 @@ func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Out
 	case r.role == protocols.Candidate:
 		r.activate(configuration{m.Members, m.Version}, out)
 		r.writeRegisters(out)
-		r.beginRound(now, out)
+		r.beginRound(now, false, out)
 	}
 }
 

@@ -168,6 +168,9 @@ func (m Message) String() string {
 func (m *Message) describe() string {
 	switch m.Type {
 	case Notification:
+		if m.ballot().vote.isPreVote() {
+			return fmt.Sprintf("%v round %d: pre-vote (epoch %d, zxid %v)", m.Type, m.ElectionEpoch, m.PeerEpoch&^preVoteBit, m.Zxid)
+		}
 		return fmt.Sprintf("%v round %d: %s votes for %d (epoch %d, zxid %v)", m.Type, m.ElectionEpoch, stateNames[m.State], m.Leader, m.PeerEpoch, m.Zxid)
 	case AckEpoch:
 		if m.CurrentEpoch == NoEpoch {

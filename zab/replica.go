@@ -83,6 +83,10 @@ type Replica struct {
 	notifyAt, finalizeAt Time // deadlines for repeating the vote and for ending the election
 	lookAt               Time // time at which an observer starts its next round
 
+	// These fields matter only with ConnectedCandidates.
+	failedLeads int  // elections won without a quorum of followers, since this server last served
+	standAt     Time // earliest time at which the pre-vote may become a vote
+
 	link        link                  // a learner's connection to the leader
 	syncs       []protocols.RequestID // a learner's unanswered syncs, oldest first
 	leaderState leaderState
@@ -165,7 +169,7 @@ func (r *Replica) Wake(now Time, out *Output) {
 		case due(r.notifyAt):
 			r.repeatVote(now, out)
 		case due(r.lookAt):
-			r.beginRound(now, out)
+			r.beginRound(now, false, out)
 		}
 	case r.role == protocols.Leader:
 		r.wakeLeader(now, out)

@@ -13,7 +13,7 @@ type Vote struct {
 // (peerEpoch, zxid, leader) in this order, and ignores the election round. It returns false for equal votes.
 func (v Vote) isBetterThan(w Vote) bool {
 	if v.PeerEpoch != w.PeerEpoch {
-		return v.PeerEpoch > w.PeerEpoch
+		return int64(v.PeerEpoch) > int64(w.PeerEpoch) // signed, as in ZooKeeper
 	}
 	if v.Zxid != w.Zxid {
 		return w.Zxid.Less(v.Zxid)

@@ -16,6 +16,7 @@ const (
 	LeaderKept         = "LeaderKept"
 	WritesAcknowledged = "WritesAcknowledged"
 	CaughtUp           = "CaughtUp"
+	MajorityServes     = "MajorityServes"
 )
 
 // Demands specifies the progress that a service must make during faults, and the conditions under which it
@@ -38,6 +39,10 @@ type Demands struct {
 	Join   protocols.Time // time allowed for a reconnected server to catch up
 	Owed   float64        // extra catch-up time, as a fraction of the time the server was disconnected
 	Lag    protocols.Time // time allowed for an up-to-date server to apply a committed entry
+
+	// Partial is the time allowed until a majority serves, if a majority is fully connected but other servers reach a part of it.
+	// If it is 0, no progress is required in this situation.
+	Partial protocols.Time
 
 	Keep   bool // whether a leader must remain leader until a disturbance occurs
 	Stable bool // whether Keep also applies when servers rejoin, as with PreVote or Zab
@@ -73,6 +78,8 @@ type Liveness struct {
 	lossy         bool           // whether any fault has caused packet loss
 	linkFaultAt   protocols.Time // time of the last link fault; set only if lossy is true
 	disturbedAt   protocols.Time // time of the last event that can depose a leader
+
+	faultAt, servedAt protocols.Time // times of the last fault, and of the last poll in which a majority served
 
 	promised []uint64 // Zab: acceptedEpoch of each server
 
@@ -254,6 +261,7 @@ func setLinks(f *fault.Fault, links []nodeSet, open bool) {
 
 // updateMajority recomputes the connected majority.
 func (l *Liveness) updateMajority(now protocols.Time) {
+	l.faultAt = now
 	is := l.connectedMajority()
 	l.degraded = is == 0 && l.hasOneVoter()
 	if l.degraded { // no other server can depose a single voter
@@ -313,9 +321,18 @@ func (l *Liveness) joinTimeout(id protocols.NodeID) protocols.Time {
 
 // Asked records that a client submits a request to a server.
 func (l *Liveness) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && (l.members &^ l.outsiders()).has(to) && now-l.joinedAt[to] >= l.joinTimeout(to) {
+	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && (l.members &^ l.outsiders()).has(to) && l.mustServe(now, to) {
 		l.submittedAt = now
 	}
+}
+
+// mustServe reports whether a server has had the time to join the leader. Leaders that resign without a fault make it join again.
+func (l *Liveness) mustServe(now protocols.Time, id protocols.NodeID) bool {
+	since := l.joinedAt[id]
+	if !l.Keep && id != l.leader {
+		since = max(since, l.leaderSince)
+	}
+	return now-since >= l.joinTimeout(id)
 }
 
 // Acknowledged records the reply to a write. A refusal that names the leader also counts as progress.
@@ -327,10 +344,16 @@ func (l *Liveness) Acknowledged(r *bench.Reply) {
 
 // Look polls the servers and checks their state against l.Demands.
 func (l *Liveness) Look(now protocols.Time, v fault.View) {
-	if l.members == 0 || l.first != nil || l.lossy && now-l.linkFaultAt < l.Late {
+	if l.first != nil || l.lossy && now-l.linkFaultAt < l.Late {
+		if !l.Keep { // a later election must count from its beginning
+			l.checkLeader(now, v)
+		}
 		return
 	}
-	if l.paused.has(l.leader) {
+	if l.members == 0 && l.Partial > 0 {
+		l.checkPartialPartition(now, v)
+	}
+	if l.members == 0 || l.paused.has(l.leader) {
 		return
 	}
 	l.checkLeader(now, v)

@@ -39,6 +39,7 @@ var Zab = protocoltest.Protocol[zab.Message]{
 		"last_counter=12 committed_log=3",
 		"sync=quorum last_counter=20 finalize_wait=20ms observer_delay=0s",
 		"sync=quorum finalize_early committed_log=2",
+		"sync=quorum connected_candidates committed_log=2",
 	},
 }
 
@@ -68,6 +69,8 @@ func zabOption(c *zab.Config, o protocoltest.Option) (err error) {
 		*times[o.Key], err = zab.Time(d), parseErr
 	case numbers[o.Key] != nil:
 		*numbers[o.Key], err = strconv.Atoi(o.Value)
+	case o.Key == "connected_candidates":
+		c.ConnectedCandidates, err = strconv.ParseBool(o.Value)
 	case o.Key == "finalize_early":
 		c.FinalizeEarly, err = strconv.ParseBool(o.Value)
 	case o.Key == "last_counter":

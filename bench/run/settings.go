@@ -138,6 +138,7 @@ type Zab struct {
 	SyncLimit       int          `toml:"sync_limit" default:"5" least:"1" doc:"ticks without a message after which the leader and a follower or observer close their connection"`
 	FinalizeWait    Duration     `toml:"finalize_wait" default:"200ms" doc:"a server with a quorum of votes decides when it has received no notification for this time; a constant in ZooKeeper"`
 	FinalizeEarly   bool         `toml:"finalize_early" json:",omitzero" doc:"finalize_wait ends as soon as all voters agree, except the previous leader; for zab"`
+	Connected       bool         `toml:"connected_candidates" json:",omitzero" doc:"a server stands for election only if it can gather a quorum; for zab"`
 	MinNotification Duration     `toml:"min_notification_interval" default:"200ms" least:"1us" doc:"time until a server repeats its vote for the first time; it doubles with each repetition"`
 	MaxNotification Duration     `toml:"max_notification_interval" default:"60s" least:"1us" doc:"maximum of this time"`
 	ConnectRetry    Duration     `toml:"connect_retry" json:",omitzero" default:"100ms" least:"1us" doc:"time between two attempts of a follower or observer to connect to the leader; there are five attempts; for zab"`

@@ -30,7 +30,7 @@ func init() { register("zab", zabSystem) }
 func zabConfig(s *Settings) zab.Config {
 	x, cfg := &s.Zab, zab.Default()
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = x.Tick.Time(), x.InitLimit, x.SyncLimit
-	cfg.FinalizeWait, cfg.FinalizeEarly = x.FinalizeWait.Time(), x.FinalizeEarly
+	cfg.FinalizeWait, cfg.FinalizeEarly, cfg.ConnectedCandidates = x.FinalizeWait.Time(), x.FinalizeEarly, x.Connected
 	cfg.MinNotificationInterval, cfg.MaxNotificationInterval = x.MinNotification.Time(), x.MaxNotification.Time()
 	cfg.ConnectRetry, cfg.ObserverElectionDelay = x.ConnectRetry.Time(), x.ObserverDelay.Time()
 	if x.CommittedLog != nil {

@@ -55,6 +55,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"workload.monotonic", x.Workload.Clients > 0 && isTrue(x.Workload.Monotonic)},
 		{"zab.committed_log", x.Zab.CommittedLog != nil},
 		{"zab.finalize_early", x.Zab.FinalizeEarly},
+		{"zab.connected_candidates", x.Zab.Connected},
 		{"zab.jvm", x.Zab.JVM != nil},
 		{"zab.jvm_warmup", x.Zab.JVMWarmup > 0},
 		{"zab.ours", x.Zab.Ours > 0},

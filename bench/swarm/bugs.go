@@ -111,6 +111,8 @@ func parseBug(name, text string) (Bug, error) {
 			b.Within = n
 		case line == "swarm: early":
 			b.Options.Early = true
+		case line == "swarm: connected":
+			b.Options.Connected = true
 		case line == "swarm: membership":
 			b.Options.Membership = true
 		case header && key == "file":

@@ -102,5 +102,8 @@ func (t *worstCase) zab(s *Story, d *check.Demands) bool {
 	d.Detect, d.GiveUp = d.Settle+t.reopen, c.Tick*Time(c.InitLimit)
 	d.Join = d.Elect + t.reopen + c.Tick*Time(c.InitLimit+c.SyncLimit) + c.MaxNotificationInterval
 	d.Lag = 2 * answer
+	if c.ConnectedCandidates && len(s.Unchanged) == 0 { // a round can fail for each server outside the majority
+		d.Partial = d.Detect + Time(2+s.nodeCount()/2)*(d.Elect+d.GiveUp)
+	}
 	return true
 }

@@ -187,14 +187,22 @@ type randomDriver struct {
 	timeout         Time // longest election timeout; 0 disables stageTakeover
 	takeoverEvery   int  // on average, stageTakeover replaces one fault in this many
 
-	resets   *resetSource // nil without Options.Early
-	operator *operator    // nil without Options.Membership
+	resets   *resetSource   // nil without Options.Early
+	operator *operator      // nil without Options.Membership
+	last     *lastPartition // nil without Options.Connected, and after the partition has begun
+	quietAt  Time           // if not 0, the driver ends at this time; the rest of the run only waits for a leader
 }
 
 // pollInterval is how often clients check for replies.
 const pollInterval = 10 * ms
 
 func (c *randomDriver) wake(now Time, env environment) Time {
+	if c.quietAt != 0 && now >= c.quietAt {
+		return never
+	}
+	if c.last != nil && now >= c.last.at {
+		c.beginLastPartition(now, env)
+	}
 	if !env.isHealed() {
 		if !c.begun {
 			c.begun = true

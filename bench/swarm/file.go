@@ -88,6 +88,8 @@ type zabSection struct {
 	CommittedLog    int      `toml:"committed_log"`
 	Sync            syncMode `toml:"sync"`
 	LastCounter     uint64   `toml:"last_counter"`
+	Connected       bool     `toml:"connected_candidates,omitempty"`
+	Unchanged       []NodeID `toml:"without_connected_candidates,omitempty"`
 }
 
 type faultEntry struct {
@@ -149,7 +151,7 @@ func (s *Story) Encode(comment string) []byte {
 	case "zab":
 		c := &s.Zab
 		d.Zab = &zabSection{duration(c.Tick), c.InitLimit, c.SyncLimit, duration(c.FinalizeWait), c.FinalizeEarly, duration(c.MinNotificationInterval), duration(c.MaxNotificationInterval),
-			duration(c.ConnectRetry), duration(c.ObserverElectionDelay), c.CommittedLog, syncMode(c.Sync), c.LastCounter}
+			duration(c.ConnectRetry), duration(c.ObserverElectionDelay), c.CommittedLog, syncMode(c.Sync), c.LastCounter, c.ConnectedCandidates, s.Unchanged}
 	}
 	for _, x := range s.Faults {
 		f := &x.Fault
@@ -252,7 +254,7 @@ func (d *document) toStory(p *problemList) *Story {
 		c.ID, c.Voters, c.Learners = 1, members[:s.Voters], members[s.Voters:]
 		p.addEach("raft", c.Validate())
 	case section == "zab":
-		s.Zab = d.Zab.config()
+		s.Zab, s.Unchanged = d.Zab.config(), d.Zab.Unchanged
 		c := s.Zab
 		c.ID, c.Voters, c.Observers = 1, members[:s.Voters], members[s.Voters:]
 		p.addEach("zab", c.Validate())
@@ -275,7 +277,7 @@ func (d *document) addFaults(s *Story, p *problemList) {
 		e := &d.Faults[i]
 		s.Faults = append(s.Faults, Strike{Time(e.At), fault.Fault{Kind: e.Kind, Nodes: e.Nodes, Groups: e.Groups, From: e.From, To: e.To, Delay: e.Delay,
 			Loss: e.Loss, Duplicate: e.Duplicate, Reorder: e.Reorder, Bandwidth: e.Bandwidth, Fsync: e.Fsync, Fail: e.Fail, Skew: Time(e.Skew), Drift: e.Drift, Back: e.Back, Keeps: e.Keeps, Empty: e.Empty}})
-		p.addIf(!e.Kind.IsInjectable(), "fault.kind", i, "%v is none that strikes; write what it drew", e.Kind)
+		p.addIf(!e.Kind.IsInjectable(), "fault.kind", i, "%v works only in scenarios; write the single faults that it consists of", e.Kind)
 		p.addIf(e.Kind == fault.Reset && s.Air.Channel == network.Datagram, "fault.kind", i, "datagrams have no connections to reset; remove this fault")
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
 			p.checkNode("fault", i, "kind", id, s.nodeCount())
@@ -336,6 +338,6 @@ func (z *zabSection) config() zab.Config {
 	c.Tick, c.InitLimit, c.SyncLimit, c.FinalizeWait = Time(z.Tick), z.InitLimit, z.SyncLimit, Time(z.FinalizeWait)
 	c.MinNotificationInterval, c.MaxNotificationInterval = Time(z.MinNotification), Time(z.MaxNotification)
 	c.ConnectRetry, c.ObserverElectionDelay, c.CommittedLog = Time(z.ConnectRetry), Time(z.ObserverDelay), z.CommittedLog
-	c.Sync, c.LastCounter, c.FinalizeEarly = zab.SyncMode(z.Sync), z.LastCounter, z.FinalizeEarly
+	c.Sync, c.LastCounter, c.FinalizeEarly, c.ConnectedCandidates = zab.SyncMode(z.Sync), z.LastCounter, z.FinalizeEarly, z.Connected
 	return c
 }

@@ -11,6 +11,19 @@ import (
 	"raftzab/protocols"
 )
 
+// repairs returns the faults that end all other faults and all packet loss.
+func (s *Story) repairs() []fault.Fault {
+	all := s.nodeIDs()
+	return []fault.Fault{
+		{Kind: fault.Heal},
+		{Kind: fault.Link, From: all, To: all, Delay: s.Air.Delay},
+		{Kind: fault.Disk, Nodes: all, Back: true},
+		{Kind: fault.Clock, Nodes: all, Back: true},
+		{Kind: fault.Resume, Nodes: all},
+		{Kind: fault.Restart, Nodes: all},
+	}
+}
+
 // After all faults are healed, each node receives one probe write, in a session of its own. If the node names
 // another node as leader, the probe is resubmitted to that leader. A node has recovered when its probe is
 // acknowledged and it has applied all entries committed by then.

@@ -15,18 +15,19 @@ import (
 // A Story is a complete description of a run: its settings, and every fault and request with its time. Only
 // delays, losses, fsync times and timeouts remain random. The cluster draws them from Seed.
 type Story struct {
-	System   string
-	Seed     uint64
-	Voters   int
-	Learners int         // number of learners, which are numbered after the voters
-	Spares   int         // number of servers that are no members at first, numbered after the learners
-	Images   int         // number of entries between two snapshots; 0 disables snapshots
-	Payload  uint32      // size of a write in bytes
-	Keys     uint32      // number of keys, which determines the size of a snapshot
-	Raft     raft.Config // used unless the protocol is Zab; the member lists are not set
-	Zab      zab.Config  // used if the protocol is Zab; the member lists are not set
-	Air      Air
-	Options  Options // options with which the story was drawn; a file does not have them
+	System    string
+	Seed      uint64
+	Voters    int
+	Learners  int         // number of learners, which are numbered after the voters
+	Spares    int         // number of servers that are no members at first, numbered after the learners
+	Images    int         // number of entries between two snapshots; 0 disables snapshots
+	Payload   uint32      // size of a write in bytes
+	Keys      uint32      // number of keys, which determines the size of a snapshot
+	Raft      raft.Config // used unless the protocol is Zab; the member lists are not set
+	Zab       zab.Config  // used if the protocol is Zab; the member lists are not set
+	Unchanged []NodeID    // servers that lack Zab.ConnectedCandidates, although the story has it
+	Air       Air
+	Options   Options // options with which the story was drawn; a file does not have them
 
 	Faults   []Strike // sorted by time
 	Requests []Ask    // sorted by time

@@ -81,6 +81,9 @@ type Options struct {
 
 	// Membership adds spare servers, and random changes of the members. It works only for "raft" and "zab".
 	Membership bool `json:",omitzero"`
+
+	// Connected switches on zab.Config.ConnectedCandidates, and ends the faults with a long partial partition. It affects only "zab".
+	Connected bool `json:",omitzero"`
 }
 
 // flags returns the options as flags of a command, each with a space before it.
@@ -90,6 +93,9 @@ func (o Options) flags() (flags string) {
 	}
 	if o.Membership {
 		flags += " --membership"
+	}
+	if o.Connected {
+		flags += " --connected"
 	}
 	return flags
 }
@@ -122,6 +128,9 @@ func (o Options) play(system string, seed uint64, records bool, emit func(*trace
 	}
 	if o.Early {
 		d.addEarlyElections(s)
+	}
+	if o.Connected && system == "zab" {
+		d.addConnected(s)
 	}
 	var record *Story
 	if records {

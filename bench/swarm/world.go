@@ -60,6 +60,7 @@ func playStory(s *Story, d driver, record *Story, emit func(*trace.Event)) *Repo
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 				cfg := cfg
 				cfg.ID = id
+				cfg.ConnectedCandidates = cfg.ConnectedCandidates && !slices.Contains(s.Unchanged, id)
 				return zab.New(cfg, r, rng)
 			})
 	}
@@ -198,7 +199,9 @@ func (w *world[M]) Wake(now Time) Time {
 	}
 	heal := w.story.Heal
 	if heal != 0 && !w.healed && now >= heal {
-		w.healAll()
+		for _, f := range w.story.repairs() {
+			w.apply(f)
+		}
 		w.healed, w.probes, w.probeAt = true, make([]int, w.n+1), now
 	}
 	w.due = w.driver.wake(now, w)
@@ -214,21 +217,6 @@ func (w *world[M]) Wake(now Time) Time {
 		w.due = min(w.due, heal)
 	}
 	return w.due
-}
-
-// healAll ends all faults and all packet loss.
-func (w *world[M]) healAll() {
-	all := w.story.nodeIDs()
-	for _, f := range []fault.Fault{
-		{Kind: fault.Heal},
-		{Kind: fault.Link, From: all, To: all, Delay: w.story.Air.Delay},
-		{Kind: fault.Disk, Nodes: all, Back: true},
-		{Kind: fault.Clock, Nodes: all, Back: true},
-		{Kind: fault.Resume, Nodes: all},
-		{Kind: fault.Restart, Nodes: all},
-	} {
-		w.apply(f)
-	}
 }
 
 func (w *world[M]) isHealed() bool { return w.healed }

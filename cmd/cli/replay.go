@@ -69,6 +69,8 @@ the end of the trial:
 				return exit.Errorf(exit.Usage, "--trace lab shows trials of scenarios; for this, write --trace html")
 			case r.swarm.Early && !ofSwarm:
 				return exit.Errorf(exit.Usage, "--early needs --swarm; a file names its options itself")
+			case r.swarm.Connected && !ofSwarm:
+				return exit.Errorf(exit.Usage, "--connected needs --swarm; a file names its options itself")
 			case r.swarm.Membership && !ofSwarm:
 				return exit.Errorf(exit.Usage, "--membership needs --swarm; a file names its changes itself")
 			case r.swarm.Membership && isRegistered(r.system):
@@ -100,6 +102,7 @@ the end of the trial:
 	f.Uint64Var(&seed, "swarm", 0, "replay the run with this `seed` of raftzab swarm")
 	f.BoolVar(&r.swarm.Early, "early", false, "with --swarm: the seed is of raftzab swarm --early")
 	f.BoolVar(&r.swarm.Membership, "membership", false, "with --swarm: the seed is of raftzab swarm --membership")
+	f.BoolVar(&r.swarm.Connected, "connected", false, "with --swarm: the seed is of raftzab swarm --connected")
 	f.StringVar(&r.format, "trace", "text", "`format`: text, json, html, perfetto, shiviz or lab")
 	f.DurationVar(&r.from, "from", 0, "start at this `time` of the run, for instance 3.1s; not for text")
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")

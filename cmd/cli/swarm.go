@@ -79,6 +79,7 @@ faults. raftzab manual own-system says what this can and cannot find.
 	f.IntVar(&s.jobs, "jobs", 0, "number of runs in parallel (default: the number of cores; with a file 1)")
 	f.BoolVar(&s.options.Early, "early", false, "switch on raft.disconnect_timeout and zab.finalize_early, and also reset connections")
 	f.BoolVar(&s.options.Membership, "membership", false, "also add, remove, promote and demote servers; for raft and zab")
+	f.BoolVar(&s.options.Connected, "connected", false, "for zab: switch on zab.connected_candidates, and demand a leader in partial partitions")
 	f.BoolVar(&s.keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
 	f.BoolVar(&s.shrink, "shrink", true, "shrink the first violation to a small run")
 	f.StringVar(&s.folder, "out", ".", "`folder` for the small run or the evidence")
@@ -101,7 +102,7 @@ func defaultSwarmSystems() []string {
 func (s *swarmer) checkFlags(hasFile bool) error {
 	wrong, advice := []string{"time", "allow-commands", "no-restarts"}, "needs a scenario file with a program, as in: raftzab swarm my.toml"
 	if hasFile {
-		wrong, advice = []string{"early", "membership", "shrink"}, "is only for simulated protocols; remove the flag, or the file"
+		wrong, advice = []string{"early", "membership", "connected", "shrink"}, "is only for simulated protocols; remove the flag, or the file"
 	}
 	switch i := slices.IndexFunc(wrong, s.cmd.Flags().Changed); {
 	case i >= 0:

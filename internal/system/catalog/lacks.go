@@ -76,6 +76,7 @@ var zookeeperLacks = map[string]string{
 	"workload.monotonic":       "its clients have a separate connection to each server here",
 	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
 	"zab.committed_log":        "it uses the product's own setting for the committed log",
+	"zab.connected_candidates": "its vote does not test whether the winner reaches a quorum",
 	"zab.finalize_early":       "it always waits for the whole finalizeWait",
 	"zab.sync":                 "it has one kind of sync",
 	"zab.last_counter":         "it always counts to 2^32-2",

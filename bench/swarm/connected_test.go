@@ -1,0 +1,22 @@
+package swarm
+
+import "testing"
+
+func TestConnectedRunsPassAndCanBeReplayed(t *testing.T) {
+	for seed := uint64(1); seed <= 60; seed++ {
+		story, drawn := Options{Connected: true, Early: seed%5 == 0, Membership: seed%7 == 0}.Record("zab", seed)
+		if drawn.Violation != "" || (len(story.Unchanged) > 0) != (seed%mixedEvery == 0) {
+			t.Errorf("%s, without the option at %v: %s", drawn.Replay(), story.Unchanged, drawn.Violation)
+		}
+		if seed > 7 {
+			continue
+		}
+		read, err := Decode("story.toml", story.Encode(""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if again := read.Play(nil); again.Checksum != drawn.Checksum {
+			t.Errorf("%s: the story has the checksum %x instead of %x", drawn.Replay(), again.Checksum, drawn.Checksum)
+		}
+	}
+}
