@@ -151,7 +151,7 @@ func (t Target) In(m *protocols.Members, v View, rng *rand.Rand) []protocols.Nod
 	for _, id := range m.Observers {
 		if s, ok := v.Status(id); ok {
 			running = append(running, id)
-			if s.Role != protocols.Candidate { // products report their learners as followers
+			if s.Role == protocols.Observer || s.Role == protocols.Follower && s.Leader != protocols.None { // products report their learners as followers
 				observing = append(observing, id)
 			}
 		}

@@ -71,6 +71,7 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 	}
 	e.winner = 0
 	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
+	e.winner = 3
 	if back := e.bestWon(); back != 0 {
 		t.Errorf("3 won although 4 was back: %v", back)
 	}

@@ -31,7 +31,7 @@ var (
 	datagram           = `network.channel = "datagram"`
 	request            = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
 	partition          = []string{`fault.at = "2s"`, `fault.kind = "partition"`, "fault.groups = [[1], [2, 3, 4, 5]]"}
-	rolling            = []string{`observe = "20s"`, `fault.at = "2s"`, `fault.kind = "rolling-restart"`}
+	rolling            = []string{`observe = "15s"`, `fault.at = "2s"`, `fault.kind = "rolling-restart"`}
 	addition           = []string{`cluster.spare = 1`, `fault.at = "2s"`, `fault.kind = "add"`, `fault.target = "spare"`}
 	flapSource         = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )

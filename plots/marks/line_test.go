@@ -93,6 +93,9 @@ func TestADenseLineHasNoMarkers(t *testing.T) {
 				t.Fatal(err)
 			}
 			*d, *f = *syntheticResults(t, s, 10), figure.Figure{Name: "dense", Mark: figure.Line, X: "network.loss", Y: "median(elect_ms)"}
+			for i := range d.Trials { // the number of dashes depends on the length of a line
+				d.Trials[i].ElectMS = 100
+			}
 		})
 		canvas := &recordingCanvas{width: d.width, height: d.height}
 		d.draw(draw.New(canvas))

@@ -109,6 +109,9 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 // addSyntheticRows adds the rows of a cell's other data files.
 func addSyntheticRows(d *results.Data, s *scenario.Scenario, c *run.Cell, rng *rand.Rand) {
 	t := &d.Trials[len(d.Trials)-1]
+	for _, region := range slices.Compact(slices.Clone(c.Settings.Cluster.Regions)) {
+		d.Regions = append(d.Regions, results.NewRegion(t, region))
+	}
 	if s.Windows() {
 		for i := range 100 {
 			w := results.NewWindow(t)

@@ -233,7 +233,7 @@ func TestClientCommandsHaveSeparateKinds(t *testing.T) {
 		t.Errorf("a message reads %q", s)
 	}
 	for k := range Kinds {
-		if ElectionKind(k) != (k != AppData && k != AppDataResp) {
+		if ElectionKind(k) != (k != AppData && k != AppDataResp && k != forwarded) {
 			t.Errorf("ElectionKind(%s)", KindName(k))
 		}
 	}

@@ -152,7 +152,7 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 		"seq 0":               func(r *bench.Request) { r.ID.Seq = 0 },
 		"a key too great":     func(r *bench.Request) { r.Key = MaxKey + 1 },
 		"no operation":        func(r *bench.Request) { r.Op = 0 },
-		"an operation 3":      func(r *bench.Request) { r.Op = 3 },
+		"an operation 9":      func(r *bench.Request) { r.Op = 9 },
 		"a read mode":         func(r *bench.Request) { r.Mode = protocols.ReadSync + 1 },
 	} {
 		r := request

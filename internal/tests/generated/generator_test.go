@@ -245,6 +245,7 @@ func (g *generator) drawZab(timeouts string) {
 	g.maybe(10, s, "min_notification_interval", 50*ms, 400*ms)
 	g.maybe(10, s, "max_notification_interval", 500*ms, 5000*ms)
 	g.maybe(25, s, "finalize_early", true)
+	g.maybe(25, s, "connected_candidates", true)
 	g.maybe(10, s, "connect_retry", 10*ms, 1000*ms)
 	g.maybe(10, s, "observer_election_delay", 0*ms, 50*ms)
 	g.maybe(10, s, "committed_log", 0, 10)
