@@ -348,15 +348,17 @@ func (c Column) combine(d Column, o *operation) (any, error) {
 	if err := c.checkSameTrials(d.rowSelector); err != nil {
 		return nil, err
 	}
-	of := c.value
-	c.text = c.text + " " + o.sign + " " + d.text
-	c.value = func(t row) float64 {
-		x, y := of(t), d.value(t)
-		if math.IsInf(x, 1) && !math.IsNaN(y) {
-			return x
+	apply := func(left, right func(row) float64) func(row) float64 {
+		return func(t row) float64 {
+			x, y := left(t), right(t)
+			if math.IsInf(x, 1) && !math.IsNaN(y) {
+				return x
+			}
+			return o.compute(x, y)
 		}
-		return o.compute(x, y)
 	}
+	c.text, c.columns = c.text+" "+o.sign+" "+d.text, slices.Concat(c.columns, d.columns)
+	c.value, c.rank = apply(c.value, d.value), apply(c.rank, d.rank)
 	return c, nil
 }
 

@@ -90,6 +90,7 @@ func TestRuleExpressions(t *testing.T) {
 		{`n(where(raft.elect_ms, rounds == 2)) == 16`, results.Holds},
 		{`quantile(raft.elect_ms, 1) == 1106 && min(raft.elect_ms) == 100 && mean(zab.rounds) == 1`, results.Holds},
 		{`median(where(raft.elect_ms - raft.detect_ms, case == "crash")) == 73`, results.Holds},
+		{`share(where(raft.elect_ms - raft.elect_ms == 0, case == "crash")) == 1`, results.Holds},
 		{`median(zab.elect_ms) - median(raft.elect_ms) == 50`, results.Holds},
 		{`low(median(zab.elect_ms) - median(raft.elect_ms)) == 50`, results.Holds}, // the trials are paired, so their noise cancels
 		{`low(median(zab.elect_ms) / median(raft.elect_ms)) > 1`, results.Holds},
