@@ -188,6 +188,7 @@
 //     as its answer, and not the result of the last election.
 //   - An observer counts for no quorum until its promotion is activated. So the other new voters must remain a majority.
 //   - The active majority is enough to join an elected leader.
+//   - Once the members change, a vote of a later round ends finalizeWait (see mustJoinRound).
 //   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.
 //
 // # A weakness that this package shares with ZooKeeper

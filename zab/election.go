@@ -224,7 +224,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	}
 	if r.finalizeAt != 0 {
 		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.
-		if !n.vote.isBetterThan(r.proposedVote) {
+		if !n.vote.isBetterThan(r.proposedVote) && !r.mustJoinRound(n) {
 			if !r.isRepetition(from, n) {
 				r.finalizeAt = now + r.cfg.FinalizeWait
 			}

@@ -237,6 +237,12 @@ func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Out
 	}
 }
 
+// mustJoinRound reports whether the vote n of a later round ends finalizeWait. A server that lacks a pending change needs only
+// one majority, so it can begin round after round. Each would restart the wait of a server that the other majority needs.
+func (r *Replica) mustJoinRound(n ballot) bool {
+	return r.active.version|r.pending.version != 0 && n.state == protocols.Candidate && n.round > r.logicalClock
+}
+
 // answerOutsider answers a LOOKING server that is no voter here. That server may count in a pending configuration
 // that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
 func (r *Replica) answerOutsider(from NodeID, m *Message, out *Output) {

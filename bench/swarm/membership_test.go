@@ -33,3 +33,12 @@ func TestStoryFilesRepeatChanges(t *testing.T) {
 		}
 	}
 }
+
+// In these runs, a server without the pending change begins one round after the other.
+func TestLaterRoundsEndTheWaitOfANeededServer(t *testing.T) {
+	for _, seed := range []uint64{48503, 77169} {
+		if r := (Options{Membership: true}).Run("zab", seed, nil); r.Violation != "" {
+			t.Errorf("%s: %s", r.Replay(), r.Violation)
+		}
+	}
+}
