@@ -165,7 +165,7 @@ type Trial struct {
 	Members        Number    `csv:"members" asked:"columns" is:"observed" summary:"47" label:"voters at the end" doc:"number of voters after the last acknowledged change"`
 }
 
-// LacksFault reports whether the trial waited in vain for the target of its fault. Statistics leave such a trial out.
+// LacksFault reports whether the fault of the trial never found its target. Statistics leave such a trial out.
 func (t *Trial) LacksFault() bool {
 	return t.Outcome == Censored && math.IsNaN(float64(t.ElectMS)) && slices.Contains(strings.Fields(t.IdleFaults), fmt.Sprint(t.Cause))
 }

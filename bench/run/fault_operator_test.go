@@ -2,6 +2,7 @@ package run_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"raftzab/results"
@@ -45,5 +46,14 @@ func TestZabDesignatesTheSuccessorOfARemovedLeader(t *testing.T) {
 func TestMembersChangeWhileTimersAreMeasured(t *testing.T) {
 	if r := runFaults(t, "raft", 1, "columns = ['timer_min_ms']", change("remove", "leader", ""))[0]; r.Members != 2 || !(r.TimerLeast >= 150) {
 		t.Errorf("%+v", r)
+	}
+}
+
+func TestOutageAfterARemovalHasAWarning(t *testing.T) {
+	for keys, want := range map[string]bool{withProbes: true, withSpares: false, "": false} {
+		warnings := fmt.Sprint(loadFaults(t, "raft", 1, keys, change("remove", "leader", "")).Warnings())
+		if strings.Contains(warnings, "outage_ms can miss") != want {
+			t.Errorf("%q: %s", keys, warnings)
+		}
 	}
 }

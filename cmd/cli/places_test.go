@@ -80,7 +80,7 @@ figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 	}
 }
 
-// Each link takes 5 ms. A follower adds one round trip to both operations. When it is cut off, its clients wait in vain.
+// Each link takes 5 ms. A follower adds one round trip to both operations. When it is cut off, its clients get no answer.
 func TestEtcdForwardsAtFollowers(t *testing.T) {
 	_, printed, dir := runKeys(t, "etcd", `observe = "4s"
 etcd = {forward = true, prevote = true, check_quorum = true}

@@ -129,6 +129,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.useInputs(x.f.scenario)
 	v.checkTimeouts(facts)
 	v.checkModel()
+	v.checkPlannedOutage()
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
 	}

@@ -63,7 +63,7 @@ func checkOrder(dir string, g *generator, cell *run.Cell) *finding {
 	return nil
 }
 
-// checkPrinted checks what users are told of the rows of one trial. Only times can be censored. If the leader has
+// checkPrinted checks the printed summary of the rows of one trial. Only times can be censored. If the leader has
 // stayed in only one of the two passes, the run must warn.
 func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial) error {
 	var c analysis.Cell // the source of all printed values
