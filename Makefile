@@ -53,11 +53,12 @@ reference: setup $(BIN) ## for maintainers: bring results/reference up to date; 
 # one live value per panel of the main scenarios.
 ZOOKEEPER = $(BIN) run --mode live --systems zookeeper --out "results/reference/zookeeper-$$($(BIN) doctor | sed -n 's/^ZooKeeper  *\([0-9.]*\);.*/\1/p')"
 
-zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, into results/reference/zookeeper-VERSION; 20 minutes
+zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, into results/reference/zookeeper-VERSION; 30 minutes
 	@$(ZOOKEEPER) experiments/zookeeper-lost-writes.toml
 	@$(ZOOKEEPER) --tier quick --trials 30 experiments/failover.toml experiments/election-rounds.toml
 	@$(ZOOKEEPER) --tier quick --trials 10 experiments/stale-reads.toml
 	@$(ZOOKEEPER) --case two-sites experiments/two-restarts.toml
+	@$(ZOOKEEPER) --trials 10 experiments/standstill.toml
 
 agreement: ## for maintainers: the simulator against real servers, in drawn scenarios; missing live trials take 30 minutes
 	@$(GO) run ./internal/tools/agreement
