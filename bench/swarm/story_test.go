@@ -193,7 +193,7 @@ func TestAStoryFileIsReadStrictly(t *testing.T) {
 		{`key = 2`, "key = 2\nmode = \"linear\"", `s.toml:49: request.mode: "linear" is not known; there are local, leader, readindex, lease, sync`},
 		{`key = 2`, "key = 2\nseen = \"3\"", `s.toml:49: request.seen: "3" is no position of a log`},
 		{`kind = "restart"`, `kind = "halt"`, `s.toml:39: fault.kind: unknown kind of fault "halt"`},
-		{`kind = "restart"`, `kind = "chaos"`, `s.toml:39: fault.kind: chaos is none that strikes; write what it drew`},
+		{`kind = "restart"`, `kind = "chaos"`, `s.toml:39: fault.kind: chaos works only in scenarios; write the single faults that it consists of`},
 		{`at = "1.1s"`, `at = "0.1s"`, `s.toml:38: fault.at: 100ms comes before the fault above it`},
 		{"kind = \"restart\"\nnodes = [1]", "kind = \"restart\"\nnodes = [4]", `s.toml:39: fault: there is no node 4`},
 		{"kind = \"restart\"\nnodes = [1]", "kind = \"restart\"\nnode = [1]", `s.toml:40: fault.node: unknown key`},

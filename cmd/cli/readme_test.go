@@ -29,7 +29,7 @@ var (
 	inHelp       = regexp.MustCompile(`(?m)^  (raftzab .*)$`)
 	inMakefile   = regexp.MustCompile(`\$\(BIN\) ([a-z].*)`)
 	saved        = regexp.MustCompile("(?s)as `([a-z-]+\\.toml)`:\n\n```toml\n(.*?)```")
-	afterCommand = regexp.MustCompile(`\s+(#|&&|\|).*|   .*`)
+	afterCommand = regexp.MustCompile(`\s+(#|&&|\||> \S+$).*|   .*`)
 	argument     = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 )
 
@@ -127,7 +127,7 @@ func checkCommandLine(t *testing.T, where, line, folder string) {
 // of arguments, and loads the scenarios with the flags. FILE stands for a scenario and DIR for a folder. The
 // argument folder holds the files that a page asks the reader to save.
 func validateCommandLine(line, folder string) error {
-	line = afterCommand.ReplaceAllString(line, "")
+	line = strings.ReplaceAll(afterCommand.ReplaceAllString(line, ""), "$RANDOM", "1")
 	var words []string
 	for _, word := range argument.FindAllString(line, -1)[1:] {
 		words = append(words, strings.Trim(word, `'"`))

@@ -51,7 +51,7 @@ number of servers and the timeouts from the file. Clients read and write at ever
 commits, reads and durability. The folder swarm-SYSTEM-SEED gets the evidence of a failed trial, and a scenario with its
 faults. raftzab manual own-system says what this can and cannot find.
 
-  raftzab swarm my.toml --allow-commands --time 10m`,
+  raftzab swarm FILE --allow-commands --time 10m`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) (err error) {
 			s.cmd, s.out = cmd, cmd.OutOrStdout()
