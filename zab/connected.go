@@ -29,7 +29,11 @@ func (v Vote) isAheadOf(w Vote) bool {
 func (r *Replica) beginWithPreVote(now Time) {
 	if r.cfg.ConnectedCandidates && r.isVoter(r.cfg.ID) {
 		r.initialVote.PeerEpoch |= preVoteBit
-		r.standAt = now + Time(4*r.failedLeads)*(r.cfg.FinalizeWait+r.cfg.MinNotificationInterval)
+		elections := 4 * min(r.failedLeads, 1)
+		if r.failedLeads > 1 { // with equal waits, two winners could split the followers again and again
+			elections += r.rng.IntN(8 * (r.failedLeads - 1))
+		}
+		r.standAt = now + Time(elections)*(r.cfg.FinalizeWait+r.cfg.MinNotificationInterval)
 	}
 }
 

@@ -20,3 +20,10 @@ func TestConnectedRunsPassAndCanBeReplayed(t *testing.T) {
 		}
 	}
 }
+
+// In this run, two servers win each round, and neither gets a quorum of followers.
+func TestFailedWinnersDoNotStayInStep(t *testing.T) {
+	if r := (Options{Connected: true}).Run("zab", 8127, nil); r.Violation != "" {
+		t.Errorf("%s: %s", r.Replay(), r.Violation)
+	}
+}
