@@ -116,7 +116,8 @@ golden: ## rewrite golden files and show what changed
 PROFILE := packaging/simulator.pgo
 BENCH   := CGO_ENABLED=0 GOGC=400 $(GO) test -trimpath -run '^$$' -cpu 1
 
-bench: ## the simulator's events per second and core; writes per second of the live systems, side by side
+bench: ## the simulator's instructions and speed; writes per second of the live systems, side by side
+	@$(SHARED) $(GO) run ./internal/tools/instructions
 	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare
 

@@ -90,6 +90,9 @@ type Invariants struct {
 	// Margins limit the memory of long trials. By default all records stay.
 	Margins Margins
 
+	// NoRestarts promises that each server delivers every entry once. The entries that all have delivered are then forgotten.
+	NoRestarts bool
+
 	// CountsApplied is for a Raft in which a configuration counts only once it is applied, as in etcd. A majority of either of
 	// the last two configurations is then enough.
 	CountsApplied bool

@@ -53,7 +53,11 @@ func (c *Invariants) forgetDeliveries() {
 		n := &c.nodes[i]
 		base, _ := c.order.position(n.durable.base)
 		end, _ := c.order.position(n.requested.lastID())
-		c.needed = append(c.needed, span{min(base, n.delivered), max(end, n.delivered) + c.Margins.Ahead})
+		needed := span{min(base, n.delivered), max(end, n.delivered) + c.Margins.Ahead}
+		if c.NoRestarts {
+			needed = span{n.delivered, math.MaxInt}
+		}
+		c.needed = append(c.needed, needed)
 	}
 	c.order.dropBlocks(func(first, last int) bool {
 		return slices.ContainsFunc(c.needed, func(s span) bool { return s.first <= last && first <= s.last })

@@ -52,6 +52,8 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
 		cfg.Terms = protocol == "raft"
+		cfg.NoRestarts = len(s.Faults) == 0 && s.Cluster.SnapshotEntries == 0
+		w.checks.NoRestarts = cfg.NoRestarts
 		cfg.Summary, cfg.Check = summary, w.guard.check
 		if protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody {
 			w.epochs = make([]protocols.Registers, s.serverCount()+1)

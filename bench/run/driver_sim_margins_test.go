@@ -59,12 +59,6 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 // write must stay, to measure when the write becomes visible there.
 func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
 	const short, long = 5, 25 // seconds with 10,000 operations each
-	reachable := func() float64 {
-		var m runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&m)
-		return float64(m.HeapAlloc)
-	}
 	for _, system := range []string{"raft", "zab"} {
 		for _, c := range []struct {
 			kind       fault.Kind
@@ -86,6 +80,55 @@ func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
 			if each := (b - a) / ((long - short) * 10_000); each > c.bytesPerOp {
 				t.Errorf("%s, %v: %.0f bytes grow to %.0f, by %.1f per operation", system, c.kind, a, b, each)
 			}
+		}
+	}
+}
+
+func reachable() float64 {
+	var m runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&m)
+	return float64(m.HeapAlloc)
+}
+
+func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
+	memory := func(seconds Duration) float64 {
+		cell := loadedCell("etcd", seconds*1000*ms)
+		cell.Settings.Workload.Keys = 20
+		before, w := reachable(), openSimWorker(t, cell)
+		if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+			t.Fatal(err, violation)
+		}
+		defer runtime.KeepAlive(w)
+		return reachable() - before
+	}
+	if each := (memory(14) - memory(4)) / 100_000; each > 20 {
+		t.Errorf("the memory grows by %.0f bytes per operation", each)
+	}
+}
+
+// Lost packets cause elections and repeated entries. With a fault in its settings, a worker keeps all entries.
+func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
+	t.Parallel()
+	for _, channel := range []string{"", datagram} {
+		run := func(faults []FaultSpec) (rows string) {
+			cell := loadedCell("etcd", 10_000*ms)
+			s := &cell.Settings
+			s.Network.Channel, s.Network.Loss, s.Workload.Rate, s.Workload.ReadMode = channel, 0.03, 1000, "readindex"
+			s.Faults = faults
+			w := openSimWorker(t, cell)
+			s.Faults = nil
+			for trial := range 3 {
+				row, checksum, violation, err := w.runPass(trial, false)
+				if err != nil || violation != nil {
+					t.Fatal(err, violation)
+				}
+				rows += fmt.Sprintln(row, checksum)
+			}
+			return rows
+		}
+		if got, want := run(nil), run([]FaultSpec{{Kind: fault.Crash}}); got != want {
+			t.Errorf("channel %q:\n%swant\n%s", channel, got, want)
 		}
 	}
 }

@@ -54,3 +54,25 @@ func BenchmarkLoad(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkOperation simulates one trial with about b.N operations.
+func BenchmarkOperation(b *testing.B) {
+	for _, system := range []string{"raft", "zab", "etcd"} {
+		b.Run(system, func(b *testing.B) {
+			w := openSimWorker(b, loadedCell(system, Duration(b.N)*ms/10))
+			if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+				b.Fatal(err, violation)
+			}
+		})
+	}
+}
+
+// BenchmarkHashicorpLoad is like BenchmarkLoad, but simulates only 10 s.
+func BenchmarkHashicorpLoad(b *testing.B) {
+	cell := loadedCell("hashicorp", 10_000*ms)
+	for b.Loop() {
+		if _, err := Run(b.Context(), cell, Options{Jobs: 1}); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

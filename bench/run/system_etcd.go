@@ -19,9 +19,13 @@ var etcdSystem = &System{
 	notes:   etcdNotes,
 	check:   checkEtcd, complete: completeEtcd,
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
+		var applied []uint64
+		if len(s.Faults) == 0 {
+			applied = make([]uint64, s.serverCount())
+		}
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
 			cfg := etcdConfig(s.forNode(id))
-			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares = id, voters, observers, s.spareIDs()
+			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares, cfg.Applied = id, voters, observers, s.spareIDs(), applied
 			return etcdraft.New(cfg, r, rng)
 		}
 	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil, func(c *sim.Config[etcdraft.Message]) { c.Route = etcdRoute }),

@@ -218,6 +218,9 @@ func (c *Cluster[M]) queueWrites(h *host[M]) {
 		if w.Snapshot != h.writeSnapshot {
 			h.checkSnapshot(w)
 		}
+		if c.cfg.NoRestarts {
+			w.Entries = nil
+		}
 		h.writes = append(h.writes, *w)
 	}
 	h.pendingCause = h.pendingCause.longer(c.cause)

@@ -63,6 +63,9 @@ type Config[M protocols.Message] struct {
 	Images  int                  // number of entries between two snapshots; 0 means no snapshots
 	Reads   []protocols.ReadMode // supported read modes; nil means ReadLocal and ReadLeader
 
+	// NoRestarts promises that no process starts twice. The disks then keep no entries.
+	NoRestarts bool
+
 	// ValueSizes makes snapshots and replies to reads as large as the values that they contain.
 	ValueSizes bool
 
@@ -256,17 +259,17 @@ func (c *Cluster[M]) advance(by Time) error {
 		if len(c.observed) > 0 {
 			c.flushObservations()
 		}
-		until, packetIsDue := by, false
+		until := by
 		if c.tcp != nil {
-			if at, ok := c.tcp.Next(); ok && at <= by {
-				until, packetIsDue = at-1, true
+			if at, ok := c.tcp.Next(); ok {
+				until = min(by, at-1)
 			}
 		}
 		e := c.queue.pop(until)
-		if e == nil && !packetIsDue {
-			return nil
-		}
 		if e == nil {
+			if until == by { // no packet is due either
+				return nil
+			}
 			if err := c.stepTCP(until + 1); err != nil {
 				return err
 			}

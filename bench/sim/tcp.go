@@ -22,6 +22,7 @@ type tcpNetwork[M protocols.Message] struct {
 	clients []streamSlot[M] // indexed by session, node and direction
 	trial   uint64          // counts the calls of reset
 	steps   uint64
+	used    bool // whether a stream was opened in this trial
 }
 
 // A streamSlot holds a stream that is opened at its first use in a trial.
@@ -38,7 +39,7 @@ func (c *Cluster[M]) enableTCP() {
 
 func (n *tcpNetwork[M]) reset(seed uint64, trial int) {
 	n.Reset(seed, trial)
-	n.trial++
+	n.trial, n.used = n.trial+1, false
 }
 
 func (n *tcpNetwork[M]) open(s *streamSlot[M], l *tcp.Link) {
@@ -46,7 +47,7 @@ func (n *tcpNetwork[M]) open(s *streamSlot[M], l *tcp.Link) {
 		s.stream = new(tcp.Stream[*event[M]])
 	}
 	s.stream.Open(l)
-	s.trial = n.trial
+	s.trial, n.used = n.trial, true
 }
 
 func (n *tcpNetwork[M]) peerSlots(from, to NodeID) []streamSlot[M] {
@@ -62,14 +63,19 @@ func (n *tcpNetwork[M]) clientSlots(session uint32, node NodeID) []streamSlot[M]
 }
 
 func (n *tcpNetwork[M]) clientStream(session uint32, node NodeID, direction int) *tcp.Stream[*event[M]] {
-	s := &n.clientSlots(session, node)[direction]
-	if s.trial != n.trial {
-		l := n.ClientLink(session, node)
-		if direction == toClient {
-			l = l.Back()
-		}
-		n.open(s, l)
+	if i := 2*(int(session)*n.width+int(node)) + direction; i < len(n.clients) && n.clients[i].trial == n.trial {
+		return n.clients[i].stream
 	}
+	return n.openClientStream(session, node, direction)
+}
+
+func (n *tcpNetwork[M]) openClientStream(session uint32, node NodeID, direction int) *tcp.Stream[*event[M]] {
+	s := &n.clientSlots(session, node)[direction]
+	l := n.ClientLink(session, node)
+	if direction == toClient {
+		l = l.Back()
+	}
+	n.open(s, l)
 	return s.stream
 }
 
@@ -101,22 +107,30 @@ func (n *tcpNetwork[M]) release(slots []streamSlot[M], closes bool) {
 
 // sendOverTCP sends a message or a reset to another node.
 func (c *Cluster[M]) sendOverTCP(at Time, e *event[M], size int) {
-	connection, opens := 0, false
+	n, connection, opens := c.tcp, 0, false
 	if c.cfg.Route != nil && !e.reset {
 		connection, opens = c.cfg.Route(&e.msg)
 	}
-	s := &c.tcp.peerSlots(e.peer, e.node)[connection]
-	if s.trial != c.tcp.trial {
-		c.tcp.open(s, c.tcp.Link(e.peer, e.node))
+	s := &n.peers[(int(e.peer)*n.width+int(e.node))*numConnections+connection]
+	if s.trial != n.trial {
+		n.open(s, n.Link(e.peer, e.node))
 	}
 	if opens {
-		c.tcp.Connect(at, s.stream)
+		n.Connect(at, s.stream)
+	}
+	if arrival, ok := s.stream.SendPlain(at, size); ok { // this saves the call of write
+		c.queue.push(e, arrival)
+		return
 	}
 	c.write(at, s.stream, e, size)
 }
 
 func (c *Cluster[M]) write(at Time, s *tcp.Stream[*event[M]], e *event[M], size int) {
-	if arrival, direct := c.tcp.Send(at, s, e, size); direct {
+	arrival, direct := s.SendPlain(at, size)
+	if !direct {
+		arrival, direct = c.tcp.Send(at, s, e, size)
+	}
+	if direct {
 		c.queue.push(e, arrival)
 	}
 }

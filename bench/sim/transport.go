@@ -107,11 +107,11 @@ func (c *Cluster[M]) sendReply(e *event[M], session uint32, size int) {
 
 // renewStreams starts new streams between two nodes. They do not wait for the packets of the old streams.
 func (c *Cluster[M]) renewStreams(a, b NodeID) {
-	if c.peersUseTCP {
+	if !c.peersUseTCP {
+		c.net.Renew(a, b)
+	} else if c.tcp.used {
 		c.tcp.renew(a, b)
 		c.tcp.renew(b, a)
-	} else {
-		c.net.Renew(a, b)
 	}
 }
 
@@ -191,7 +191,7 @@ func (c *Cluster[M]) rescheduleInFlight(from, to NodeID) {
 // dropUnsent drops the packets of a machine that wait for the end of a cut or in a send queue.
 func (c *Cluster[M]) dropUnsent(from NodeID) {
 	if c.peersUseTCP {
-		for to := 1; to < len(c.hosts); to++ {
+		for to := 1; c.tcp.used && to < len(c.hosts); to++ {
 			c.tcp.close(from, NodeID(to))
 		}
 		return

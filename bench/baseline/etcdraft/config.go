@@ -27,6 +27,10 @@ type Config struct {
 	CheckQuorum     bool
 	Forward         bool // a follower forwards proposals and reads of mode ReadIndex; it needs streams
 	Window          int  // maximum number of MsgApp in flight per server; 0 means DefaultWindow
+
+	// Applied is optional. All servers share this slice, and server i stores its applied index in element i-1. Each server
+	// then drops the entries that all have applied. So no server may restart.
+	Applied []uint64
 }
 
 // Validate returns all problems of c in one error.

@@ -71,5 +71,5 @@
 //   - A candidate becomes a follower if a majority refuses to vote for it.
 //   - Every server, including the leader, applies entries only when they are on its own disk.
 //
-// The log is never compacted: Compact does nothing, and there is no MsgSnap.
+// There are no snapshots. Without Config.Applied, a server keeps its whole log.
 package etcdraft

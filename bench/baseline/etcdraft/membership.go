@@ -47,7 +47,7 @@ func (r *Replica) Members() (committed, latest protocols.Configuration) {
 
 // pendingChange returns the last configuration among the entries that are not applied, or 0.
 func (r *Replica) pendingChange() protocols.Configuration {
-	for _, e := range slices.Backward(r.log.Slice(int(r.delivered), r.log.Len())) {
+	for _, e := range slices.Backward(r.undelivered(r.log.Last().Index)) {
 		if c, ok := e.Command.Change(); ok {
 			return c.To
 		}

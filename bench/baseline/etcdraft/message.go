@@ -95,7 +95,7 @@ func (m Message) Size() int {
 	return n
 }
 
-// Chunk returns the zero Chunk, because the log is never compacted.
+// Chunk returns the zero Chunk, because there are no snapshots.
 func (m Message) Chunk() protocols.Chunk { return protocols.Chunk{} }
 
 // String returns the library's description of the message.

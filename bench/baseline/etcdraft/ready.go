@@ -173,8 +173,8 @@ func (r *Replica) sendNow(m *pb.Message, answersData bool, out *Output) {
 // apply delivers the committed entries of a MsgStorageApply.
 func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 	last := m.Entries[len(m.Entries)-1].GetIndex()
-	out.Committed = append(out.Committed, r.log.Slice(int(r.delivered), int(last))...)
-	for _, e := range r.log.Slice(int(r.delivered), int(last)) {
+	out.Committed = append(out.Committed, r.undelivered(last)...)
+	for _, e := range r.undelivered(last) {
 		if c, ok := e.Command.Change(); ok {
 			r.applyChange(now, c.To, out)
 		}
@@ -182,6 +182,9 @@ func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 	r.delivered = last
 	for _, m := range m.Responses {
 		_ = r.lib.Step(m)
+	}
+	if r.cfg.Applied != nil {
+		r.dropApplied()
 	}
 }
 

@@ -72,6 +72,9 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	}
 	r := &Replica{cfg: c, rng: rng, store: raft.NewMemoryStorage(), log: protocols.NewLog(recovered),
 		term: recovered.Registers[0], vote: recovered.Registers[1], commit: recovered.Registers[2], storedCommit: recovered.Registers[2]}
+	if c.Applied != nil {
+		c.Applied[c.ID-1] = 0
+	}
 	r.isVoter = slices.Contains(c.Voters, c.ID)
 	members := &pb.ConfState{}
 	for _, v := range c.Voters {
@@ -209,7 +212,7 @@ func (r *Replica) blockedOnFsync(now Time) bool {
 	return r.role == raft.StateLeader && r.fsyncStart != 0 && now >= r.fsyncStart+r.cfg.Heartbeat
 }
 
-// Compact does nothing, because this replica keeps its whole log.
+// Compact does nothing, because this replica uses no snapshots.
 func (r *Replica) Compact(now Time, _ protocols.Snapshot, out *Output) {
 	r.handleReady(now, false, out)
 }
@@ -237,14 +240,6 @@ func (r *Replica) roleOf(s raft.StateType) protocols.Role {
 		return protocols.Follower
 	}
 	return protocols.Observer
-}
-
-// entryID returns the ID of the entry at index.
-func (r *Replica) entryID(index uint64) protocols.EntryID {
-	if index == 0 {
-		return protocols.EntryID{}
-	}
-	return r.log.At(int(index) - 1).ID
 }
 
 // drawTimeout draws a new election timeout, like the library's resetRandomizedElectionTimeout.

@@ -18,6 +18,15 @@ type entryLog struct {
 
 // find returns the position of the first entry at or after index, and whether that entry has the index.
 func (l *entryLog) find(index uint64) (int, bool) {
+	if n := len(l.entries); n > 0 { // usually there is no gap
+		last := l.entries[n-1].Index
+		if index > last {
+			return n, false
+		}
+		if i := n - 1 - int(last-index); i >= 0 && l.entries[i].Index == index {
+			return i, true
+		}
+	}
 	return slices.BinarySearchFunc(l.entries, index, func(e *raft.Log, index uint64) int { return cmp.Compare(e.Index, index) })
 }
 

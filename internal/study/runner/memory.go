@@ -53,6 +53,9 @@ func trialMemory(cell *run.Cell) float64 {
 	if w.ReadMode == "sync" && s.Zab.Sync == "quorum" { // each read adds an empty entry
 		logged = operations
 	}
+	if cell.System == "etcd" && len(s.Faults)+len(s.Cluster.Absent)+s.Cluster.Spare == 0 { // it drops what all servers have applied
+		logged = min(logged, w.Rate)
+	}
 	checked := logged
 	bytes := bytesPerLink*servers*servers + bytesPerView*min(operations, float64(w.Clients)*float64(w.Keys))
 	if every := float64(s.Cluster.SnapshotEntries); every > 0 {

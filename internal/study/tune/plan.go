@@ -56,7 +56,7 @@ func newPlan(c *conditions) *plan {
 	var uncertain []int // candidates for which the network may cause elections
 	for i, s := range c.settings() {
 		heartbeats := float64(s.timeout / s.heartbeat)
-		trials := max(20, int(pauseTrials*c.effort()*min(1, 30/heartbeats)))
+		trials := max(20, int(pauseTrials*c.effortFor(s)*min(1, 30/heartbeats)))
 		p.candidates = append(p.candidates, candidate{setting: s, pauses: c.pauseLengths(s), trials: trials})
 		if c.networkBound(s, c.usual()) > negligible {
 			uncertain = append(uncertain, i)
@@ -64,7 +64,7 @@ func newPlan(c *conditions) *plan {
 	}
 	for _, i := range uncertain {
 		k := &p.candidates[i]
-		heartbeats := idleHeartbeats * c.effort() / float64(idleTrials*max(4, len(uncertain)))
+		heartbeats := idleHeartbeats * c.effortFor(k.setting) / float64(idleTrials*max(4, len(uncertain)))
 		k.idle = min(time.Duration(heartbeats)*k.heartbeat, 12*time.Hour)
 	}
 	return p
@@ -77,6 +77,15 @@ func (c *conditions) effort() float64 {
 		effort /= 10
 	}
 	return effort
+}
+
+// effortFor is like effort, for one setting. Without complete records, a shorter timeout is never advised. Its row of the
+// table then needs only a rough estimate.
+func (c *conditions) effortFor(s setting) float64 {
+	if c.gaps != nil && s.timeout < c.present.timeout {
+		return c.effort() / 10
+	}
+	return c.effort()
 }
 
 func placementsOf(regions []string) (all []placement) {

@@ -100,7 +100,7 @@ func (s *State) NoticeFailedDisks(v fault.View) {
 			}
 		}
 	}
-	for i := range s.entries {
+	for i := 0; died != nil && i < len(s.entries); i++ {
 		if x := &s.entries[i]; x.class == failing && slices.Contains(died, x.node) {
 			x.class = stopped
 			s.markIf(x.Owner, true)

@@ -199,6 +199,11 @@ func (s *State) Connected(a, b protocols.NodeID, counts Filter) bool {
 
 // ReachesMajority reports whether a server is connected to a majority of the voters, including itself.
 func (s *State) ReachesMajority(id protocols.NodeID, counts Filter) bool {
+	for i := range s.entries { // the usual case: the server itself does not run
+		if x := &s.entries[i]; x.class <= paused && x.node == id && counts.has(x.Owner) {
+			return false
+		}
+	}
 	return s.members.HasMajority(func(other protocols.NodeID) bool { return s.Connected(id, other, counts) })
 }
 

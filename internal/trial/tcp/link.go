@@ -21,6 +21,7 @@ type Link struct {
 	Cut bool
 
 	changed       bool // whether quality differs from base
+	plain         bool // whether base has neither loss nor a limit of bandwidth
 	back          *Link
 	rng           *random.Generator
 	quality, base network.Quality
@@ -55,8 +56,10 @@ func (l *Link) Set(now Time, q network.Quality) {
 
 // isCalm reports whether no fault and no queue can delay a packet or its acknowledgement.
 func (l *Link) isCalm() bool {
-	return !l.Cut && !l.changed && !l.back.Cut && !l.back.changed && l.quality.Bandwidth == 0
+	return !l.hasFault() && l.quality.Bandwidth == 0
 }
+
+func (l *Link) hasFault() bool { return l.Cut || l.changed || l.back.Cut || l.back.changed }
 
 func (l *Link) drawLoss() bool { return l.quality.Loss > 0 && l.rng.Float64() < l.quality.Loss }
 

@@ -55,6 +55,7 @@ func New[T any](cfg network.Config) *Net[T] {
 		for i := range links {
 			if l := &links[i]; l.back != nil {
 				l.rtt = l.base.Delay.Mean() + l.back.base.Delay.Mean()
+				l.plain = l.base.Loss == 0 && l.base.Bandwidth == 0
 				l.Set(0, l.base)
 			}
 		}

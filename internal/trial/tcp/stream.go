@@ -87,16 +87,27 @@ func (s *Stream[T]) IsUnused() bool {
 
 func (s *Stream[T]) segment(number int) *segment { return &s.segments[number-s.oldest] }
 
+// SendPlain is a faster Send for the usual case: one packet on a nearly idle stream, without loss, limit or fault. In all
+// other cases it does nothing, and reports false.
+func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
+	l := s.link
+	if !l.plain || l.hasFault() || s.written > 0 || s.connecting || s.window != initialWindow || size > mss || s.roundBytes > initialWindow/2*mss {
+		return 0, false
+	}
+	if now >= s.roundEnd {
+		s.neededAt, s.roundEnd, s.roundBytes = now, now+s.srtt, 0
+	}
+	s.roundBytes += size
+	s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
+	return s.directAt, true
+}
+
 // Send sends a message of size bytes. If nothing can delay the message, Send returns its arrival time, and
 // the caller must deliver it. Otherwise Send reports false, and the message later goes to Deliver or Drop.
 func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	l, idle := s.link, len(s.segments) == 0 && len(s.messages) == 0
 	if idle && now >= s.roundEnd {
-		if s.window == initialWindow && s.used == 0 && s.roundBytes <= initialWindow/2*mss {
-			s.neededAt = now // a shortcut for the usual case, in which adaptToUse does only this
-		} else {
-			s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
-		}
+		s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
 		s.roundEnd, s.roundBytes = now+s.srtt, 0
 	}
 	cost := size
