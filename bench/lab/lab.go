@@ -159,6 +159,8 @@ type entry struct {
 	Request uint32 `json:"request,omitempty"`
 	Key     uint32 `json:"key,omitempty"`
 	Value   uint64 `json:"value,omitempty"`
+
+	Voters []protocols.NodeID `json:"voters,omitempty"` // of a change of the members
 }
 
 func (w *World) onLog(node protocols.NodeID, after protocols.EntryID, entries []protocols.Entry) {
@@ -168,6 +170,9 @@ func (w *World) onLog(node protocols.NodeID, after protocols.EntryID, entries []
 		to := entry{ID: e.ID.String()}
 		if c.Op == kv.Put {
 			to.Client, to.Request, to.Key, to.Value = c.ID.Session, c.ID.Seq, c.Key, c.Value
+		}
+		if change, ok := c.Change(); ok {
+			to.Voters = change.To.Members().Voters
 		}
 		x.Entries = append(x.Entries, to)
 	}

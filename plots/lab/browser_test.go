@@ -20,10 +20,13 @@ func TestEachStoryMatchesItsText(t *testing.T) {
 		selector, has, lacks string
 	}{
 		"split-vote":    {".stage:first-child .server text", "leader, term 2", "candidate"},
-		"old-leader":    {".logs", "5no-op1no-op2tom", "bob"},
-		"partition":     {".logs, .client", `Write "bob" → 5: unknown`, "5no-op1bob"},
+		"old-leader":    {".logs", "5no-op1.1no-op2.2tom2.3", "bob"},
+		"partition":     {".logs, .client", `Write "bob" → 5: unknown`, "5no-op1.1bob"},
 		"standstill":    {zab + ".server text", "3\nleader, epoch 2", "5\nleader"},
-		"figure-8":      {".logs", "1no-op1bob1no-op32no-op1no-op2", "2no-op1bob"},
+		"remedy":        {".client", "committed", "unknown"},
+		"epochs":        {zab + ":is(.server text, .logs)", "leader, epoch 3\nwon round 1", "tom"},
+		"membership":    {zab + ".logs", "4{1234}1.1{124}1.2bob2.1", "no-op"},
+		"figure-8":      {".logs", "1no-op1.1bob1.2no-op3.32no-op1.1no-op2.2", "2no-op1.1bob"},
 		"finalize-wait": {".server text", "leader, epoch 2", "candidate"},
 		"better-vote":   {".server text", "3\nleader, epoch 2", "LOOKING"},
 		"stale-read":    {".client", `Read → 1: "bob" (stale)Read → 1: "tom"`, "unknown"},

@@ -63,11 +63,11 @@ class Page {
     other.lang = ["zh", "en"][language];
     this.notice = make("p", { class: "notice", role: "alert" }, main);
     this.story = make("section", { class: "story", "aria-label": t("stories") }, main);
-    this.tellStory();
     const stages = make("div", { class: `stages of${setup.systems.length}` }, main);
     this.stages = setup.systems.map((s) => new Stage(stages, this, s));
     drawKey(main);
     if (narrow.matches && setup.system === "both") this.choose(this.front || systems[0]);
+    this.tellStory();
     button(footer, "restart", () => this.seek(0), "|\u25c0").setAttribute("aria-label", t("restart"));
     button(footer, "stepback", () => this.step(-1), "\u25c0").setAttribute("aria-label", t("stepback"));
     this.button = button(footer, "run", () => this.play(!this.playing));
@@ -90,8 +90,16 @@ class Page {
     if (!narrow.matches) return this.fresh({ system });
     this.front = system;
     if (this.setup.system !== "both") return this.fresh({ system: "both" });
-    for (const s of this.stages) s.root.hidden = s.system !== system;
-    for (const b of this.choice.children) b.setAttribute("aria-pressed", b.name === system);
+    this.show([system]);
+  }
+
+  // show hides all systems but the given ones, and puts these in the given order.
+  show(systems) {
+    for (const s of this.stages) {
+      s.root.hidden = !systems.includes(s.system);
+      s.root.style.order = systems.indexOf(s.system);
+    }
+    for (const b of this.choice.children) b.setAttribute("aria-pressed", systems.includes(b.name));
     this.draw();
   }
 
@@ -251,20 +259,25 @@ class Page {
     host.replaceChildren();
     host.hidden = !told(this.worlds).length;
     const button = (name, onclick, text = t(name)) => make("button", { type: "button", name, onclick }, host, text);
+    const begin = (s) => button(s.name, () => this.fresh({ system: s.system, story: s, knobs: {} }), s.title[language]);
+    host.classList.toggle("open", !!story && !closed);
     if (!story || closed) {
       make("p", {}, host, t("choose"));
       const list = make("div", { class: "list" }, host);
-      for (const s of told(this.worlds)) list.append(button(s.name, () => this.fresh({ system: s.system, story: s, knobs: {} }), s.title[language]));
+      for (const s of told(this.worlds)) list.append(begin(s));
       return;
     }
     const title = make("h2", {}, host, story.title[language]);
     make("small", {}, title, t("of", steps.length, story.steps.length));
-    const text = make("p", { role: "status" }, host, story.steps[Math.max(0, steps.length - 1)].text[language]);
+    const step = story.steps[Math.max(0, steps.length - 1)], text = make("p", { role: "status" }, host, step.text[language]);
+    const about = [...Object.keys({ ...step.until, ...step.act }), ...(step.text[0].toLowerCase().match(/raft|zab/g) || [])];
+    if (narrow.matches && this.stages.length === 2) this.show(about); // the picture follows the text
     if (Object.keys(this.setup.knobs).length) make("small", {}, text, ` ${t("changed")}`);
     const back = button("back", () => this.back()), next = button("next", () => this.next());
     back.disabled = steps.length < 2;
     next.disabled = steps.length === story.steps.length || this.goal === Infinity;
     if (this.goal === Infinity) make("strong", { class: "missed" }, text, t("missed", t(back.disabled ? "close" : "back")));
+    else if (next.disabled && story.sequel) begin(stories.find((s) => s.name === story.sequel));
     else if (next.disabled) make("small", {}, text, ` ${t("last")}`);
     button("close", () => this.close());
   }
@@ -281,8 +294,6 @@ class Page {
     }
     if (step.act) this.act(lists);
     this.aim();
-    const about = Object.keys({ ...step.until, ...step.act });
-    if (narrow.matches && about.length === 1 && runs.length === 2) this.choose(about[0]); // the picture follows the text
     this.tellStory();
     this.remember();
     this.play(true);

@@ -69,3 +69,26 @@ func TestNoLinkCrossesALabel(t *testing.T) {
 	}
 	b.Sound()
 }
+
+func TestBothSystemsFitOnALaptop(t *testing.T) {
+	b := openLab(t, 1366, 768)
+	resize(b, 1366, 768)
+	openAddress(b, "story=epochs&steps=0&at=30")
+	b.Screenshot("laptop")
+	hidden := evaluate[float64](b, `const edge = (selector) => document.querySelector(selector).getBoundingClientRect();
+		return edge(".stage:last-child .lanes").bottom - edge("footer").top`)
+	size := evaluate[float64](b, `const e = document.querySelector(".label text"); return parseFloat(getComputedStyle(e).fontSize) * e.getScreenCTM().a`)
+	if hidden > 0 || size < 10.5 {
+		t.Errorf("%.0f px of the timeline are hidden, and labels have %.1f px", hidden, size)
+	}
+}
+
+func TestAPhoneShowsTheSystemsOfTheText(t *testing.T) {
+	b := openLab(t, 390, 844)
+	for steps, want := range map[string]string{"0": "Raft Zab", "0_5": "Zab", "0_5_12_170": "Raft"} {
+		openAddress(b, "story=finalize-wait&at=200&steps="+steps)
+		if got := strings.Join(strings.Fields(shownText(b, ".stage:not([hidden]) h2")), " "); got != want {
+			t.Errorf("after the steps %s, the page shows %q and not %q", steps, got, want)
+		}
+	}
+}

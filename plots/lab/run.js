@@ -199,6 +199,8 @@ const happened = {
     if (e.type === "RoundBegan") Object.assign(n, { round: e.epoch, heard: {} });
     if (e.type === "VoteCast") Object.assign(n, { vote: e.peer, round: e.epoch });
     if (e.type === "PhaseEntered") n.phase = e.text.match(/enters (\w+)/)[1];
+    if (e.type === "Reconfigured") n.voters = e.text.match(/\[(.*?)\]/)[1].split(" ").map(Number);
+    if (e.type === "Elected") n.won = n.vote ? n.round : 0; // a designated leader has had no vote
     if (e.type === "CommitAdvanced") n.committed = e.position;
   },
   log(s, e, n) { n.log = [...n.log.slice(0, n.log.findIndex((x) => x.id === e.after) + 1), ...e.entries]; },

@@ -29,8 +29,17 @@ const knobs = {
 const node = (id) => "node:" + id;
 const link = (ids) => { const [a, b] = ids.split("-"); return { From: node(a), To: node(b), Both: true }; };
 
+const serverCount = ({ Cluster: c }) => c.Voters + (c.Observers || 0) + (c.Spare || 0);
+
+// Changes of the members are faults without an end.
+const changes = {
+  add: (id) => ({ Kind: "add", Target: node(id) }),
+  remove: (id) => ({ Kind: "remove", Target: node(id) }),
+};
+
 // Actions are faults and requests, made from the two values that stand in the address.
 const faults = {
+  ...changes,
   crash: (id) => ({ Kind: "crash", Target: node(id) }),
   off: (id) => ({ Kind: "power-off", Target: node(id) }),
   pause: (id) => ({ Kind: "pause", Target: node(id) }),
@@ -109,12 +118,12 @@ class Setup {
     if (this.story) this.story.settings(s, system);
     for (const k in this.knobs) knobs[k].set(s, this.knobs[k]);
     const least = Math.max(0, ...[...(s.Nodes || []), ...(s.Links || [])].flatMap((x) => [x.ID, x.From, x.To].flatMap((list) => list || [])));
-    if (least > s.Cluster.Voters + (s.Cluster.Observers || 0)) throw new Error(t("fewer", least));
+    if (least > serverCount(s)) throw new Error(t("fewer", least));
     if (this.seed !== null) r.seed = this.seed;
     s.Faults = s.Faults || [];
     s.Requests = s.Requests || [];
     for (const a of this.actions[system]) {
-      if (a.first.match(/\d+/g).some((id) => id < 1 || id > s.Cluster.Voters + (s.Cluster.Observers || 0))) throw new Error(`#${write(a)}`);
+      if (a.first.match(/\d+/g).some((id) => id < 1 || id > serverCount(s))) throw new Error(`#${write(a)}`);
       if (requests[a.name]) s.Requests.push({ At: `${a.at}ms`, ...requests[a.name](a.first, a.second) });
       else s.Faults.push({ At: `constant(${a.at}ms)`, ...faults[a.name](a.first, a.second), ...(a.end && { For: `${tenth(a.end - a.at)}ms` }) });
     }
@@ -147,6 +156,6 @@ class Setup {
 }
 
 // key is a setting's name in TOML.
-const odd = { RTOMin: "rto_min", RTOMax: "rto_max", PreVote: "prevote", MinNotification: "min_notification_interval", MaxNotification: "max_notification_interval", ObserverDelay: "observer_election_delay", Timeout: "election_timeout" };
+const odd = { Connected: "connected_candidates", RTOMin: "rto_min", RTOMax: "rto_max", PreVote: "prevote", MinNotification: "min_notification_interval", MaxNotification: "max_notification_interval", ObserverDelay: "observer_election_delay", Timeout: "election_timeout" };
 const key = (name) => odd[name] || name.replace(/([a-z])([A-Z])/g, "$1_$2").toLowerCase();
 const toml = (name, v) => (name === "Loss" && Number.isInteger(v) ? v.toFixed(1) : JSON.stringify(v));

@@ -45,10 +45,10 @@ class Stage {
     this.logs = make("table", { class: this.count > 5 ? "logs many" : "logs" }, side);
     this.client = make("ul", { class: "client", "aria-label": t("client") }, side);
     this.legend = make("dl", { class: "legend" }, side);
+    this.lanes = make("canvas", { class: "lanes", role: "img", "aria-label": t("lanes", this.title) }, this.root);
     this.faults = make("div", { class: "faults", role: "group", "aria-label": t("faults"), tabindex: -1 }, this.root);
     this.tools = make("div", { class: "tools", role: "group", "aria-label": t("pick") }, this.root);
-    this.lanes = make("canvas", { class: "lanes", role: "img", "aria-label": t("lanes", this.title) }, this.root);
-    this.lane = Math.max(12, Math.min(20, 100 / this.count));
+    this.lane = Math.max(12, Math.min(20, 70 / this.count));
     this.lanes.style.height = `${this.count * this.lane}px`;
     this.listen();
   }
@@ -71,7 +71,7 @@ class Stage {
     this.spare = [];
     this.servers = [null];
     for (let id = 1; id <= this.count; id++) {
-      const { x, y } = this.place(id), r = this.r, square = id > this.run.voters;
+      const { x, y } = this.place(id), r = this.r, square = id > this.run.voters || this.run.request.settings.Cluster.Spare > 0; // drawServers rounds the squares of voters
       const all = el("g", { class: "server", transform: `translate(${x} ${y})`, "data-server": id }, this.svg), g = el("g", { role: "button", tabindex: 0 }, all);
       const timer = el("circle", { class: "timer", r: r + 5, pathLength: 1, transform: "rotate(-90)" }, g);
       const body = square ? el("rect", { class: "body", x: -r, y: -r, width: 2 * r, height: 2 * r, rx: 5 }, g) : el("circle", { class: "body", r }, g);
@@ -154,6 +154,7 @@ class Stage {
 
   role(n) {
     if (n.paused) return t("paused");
+    if (n.role === "observer" && !this.run.request.settings.Cluster.Observers) return t("outside");
     if (n.role === "leader" && !n.active) return t("elected");
     if (!n.active && (n.phase === "Discovery" || n.phase === "Synchronization")) return t(n.phase); // of Zab
     return t(n.role === "candidate" && this.run.protocol === "zab" ? "looking" : n.role);
@@ -174,10 +175,12 @@ class Stage {
       set(v.body, "fill", n.up ? r.fill : "none");
       set(v.icon, "d", r.icon);
       set(v.icon, "fill", n.up ? r.fill : "none");
-      const votes = votesFor(n), { voters } = this.run, crowd = this.count > 7;
+      const votes = votesFor(n), voters = n.voters?.length ?? this.run.voters, hasVote = n.voters?.includes(id) ?? id <= voters, crowd = this.count > 7;
+      const rounds = this.run.protocol === "zab" && !crowd;
+      set(v.body, "rx", hasVote ? this.r : 5);
       set(v.state, "text", !n.up ? t("down") : crowd ? `${word} ${n.epoch}` : `${this.role(n)}, ${word} ${n.epoch}`);
-      set(v.vote, "text", n.up && n.vote && !n.leader ? t("votes", n.vote) : "");
-      set(v.count, "text", n.up && n.role === "candidate" && id <= voters && !crowd ? t(votes > voters / 2 ? "waits" : "count", votes, voters) : "");
+      set(v.vote, "text", n.up && n.vote && !n.leader ? t(rounds ? "inround" : "votes", n.vote, n.round) : rounds && n.role === "leader" && n.won ? t("won", n.won) : "");
+      set(v.count, "text", n.up && n.role === "candidate" && hasVote && !crowd ? t(votes > voters / 2 ? "waits" : "count", votes, voters) : "");
       const box = this.labels[id - 1], at = this.place(id), spare = 2 * box.h - 13 * (v.count.textContent ? 3 : v.vote.textContent ? 2 : 1) - 1;
       const down = Math.max(0, Math.min(spare, at.y - box.y + spare / 2)); // a short label stays near its server
       set(v.words, "transform", `translate(${box.x - at.x} ${box.y - box.h - at.y + down})`);
@@ -333,15 +336,15 @@ class Stage {
     this.logsKey = key;
     const longest = Math.max(1, ...nodes.map((n) => n.log.length)), first = Math.max(0, longest - 5);
     this.logs.replaceChildren();
-    make("caption", {}, this.logs, t("log"));
+    make("small", {}, make("caption", {}, this.logs, t("log")), t(`${this.run.protocol}id`));
     for (const n of nodes) {
       const row = make("tr", {}, this.logs), done = committedIn(n);
       make("th", { scope: "row" }, row, n.id);
       for (let i = first; i < Math.max(longest, first + 5); i++) {
         const e = n.log[i], cell = make("td", e ? { class: i < done ? "entry committed" : "entry", title: `${e.id}, ${t(i < done ? "committed" : "uncommitted")}` } : {}, row);
         if (!e) continue;
-        make(e.value ? "b" : "i", {}, cell, e.value ? nameOf(e.value) : "no-op");
-        make("small", {}, cell, e.id.split(".")[0]);
+        make(e.value ? "b" : "i", {}, cell, e.value ? nameOf(e.value) : e.voters ? `{${e.voters.join(this.count > 9 ? " " : "")}}` : "no-op");
+        make("small", {}, cell, e.id);
       }
     }
   }
@@ -369,7 +372,7 @@ class Stage {
   // drawTools has the faults that last, and what can be done with the selected server.
   drawTools() {
     const now = this.page.t, id = this.selected, actions = this.page.setup.actions[this.system], ended = (a) => a.end <= now;
-    const list = actions.filter((a) => faults[a.name] && a.at <= now);
+    const list = actions.filter((a) => faults[a.name] && !changes[a.name] && a.at <= now);
     list.length = list.findLastIndex((a) => !ended(a)) + 1; // a fault that has ended keeps its place before others, so that no button moves
     const key = [id, actions.length, this.side && `side ${[...this.side]}`, ...list.map((a) => write(a) + ended(a))].join(";");
     if (key === this.toolsKey) return;

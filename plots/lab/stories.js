@@ -1,6 +1,6 @@
 // The stories. A step has its text, the actions with which it begins (act), and what it waits for (until).
 // Both get the state of a run, and the run. A step without one of them for a system does nothing there.
-// A story that is about votes (votes) waits at each of them.
+// A story that is about votes (votes) waits at each of them. A story can end with a button for another story (sequel).
 
 const ids = (s) => s.nodes.slice(1).map((n) => n.id);
 const voters = (s, run) => s.nodes.slice(1, run.voters + 1);
@@ -15,6 +15,10 @@ const last = (s, run) => s.nodes[run.voters]; // the best vote while all logs ar
 const follower = (s, run) => others(s, run, leaderOf(s))[0];
 const either = (f) => ({ raft: f, zab: f });
 const BOB = 1, TOM = 2;
+const strandLeader = (s, run) => {
+  const l = leaderOf(s), [near, a, b] = others(s, run, l);
+  return [["partition", `${l}.${near}-${near}.${a}.${b}`]];
+};
 
 const stories = [
   {
@@ -28,8 +32,8 @@ const stories = [
         until: { zab: (s) => s.nodes.some((n) => n && Object.keys(n.heard).length) },
       },
       {
-        text: ["A server that hears of a better vote adopts it and tells the others. Better is a later epoch (Zab's word for term), then a longer log, then a greater number. All logs are empty here, so server 5 gets all votes.",
-          "服务器听到更好的选票就改投，并告诉其他服务器。先比较纪元（相当于 Raft 的任期），再比较日志长度和编号，大者更好。这里日志都为空，所以都投给服务器 5。"],
+        text: ["A server that hears of a better vote adopts it and tells the others. Better is a later epoch (the number of a leader's period), then a longer log, then a greater number. All logs are empty here, so server 5 gets all votes.",
+          "服务器听到更好的选票就改投，并告诉其他服务器。先比较纪元（领导者在任时期的编号），再比较日志长度和编号，大者更好。这里日志都为空，所以都投给服务器 5。"],
         until: { zab: (s, run) => voters(s, run).every((n) => n.vote === run.voters) && votesFor(last(s, run)) > run.voters / 2 },
       },
       {
@@ -38,8 +42,8 @@ const stories = [
         until: { raft: some("candidate") },
       },
       {
-        text: ["Raft: a majority elects the candidate. It adds an empty entry (no-op) to the logs, with the term as a small number. When a majority has stored this entry, the leader can commit writes.",
-          "Raft：多数服务器选出候选人。它在日志中加入一个空条目（no-op），小数字是任期。多数服务器保存它之后，领导者就可以提交写入。"],
+        text: ["Raft: a majority elects the candidate. It adds an empty entry (no-op) to the logs, with its term and index below it. When a majority has stored this entry, the leader can commit writes.",
+          "Raft：多数服务器选出候选人。它在日志中加入一个空条目（no-op），下方是它的任期和索引。多数服务器保存它之后，领导者就可以提交写入。"],
         until: { raft: serves },
       },
       {
@@ -122,6 +126,52 @@ const stories = [
     ],
   },
   {
+    name: "epochs", system: "both",
+    title: ["Terms, rounds and epochs", "任期、轮次与纪元"],
+    settings() {},
+    steps: [
+      {
+        text: ["Raft has one counter, the term. Each attempt to elect a leader begins a new term, and the winner leads in that term. Zab has two counters. A round is an attempt to elect a leader. The winner then begins a new epoch, in which it leads.",
+          "Raft 只有一个计数器：任期。每次选举尝试都开始一个新任期，当选者在该任期内领导。Zab 有两个计数器。一轮就是一次选举尝试；当选者随后开始一个新纪元，并在该纪元内领导。"],
+        until: either(settled),
+      },
+      {
+        text: ["A client writes \"bob\". The number of each entry shows which leader wrote it. In Raft, 1.2 means term 1 and index 2. In Zab, the number is called zxid, and 1.1 means the first write of epoch 1.",
+          "客户端写入 “bob”。每个条目的编号表明它是哪个领导者写的。Raft 中，1.2 表示任期 1、索引 2。Zab 中，这个编号叫 zxid，1.1 表示纪元 1 的第一个写入。"],
+        act: either((s) => [["write", leaderOf(s), BOB]]),
+        until: either((s) => s.nodes.every((n) => !n || applied(n, BOB))),
+      },
+      {
+        text: ["The leader is paused, and a write of \"tom\" waits there. The others elect a new leader. They store its term (Raft) or its epoch (Zab) on disk. This is a promise to accept nothing more from an older leader.",
+          "领导者被暂停，对 “tom” 的写入在它那里等待。其他服务器选出新的领导者，并把它的任期（Raft）或纪元（Zab）存到磁盘上。这是一个承诺：不再接受更早的领导者的任何内容。"],
+        act: either((s) => [["pause", leaderOf(s)], ["write", leaderOf(s), TOM]]),
+        until: either((s) => s.nodes.every((n) => !n || n.paused || (n.active && n.epoch > 1))),
+      },
+      {
+        text: ["The old leader continues, and does not know that it was replaced. It proposes \"tom\", still in term 1 or epoch 1.", "旧领导者继续运行，不知道自己已被取代。它仍在任期 1 或纪元 1 中提议 “tom”。"],
+        act: either(() => [["end", "pause"]]),
+        until: either((s) => s.nodes.some((n) => n && holds(n, TOM))),
+      },
+      {
+        text: ["No other server accepts \"tom\". Raft's servers reject the old term. Zab's servers have left the old leader, and never join an older epoch again. The old leader becomes a follower, and removes its entry.",
+          "没有其他服务器接受 “tom”。Raft 的服务器拒绝旧任期。Zab 的服务器已经离开旧领导者，并且不会再加入更早的纪元。旧领导者成为跟随者，并删除它的条目。"],
+        until: either((s) => settled(s) && !s.nodes.some((n) => n && holds(n, TOM))),
+      },
+      {
+        text: ["Why does Zab not use the round for this promise? Servers change their votes, so one round can have two winners. Also, rounds are not stored on disk. To show this, all servers crash.",
+          "Zab 为什么不用轮次来作这个承诺？服务器会改投，所以一轮可能有两个当选者。而且轮次不存到磁盘上。为了说明这一点，所有服务器都崩溃。"],
+        act: either((s) => ids(s).map((id) => ["crash", id])),
+        until: either((s) => s.nodes.every((n) => !n?.up)),
+      },
+      {
+        text: ["After the restart, Zab votes in round 1 again, but its new leader gets epoch 3. So only the epoch shows which leader is newer. Raft needs no second counter, because a server votes once per term and stores this vote.",
+          "重启后，Zab 又从第 1 轮开始投票，但新的领导者得到纪元 3。所以只有纪元能表明哪个领导者更新。Raft 不需要第二个计数器，因为服务器在每个任期只投一票，并把这一票存到磁盘上。"],
+        act: either(() => [["end", "crash"]]),
+        until: either(settled),
+      },
+    ],
+  },
+  {
     name: "partition", system: "both",
     title: ["Partition: bob and tom", "网络分区：bob 和 tom"],
     settings() {},
@@ -153,7 +203,7 @@ const stories = [
     ],
   },
   {
-    name: "standstill", system: "both",
+    name: "standstill", system: "both", sequel: "remedy",
     title: ["A majority without a leader", "有多数，却没有领导者"],
     settings(s) { Object.assign(s.Raft, { PreVote: true, CheckQuorum: true }); },
     steps: [
@@ -161,10 +211,7 @@ const stories = [
       {
         text: ["The dashed links are cut. The leader reaches only one follower, so it steps down. This follower and two others still reach each other, and they are a majority.",
           "虚线链路被切断。领导者只能联系到一个跟随者，所以退位。这个跟随者与另外两台服务器仍然相互连通，它们构成多数。"],
-        act: either((s, run) => {
-          const l = leaderOf(s), [near, a, b] = others(s, run, l);
-          return [["partition", `${l}.${near}-${near}.${a}.${b}`]];
-        }),
+        act: either(strandLeader),
         until: either((s) => !serves(s)),
       },
       {
@@ -178,10 +225,75 @@ const stories = [
         until: { zab: (s, run) => voters(s, run).filter((n) => n.role === "follower" && n.round > 3).length > run.voters / 2 },
       },
       {
-        text: ["In Zab, the last link of the old leader fails too. Its vote no longer reaches the majority, which now elects a leader. So one more failure ends the outage.",
-          "在 Zab 中，旧领导者的最后一条链路也断开了。它的选票不再传到多数服务器，于是它们选出了领导者。所以，再多一个故障反而结束了停顿。"],
+        text: ["In Zab, the last link of the old leader fails too. Its vote no longer reaches the majority, which now elects a leader. So one more failure ends the outage. A small change of the election is a better remedy.",
+          "在 Zab 中，旧领导者的最后一条链路也断开了。它的选票不再传到多数服务器，于是它们选出了领导者。所以，再多一个故障反而结束了停顿。更好的办法是对选举稍作修改。"],
         act: { zab: (s, run) => [["isolate", run.voters]] },
         until: { zab: serves },
+      },
+    ],
+  },
+  {
+    name: "remedy", system: "zab",
+    title: ["A remedy for the standstill", "停顿的解决办法"],
+    settings(s) { s.Zab.Connected = true; },
+    steps: [
+      {
+        text: ["Our Zab has the option connected_candidates, which ZooKeeper lacks. With this option, a server first checks that it hears from a majority. Only then does it ask for votes.",
+          "我们的 Zab 有一个 ZooKeeper 没有的选项 connected_candidates。启用后，服务器先确认自己能收到多数服务器的消息，然后才争取选票。"],
+        until: { zab: settled },
+      },
+      {
+        text: ["The links fail as in the story \"A majority without a leader\". The leader reaches only one follower, so it steps down.", "链路像“有多数，却没有领导者”中那样断开。领导者只能联系到一个跟随者，所以退位。"],
+        act: { zab: strandLeader },
+        until: { zab: (s) => !serves(s) },
+      },
+      {
+        text: ["The old leader hears from no majority, so it does not ask for votes. The three connected servers elect one of themselves.", "旧领导者收不到多数服务器的消息，所以不争取选票。相互连通的三台服务器从它们之中选出领导者。"],
+        until: { zab: serves },
+      },
+      {
+        text: ["A client writes \"bob\". The write is committed, although the links are still cut.", "客户端写入 “bob”。虽然链路仍然断开，写入还是被提交了。"],
+        act: { zab: (s) => [["write", leaderOf(s), BOB]] },
+        until: { zab: answered },
+      },
+    ],
+  },
+  {
+    name: "membership", system: "both",
+    title: ["Adding and removing a server", "添加和移除服务器"],
+    settings(s) { Object.assign(s.Cluster, { Voters: 3, Spare: 1 }); },
+    steps: [
+      {
+        text: ["Servers 1 to 3 are the voters, so two are a majority. Server 4 (a square) runs, but has no vote. How can the voters change without allowing two leaders?",
+          "服务器 1 到 3 有投票权，所以两台就是多数。服务器 4（方形）在运行，但没有投票权。怎样改变投票成员，才不会出现两个领导者？"],
+        until: { raft: serves, zab: settled },
+      },
+      {
+        text: ["An operator adds server 4. The leader writes the new voters into its log, as the entry {1234}. In Raft, a server uses the new voters at once. This is safe, because only one server changes: each old majority overlaps each new one.",
+          "运维人员添加服务器 4。领导者把新的投票成员写入日志，即条目 {1234}。Raft 中，服务器立即使用新成员。这是安全的，因为只改变了一台服务器：任何旧的多数都与任何新的多数相交。"],
+        act: either(() => [["add", 4]]),
+        until: either((s) => s.nodes.some((n) => n?.log.some((e) => e.voters))),
+      },
+      {
+        text: ["Zab commits this entry with two majorities: one of the old voters, and one of the new voters. So Zab can also change several servers at once. Now a write needs three of four servers in both protocols.",
+          "Zab 提交这个条目需要两个多数：旧成员的多数和新成员的多数。所以 Zab 也能一次改变多台服务器。现在，两种协议的写入都需要四台中的三台。"],
+        until: either((s) => settled(s) && s.nodes.every((n) => !n || (n.voters?.length === 4 && committedIn(n) === n.log.length))),
+      },
+      {
+        text: ["The operator removes the leader, which commits this change and then steps down. In Zab, the leader names its successor, so no vote is needed.",
+          "运维人员移除领导者。领导者提交这个变更，然后退位。Zab 中，领导者指定继任者，所以不需要投票。"],
+        act: either((s) => [["remove", leaderOf(s)]]),
+        until: { zab: (s) => s.nodes[leaderOf(s)]?.epoch > 1 },
+      },
+      {
+        text: ["In Raft, the followers must wait for an election timeout, as after a crash. An operator can avoid this pause by transferring the leadership first.",
+          "Raft 中，跟随者必须像崩溃之后那样等到选举超时。运维人员先转移领导权，就可以避免这次停顿。"],
+        until: { raft: (s) => s.nodes[leaderOf(s)]?.epoch > 1 },
+      },
+      {
+        text: ["A client writes \"bob\". Two of the three remaining voters are enough to commit it.", "客户端写入 “bob”。剩下三台有投票权的服务器中，两台就足以提交。"],
+        act: either((s) => [["write", leaderOf(s), BOB]]),
+        until: either(answered),
       },
     ],
   },
@@ -193,8 +305,8 @@ const stories = [
       s.Nodes = [{ ID: [1], Timeout: "150ms-160ms" }, { ID: [5], Timeout: "300ms-310ms" }, { ID: [2, 3, 4], Timeout: "9s-10s" }];
     },
     steps: [
-      { text: ["Server 1 leads. Can an entry be lost that a majority of servers has? In the logs, the small number is an entry's term. Every new leader begins with an empty entry (no-op).",
-          "服务器 1 是领导者。多数服务器都有的条目会丢失吗？日志中的小数字是条目的任期。每个新领导者先写入一个空条目（no-op）。"], until: { raft: settled } },
+      { text: ["Server 1 leads. Can an entry be lost that a majority of servers has? In the logs, each entry shows its term and its index. Every new leader begins with an empty entry (no-op).",
+          "服务器 1 是领导者。多数服务器都有的条目会丢失吗？日志中的每个条目都标有任期和索引。每个新领导者先写入一个空条目（no-op）。"], until: { raft: settled } },
       {
         text: ["(a) The dashed links are cut, so the leader can reach only server 2. A client writes \"bob\", and these two store it.", "(a) 虚线链路被切断，领导者只能联系到服务器 2。客户端写入 “bob”，这两台保存了它。"],
         act: { raft: () => [["partition", "1.2-3.4.5"], ["write", 1, BOB]] },
