@@ -31,6 +31,9 @@ type Style struct {
 	Rename map[string]string `toml:"rename,omitempty" example:"{ raft = \"Our Raft\" }" marks:"all" doc:"new labels of series, rows, panels and phases, by names as in order"`
 	Colors map[string]string `toml:"colors,omitempty" example:"{ raft = \"#1f77b4\" }" marks:"line,dots,phases,cdf,rate,visibility" doc:"colours of series or phases, by names as in order. A colour is \"#1f77b4\" or a name of SVG, such as \"navy\""`
 
+	Formulas map[string]string `toml:"formulas,omitempty" example:"{ Tf = 'T_f' }" doc:"words of labels that PGF shows as formulas of LaTeX. Other formats show the words"`
+	PerRow   *int              `toml:"panels_per_row" example:"2" marks:"line,dots,phases,cdf,rate,visibility" doc:"number of panels that stand side by side; default: what fits the width"`
+
 	Legend string    `toml:"legend,omitempty" oneof:"top,bottom,right,top left,top right,bottom left,bottom right,none" doc:"place of the legend; the corners are inside the first panel; default: top"`
 	Footer *bool     `toml:"footer" doc:"false omits the versions and dates below the figure; the caption has them too; default: true"`
 	Band   []float64 `toml:"band,omitempty" example:"[5, 95]" marks:"line,dots" doc:"line, dots: two percentiles of the trials; the range between them is shaded"`
@@ -150,6 +153,10 @@ func (s *Source) Styled(f *Figure) *Figure {
 	}
 	if f.Colors != nil {
 		styled.Colors = s.merged(f, s.file.Style.Colors, f.Colors)
+	}
+	if f.Formulas != nil && s.file.Style.Formulas != nil {
+		styled.Formulas = maps.Clone(s.file.Style.Formulas)
+		maps.Copy(styled.Formulas, f.Formulas)
 	}
 	return &styled
 }

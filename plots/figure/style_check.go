@@ -11,6 +11,7 @@ import (
 	"golang.org/x/image/colornames"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/text/formula"
 	"raftzab/internal/text/spelling"
 )
 
@@ -147,6 +148,14 @@ func (s *Style) checkValues() (problems []StyleProblem) {
 			problems = append(problems, styleProblem("colors", name, `%q is not a colour; write for instance "#1f77b4" or %q`,
 				text, spelling.Nearest(strings.ToLower(text), colornames.Names)))
 		}
+	}
+	for _, word := range slices.Sorted(maps.Keys(s.Formulas)) {
+		if err := formula.Check(word, s.Formulas[word]); err != nil {
+			problems = append(problems, styleProblem("formulas", word, "%v", err))
+		}
+	}
+	if s.PerRow != nil && *s.PerRow < 1 {
+		add("panels_per_row", "%d is out of range; write at least 1", *s.PerRow)
 	}
 	for i, name := range s.Order {
 		if slices.Contains(s.Order[:i], name) {

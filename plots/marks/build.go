@@ -39,6 +39,7 @@ type builder struct {
 
 // buildFigure returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
 func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
+	ownFormulas := f.Formulas
 	f = s.Styled(f)
 	if err := f.Validate(); err != nil {
 		return d, "", nil, err
@@ -58,6 +59,8 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	}
 	b.caption.addDrawing(b.chart)
 	d = b.chart.sized(b.drawing.withFooter(b.addOrigin()))
+	d.formulas = f.Formulas
+	b.chart.checkFormulas(d, ownFormulas)
 	if r.Warn != nil {
 		r.Warn(b.chart.warnings)
 	}

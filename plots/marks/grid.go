@@ -84,7 +84,7 @@ func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 	g.least = max(cmp.Or(g.least, leastPanelHeight), xNameStyle.Width(g.yName)/maxYNameLines/rows)
 	room := maxHeight - heads + max(0, legendHeight(lines)-maxHeight/4) // A very long legend does not squeeze the panels.
 	g.row = max(g.least, min(g.row, room/rows))
-	return drawing{g.width, rows*g.row + heads, g.legend, func(c draw.Canvas) {
+	return drawing{width: g.width, height: rows*g.row + heads, legend: g.legend, draw: func(c draw.Canvas) {
 		c.SetColor(white)
 		c.Fill(c.Rectangle.Path())
 		low, high := c.Min.Y+margin, c.Max.Y-top // ends of the room for the label of the vertical axis

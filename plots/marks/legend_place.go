@@ -13,7 +13,10 @@ type placedLegend struct {
 	place         string
 	lines         [][]legendEntry
 	width, height vg.Length
+	inspect       func(entry vg.Rectangle) // if set, it gets the place of each entry, and the entry is not drawn
 }
+
+func (l placedLegend) isInCorner() bool { return strings.Contains(l.place, " ") }
 
 // placeLegend takes the legend out of the grid if the style gives it another place than the top. A legend that
 // would take more than half of the width goes to the bottom, with a warning.
@@ -45,7 +48,7 @@ func (p *chart) placeLegend(g *grid) (l placedLegend) {
 // the smallest height of a row of panels.
 func (p *chart) toDrawing(g *grid, least vg.Length, panel func(i int) *plot.Plot) drawing {
 	l := p.legendAt
-	corner := strings.Contains(l.place, " ")
+	corner := l.isInCorner()
 	if corner {
 		least = max(least, l.height+axisHeight+margin)
 		g.row = max(g.row, least)
@@ -54,7 +57,7 @@ func (p *chart) toDrawing(g *grid, least vg.Length, panel func(i int) *plot.Plot
 	d := g.toDrawing(func(i int) *plot.Plot {
 		pl := panel(i)
 		if corner && i == 0 {
-			pl.Add(plotterFunc(func(c draw.Canvas, _ *plot.Plot) { l.drawColumn(c) }))
+			pl.Add(plotterFunc(func(c draw.Canvas, _ *plot.Plot) { p.legendAt.drawColumn(c) }))
 		}
 		return pl
 	})
@@ -95,7 +98,11 @@ func (l placedLegend) drawColumn(c draw.Canvas) {
 	}
 	for _, line := range l.lines {
 		c.Max.X = c.Min.X + lineWidth(line) + 2*margin
-		drawLegend(c, [][]legendEntry{line})
+		if l.inspect != nil {
+			l.inspect(vg.Rectangle{Min: vg.Point{X: c.Min.X + margin, Y: c.Max.Y - lineHeight(line)}, Max: c.Max.Sub(vg.Point{X: margin, Y: margin})})
+		} else {
+			drawLegend(c, [][]legendEntry{line})
+		}
 		c.Max.Y -= lineHeight(line)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/vgtex"
 
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/formula"
 	"raftzab/internal/text/typeset"
 )
 
@@ -20,11 +21,12 @@ import (
 // explicit alignment.
 type pgfCanvas struct {
 	*vgtex.Canvas
-	align text.XAlignment // alignment of the next text
+	align    text.XAlignment // alignment of the next text
+	formulas map[string]string
 }
 
-func newPGFCanvas(width, height vg.Length) *pgfCanvas {
-	return &pgfCanvas{Canvas: vgtex.New(width, height)}
+func newPGFCanvas(width, height vg.Length, formulas map[string]string) *pgfCanvas {
+	return &pgfCanvas{Canvas: vgtex.New(width, height), formulas: formulas}
 }
 
 // Stroke closes paths explicitly, because vgtex leaves them open.
@@ -52,7 +54,7 @@ func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 		side = "r"
 	}
 	width := typeset.Width(s, f.Font.Size)
-	tex := fmt.Sprintf(`\raftzabfit{%.2fbp}[%s]{%s}`, max(width, 1), side, escape.TeX(s))
+	tex := fmt.Sprintf(`\raftzabfit{%.2fbp}[%s]{%s}`, max(width, 1), side, formula.TeX(s, l.formulas))
 	at.X += (width - f.Width(tex)) / 2 // vgtex centres the text by the width of the LaTeX source.
 	l.Canvas.FillString(f, roundedPoint(at), tex)
 }

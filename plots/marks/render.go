@@ -25,6 +25,7 @@ type drawing struct {
 	width, height vg.Length
 	legend        []legendEntry
 	draw          func(c draw.Canvas)
+	formulas      map[string]string // by the word that each replaces in PGF
 }
 
 // An encoder is a canvas that produces a file.
@@ -46,7 +47,7 @@ func (d drawing) render(format string) ([]byte, error) {
 	case "pdf":
 		c = newPDFCanvas(d.width, d.height)
 	case "pgf":
-		c, limit = newPGFCanvas(d.width, d.height), maxPointsPGF
+		c, limit = newPGFCanvas(d.width, d.height, d.formulas), maxPointsPGF
 	default:
 		return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(imageFormats, ", "))
 	}

@@ -162,7 +162,7 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 	limits, _ := p.f.Limits()
 	p.reportHidden(limits, p.allValues())
 	g := p.grid(legend, p.valueScale(0).label(axis, p.f.XLabel), p.f.YLabel, 0)
-	if names > g.tileWidth()/2 && g.columns > 1 { // The labels are too wide for panels side by side.
+	if names > g.tileWidth()/2 && g.columns > 1 && p.f.PerRow == nil { // The labels are too wide for panels side by side.
 		g.columns, g.rows = 1, len(p.panels)
 	}
 	layouts := make([]laneLayout, len(of))

@@ -30,6 +30,7 @@ func (p *chart) magnification() vg.Length {
 // These are the smallest sizes of a panel with its axes.
 const (
 	leastPanelWidth  = 140
+	leastChosenWidth = 85 // if the style asks for panels side by side
 	leastPanelHeight = axisHeight + 24
 )
 
@@ -37,6 +38,9 @@ const (
 func (p *chart) grid(legend []legendEntry, xName, yName string, row vg.Length) grid {
 	g := gridOf(p.panelTitles(), legend, xName, yName, row)
 	width, _ := p.f.Size()
+	if p.f.PerRow != nil && min(*p.f.PerRow, len(g.titles)) > 1 {
+		g.width = twoColumn
+	}
 	g.width = cmp.Or(vg.Length(width)*vg.Inch, g.width) / p.magnification()
 	g.firstKey = p.seriesEntries
 	p.legendAt = p.placeLegend(&g)
@@ -47,6 +51,13 @@ func (p *chart) grid(legend []legendEntry, xName, yName string, row vg.Length) g
 		g.columns = 3
 	}
 	g.columns = max(1, min(g.columns, int(g.width/leastPanelWidth)))
+	if p.f.PerRow != nil {
+		wanted := min(*p.f.PerRow, len(g.titles))
+		g.columns = max(1, min(wanted, int(g.width/leastChosenWidth)))
+		if g.columns < wanted {
+			p.warnf("panels_per_row = %d does not fit, so a row has %d; write a larger width, or a smaller font_size", *p.f.PerRow, g.columns)
+		}
+	}
 	g.rows = (len(g.titles) + g.columns - 1) / g.columns
 	return g
 }
@@ -63,6 +74,7 @@ func (p *chart) sized(d drawing) drawing {
 				p.f.Height, math.Ceil(float64(least*k/vg.Millimeter)))
 		}
 	}
+	p.checkLegend(d)
 	if p.f.FontSize == nil {
 		return d
 	}

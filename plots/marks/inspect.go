@@ -1,0 +1,76 @@
+package marks
+
+import (
+	"image/color"
+	"maps"
+	"slices"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+	"gonum.org/v1/plot/vg/recorder"
+
+	"raftzab/internal/text/formula"
+)
+
+// The checks in this file record a finished drawing, and warn of what they find in it.
+
+// checkLegend warns if a legend inside the panel covers data.
+func (p *chart) checkLegend(d drawing) {
+	if !p.legendAt.isInCorner() {
+		return
+	}
+	var drawn recorder.Canvas
+	covers := false
+	p.legendAt.inspect = func(entry vg.Rectangle) { covers = covers || hasDataIn(entry, drawn.Actions) }
+	d.draw(draw.NewCanvas(&drawn, d.width, d.height))
+	p.legendAt.inspect = nil
+	if covers {
+		p.warnf(`legend = %q covers data; write another place such as "top", or make room with y_max`, p.legendAt.place)
+	}
+}
+
+// hasDataIn reports whether a line or the edge of a mark passes through the box. Grids and backgrounds do not count.
+func hasDataIn(box vg.Rectangle, actions []recorder.Action) bool {
+	area, isData := draw.Canvas{Rectangle: box}, false
+	for _, action := range actions {
+		var path vg.Path
+		switch a := action.(type) {
+		case *recorder.SetColor:
+			isData = a.Color != nil && !slices.Contains([]color.Color{white, paleGrey, gridGrey}, a.Color)
+		case *recorder.Stroke:
+			path = a.Path
+		case *recorder.Fill:
+			path = a.Path
+		}
+		var points []vg.Point
+		for _, c := range path {
+			if c.Type != vg.CloseComp {
+				points = append(points, c.Pos)
+			}
+		}
+		if isData && len(area.ClipLinesXY(points)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// checkFormulas warns of the formulas whose words are in no label.
+func (p *chart) checkFormulas(d drawing, formulas map[string]string) {
+	if len(formulas) == 0 || d.draw == nil {
+		return
+	}
+	var drawn recorder.Canvas
+	d.draw(draw.NewCanvas(&drawn, d.width, d.height))
+	unused := maps.Clone(formulas)
+	for _, action := range drawn.Actions {
+		if text, ok := action.(*recorder.FillString); ok {
+			for _, word := range formula.Words(text.String) {
+				delete(unused, word)
+			}
+		}
+	}
+	for _, word := range slices.Sorted(maps.Keys(unused)) {
+		p.warnf("no label has the word %q, so its formula is not shown; write the word in x_label, y_label or rename", word)
+	}
+}
