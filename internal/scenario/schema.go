@@ -30,7 +30,7 @@ type document struct {
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
 	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. It also takes all keys of [style]. See [Figures](../figures.md)"`
 	Style    figure.Style    `toml:"style" doc:"the look of all figures; changing it does not change the run. A key applies to the figures that it fits, unless their [[figure]] has the same key. See [Figures](../figures.md#style)"`
-	Verdicts []verdictSpec   `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See [Verdicts](../verdicts.md)"`
+	Verdicts []verdictSpec   `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data. Each claim of the scenario needs at least one rule. See [Verdicts](../verdicts.md)"`
 	Quick    *node           `toml:"quick" doc:"cases and swept values of the quick tier: cases = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }

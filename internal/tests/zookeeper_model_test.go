@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	modelPage = "docs/reference/zookeeper-model.md"
+	modelPage = "results/reference/zookeeper-model.md"
 	modelSum  = "internal/tests/zookeeper_model.sum" // the fingerprint with which the whole test last passed
 )
 

@@ -1,7 +1,7 @@
 // Command agreement tests whether the simulator predicts real servers. Run it in the root of the repository.
 //
 // It draws scenarios from a seed (draw.go), and measures them live unless the results are already stored
-// (measure.go). Then it simulates them (predict.go), and writes a figure and docs/reference/agreement.md
+// (measure.go). Then it simulates them (predict.go), and writes a figure and a page
 // (report.go).
 package main
 
@@ -20,14 +20,10 @@ import (
 	"raftzab/internal/study/runner"
 )
 
-// The committed results and their page.
-var (
-	referenceDir  = filepath.Join(runner.ReferenceResults, "agreement")
-	referencePage = filepath.Join("docs", "reference", "agreement.md")
-)
+var referenceDir = filepath.Join(runner.ReferenceResults, "agreement")
 
 var (
-	out    = flag.String("out", referenceDir, "`folder` of the scenarios and their results; another folder also gets the page")
+	out    = flag.String("out", referenceDir, "`folder` of the scenarios and their results")
 	test   = flag.Bool("test", false, "also measure the test cells; do this once, when the model is finished")
 	only   = flag.String("only", "", "measure the cells whose names match this regular `expression`, and simulate nothing")
 	noLive = flag.Bool("no-live", false, "measure nothing, and report the cells that have live results")
@@ -54,10 +50,7 @@ func runSteps() error {
 	if err != nil {
 		return fmt.Errorf("-only: %w", err)
 	}
-	page := referencePage
-	if filepath.Clean(*out) != referenceDir {
-		page = filepath.Join(*out, "agreement.md")
-	} else if *trials != 0 {
+	if filepath.Clean(*out) == referenceDir && *trials != 0 {
 		return errors.New("-trials would change the reference results; add -out with another folder")
 	}
 	cells := developmentSet.draw()
@@ -76,9 +69,9 @@ func runSteps() error {
 	if err := predict(ctx, *out, *trials); err != nil {
 		return err
 	}
-	if err := writeReport(*out, page); err != nil {
+	if err := writeReport(*out); err != nil {
 		return err
 	}
-	fmt.Println(page)
+	fmt.Println(filepath.Join(*out, page))
 	return nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"cmp"
-	_ "embed"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -21,10 +20,11 @@ import (
 // tolerance is the share of the live median by which a prediction may differ.
 const tolerance = 0.2
 
-// pageIntroduction is the text above the tables.
-//
-//go:embed page.md
-var pageIntroduction string
+// These are the name of the page with the tables, and the text above them.
+const (
+	page             = "agreement.md"
+	pageIntroduction = "# The simulator against real servers\n\n`raftzab manual agreement` explains the method and the tables.\n"
+)
 
 // A comparison holds the simulated and the live median of a cell.
 type comparison struct {
@@ -73,7 +73,7 @@ func compare(dir string) (all []comparison, err error) {
 }
 
 // reportFiles returns the figure, the shares and the page, by path. It needs only the stored results in dir.
-func reportFiles(dir, page string) (map[string][]byte, error) {
+func reportFiles(dir string) (map[string][]byte, error) {
 	all, err := compare(dir)
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func reportFiles(dir, page string) (map[string][]byte, error) {
 		fmt.Fprintln(&shares, strings.Join(row, ","))
 	}
 	files := map[string][]byte{
-		page:                             []byte(pageIntroduction + "\n## Shares\n\n" + markdown(sharesTable(all)) + "\n## Cells\n\n" + markdown(cellsTable(all))),
+		filepath.Join(dir, page):         []byte(pageIntroduction + "\n## Shares\n\n" + markdown(sharesTable(all)) + "\n## Cells\n\n" + markdown(cellsTable(all))),
 		filepath.Join(dir, "shares.csv"): shares.Bytes(),
 	}
 	for _, format := range []string{"svg", "png"} {
@@ -100,8 +100,8 @@ func reportFiles(dir, page string) (map[string][]byte, error) {
 	return files, nil
 }
 
-func writeReport(dir, page string) error {
-	files, err := reportFiles(dir, page)
+func writeReport(dir string) error {
+	files, err := reportFiles(dir)
 	for path, text := range files {
 		err = cmp.Or(err, owned.WriteAtomic(path, text))
 	}

@@ -27,7 +27,7 @@ func TestReferenceIsUpToDate(t *testing.T) {
 		t.Skip("there are no live results; run make agreement")
 	}
 	if *update {
-		if err := writeReport(referenceDir, referencePage); err != nil {
+		if err := writeReport(referenceDir); err != nil {
 			t.Fatal(err)
 		}
 		return
@@ -45,7 +45,7 @@ func TestReferenceIsUpToDate(t *testing.T) {
 			t.Fatalf("the prediction of %s is missing or outdated (error: %v); run make agreement", c.name, err)
 		}
 	}
-	files, err := reportFiles(referenceDir, referencePage)
+	files, err := reportFiles(referenceDir)
 	if err != nil {
 		t.Fatal(err)
 	}
