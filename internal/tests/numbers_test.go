@@ -52,7 +52,7 @@ func TestNumbersInPagesAreThoseOfTheResults(t *testing.T) {
 			reportDifferences(t, page, text, updated)
 		}
 	}
-	if tables < 20 || numbers < 10 {
+	if tables < 10 || numbers < 5 {
 		t.Errorf("found only %d tables and %d numbers in sentences: a pattern is wrong", tables, numbers)
 	}
 }

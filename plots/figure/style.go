@@ -31,7 +31,7 @@ type Style struct {
 	Rename map[string]string `toml:"rename,omitempty" example:"{ raft = \"Our Raft\" }" marks:"all" doc:"new labels of series, rows, panels and phases, by names as in order"`
 	Colors map[string]string `toml:"colors,omitempty" example:"{ raft = \"#1f77b4\" }" marks:"line,dots,phases,cdf,rate,visibility" doc:"colours of series or phases, by names as in order. A colour is \"#1f77b4\" or a name of SVG, such as \"navy\""`
 
-	Formulas map[string]string `toml:"formulas,omitempty" example:"{ Tf = 'T_f' }" doc:"words of labels that PGF shows as formulas of LaTeX. Other formats show the words"`
+	Formulas map[string]string `toml:"formulas,omitempty" example:"{ Tf = \"T_f\" }" doc:"words of labels that PGF shows as formulas of LaTeX. Other formats show the words"`
 	PerRow   *int              `toml:"panels_per_row" example:"2" marks:"line,dots,phases,cdf,rate,visibility" doc:"number of panels that stand side by side; default: what fits the width"`
 
 	Legend string    `toml:"legend,omitempty" oneof:"top,bottom,right,top left,top right,bottom left,bottom right,none" doc:"place of the legend; the corners are inside the first panel; default: top"`

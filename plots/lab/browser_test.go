@@ -25,7 +25,7 @@ func TestEachStoryMatchesItsText(t *testing.T) {
 		"standstill":    {zab + ".server text", "3\nleader, epoch 2", "5\nleader"},
 		"remedy":        {".client", "committed", "unknown"},
 		"epochs":        {zab + ":is(.server text, .logs)", "leader, epoch 3\nwon round 1", "tom"},
-		"membership":    {zab + ".logs", "4{1234}1.1{124}1.2bob2.1", "no-op"},
+		"membership":    {zab + ".logs", "4" + "12341.1" + "1241.2" + "bob2.1", "no-op"},
 		"figure-8":      {".logs", "1no-op1.1bob1.2no-op3.32no-op1.1no-op2.2", "2no-op1.1bob"},
 		"finalize-wait": {".server text", "leader, epoch 2", "candidate"},
 		"better-vote":   {".server text", "3\nleader, epoch 2", "LOOKING"},

@@ -160,6 +160,7 @@ class Run {
       while (!this.events[s.next] && this.known < t + most) this.learn(this.known + slice);
       const e = this.events[s.next];
       if (changed && (!e || e.at_ms > s.at) && condition(s, this)) return s.at;
+      if (!e && condition(s, this)) return t + slice; // all servers are down
       if (!e || e.at_ms > t + most) return Infinity;
       apply(s, e);
     }
@@ -216,7 +217,10 @@ const happened = {
     if (e.type === "heal") s.cut = new Set(a ? [...s.cut].filter((p) => !pairs(a, b).includes(p)) : []);
     if (e.type === "link") s.slow = new Set(e.text.endsWith(" back") ? [...s.slow].filter((p) => !pairs(a, b).includes(p)) : [...s.slow, ...pairs(a, b)]);
   },
-  request(s, e) { s.requests = [...s.requests.slice(-19), { id: e.id, node: e.node, at: e.at_ms, text: e.text, newest: s.newest }]; },
+  request(s, e) {
+    if (!/^(put|get) /.test(e.text)) return; // a change of the members
+    s.requests = [...s.requests.slice(-19), { id: e.id, node: e.node, at: e.at_ms, text: e.text, newest: s.newest }];
+  },
   reply(s, e) {
     const version = +(e.text.match(/version (\d+)/) || [0, 0])[1];
     s.newest = Math.max(s.newest, version);

@@ -343,7 +343,7 @@ class Stage {
       for (let i = first; i < Math.max(longest, first + 5); i++) {
         const e = n.log[i], cell = make("td", e ? { class: i < done ? "entry committed" : "entry", title: `${e.id}, ${t(i < done ? "committed" : "uncommitted")}` } : {}, row);
         if (!e) continue;
-        make(e.value ? "b" : "i", {}, cell, e.value ? nameOf(e.value) : e.voters ? `{${e.voters.join(this.count > 9 ? " " : "")}}` : "no-op");
+        make(e.value ? "b" : "i", {}, cell, e.value ? nameOf(e.value) : e.voters ? e.voters.join(this.count > 9 ? " " : "") : "no-op");
         make("small", {}, cell, e.id);
       }
     }

@@ -142,24 +142,25 @@ const stories = [
         until: either((s) => s.nodes.every((n) => !n || applied(n, BOB))),
       },
       {
-        text: ["The leader is paused, and a write of \"tom\" waits there. The others elect a new leader. They store its term (Raft) or its epoch (Zab) on disk. This is a promise to accept nothing more from an older leader.",
-          "领导者被暂停，对 “tom” 的写入在它那里等待。其他服务器选出新的领导者，并把它的任期（Raft）或纪元（Zab）存到磁盘上。这是一个承诺：不再接受更早的领导者的任何内容。"],
-        act: either((s) => [["pause", leaderOf(s)], ["write", leaderOf(s), TOM]]),
-        until: either((s) => s.nodes.every((n) => !n || n.paused || (n.active && n.epoch > 1))),
-      },
-      {
-        text: ["The old leader continues, and does not know that it was replaced. It proposes \"tom\", still in term 1 or epoch 1.", "旧领导者继续运行，不知道自己已被取代。它仍在任期 1 或纪元 1 中提议 “tom”。"],
-        act: either(() => [["end", "pause"]]),
+        text: ["The leader is cut off, and a client writes \"tom\" to it. The leader proposes this entry in term 1 or epoch 1. Its messages are stuck in the network.",
+          "领导者被隔离，客户端向它写入 “tom”。它在任期 1 或纪元 1 中提议这个条目。它的消息被阻塞在网络中。"],
+        act: either((s) => [["isolate", leaderOf(s)], ["write", leaderOf(s), TOM]]),
         until: either((s) => s.nodes.some((n) => n && holds(n, TOM))),
       },
       {
-        text: ["No other server accepts \"tom\". Raft's servers reject the old term. Zab's servers have left the old leader, and never join an older epoch again. The old leader becomes a follower, and removes its entry.",
-          "没有其他服务器接受 “tom”。Raft 的服务器拒绝旧任期。Zab 的服务器已经离开旧领导者，并且不会再加入更早的纪元。旧领导者成为跟随者，并删除它的条目。"],
+        text: ["The others elect a new leader. They store its term (Raft) or its epoch (Zab) on disk. This is a promise to accept nothing more from an older leader.",
+          "其他服务器选出新的领导者，并把它的任期（Raft）或纪元（Zab）存到磁盘上。这是一个承诺：不再接受更早的领导者的任何内容。"],
+        until: either((s) => s.nodes.every((n) => !n || holds(n, TOM) || (n.active && n.epoch > 1))),
+      },
+      {
+        text: ["The links work again, and the old proposal arrives. No server accepts it. Raft's servers reject the old term. Zab's servers now listen only to the leader of epoch 2. The old leader becomes a follower, and removes \"tom\".",
+          "链路恢复，旧的提议到达，但没有服务器接受它。Raft 的服务器拒绝旧任期。Zab 的服务器现在只听从纪元 2 的领导者。旧领导者成为跟随者，并删除 “tom”。"],
+        act: either(() => [["end", "isolate"]]),
         until: either((s) => settled(s) && !s.nodes.some((n) => n && holds(n, TOM))),
       },
       {
-        text: ["Why does Zab not use the round for this promise? Servers change their votes, so one round can have two winners. Also, rounds are not stored on disk. To show this, all servers crash.",
-          "Zab 为什么不用轮次来作这个承诺？服务器会改投，所以一轮可能有两个当选者。而且轮次不存到磁盘上。为了说明这一点，所有服务器都崩溃。"],
+        text: ["Rounds keep the votes of different attempts apart, but they cannot identify a leader. Servers change their votes, so one round can have two winners. A majority accepts each epoch only once. Also, rounds are not stored on disk. To show this, all servers crash.",
+          "轮次用来区分不同尝试的选票，但不能标识领导者。服务器会改投，所以一轮可能有两个当选者；而每个纪元只会被多数服务器接受一次。而且轮次不存到磁盘上。为了说明这一点，所有服务器都崩溃。"],
         act: either((s) => ids(s).map((id) => ["crash", id])),
         until: either((s) => s.nodes.every((n) => !n?.up)),
       },
@@ -260,7 +261,7 @@ const stories = [
   },
   {
     name: "membership", system: "both",
-    title: ["Adding and removing a server", "添加和移除服务器"],
+    title: ["Add and remove a server", "添加和移除服务器"],
     settings(s) { Object.assign(s.Cluster, { Voters: 3, Spare: 1 }); },
     steps: [
       {
@@ -269,8 +270,8 @@ const stories = [
         until: { raft: serves, zab: settled },
       },
       {
-        text: ["An operator adds server 4. The leader writes the new voters into its log, as the entry {1234}. In Raft, a server uses the new voters at once. This is safe, because only one server changes: each old majority overlaps each new one.",
-          "运维人员添加服务器 4。领导者把新的投票成员写入日志，即条目 {1234}。Raft 中，服务器立即使用新成员。这是安全的，因为只改变了一台服务器：任何旧的多数都与任何新的多数相交。"],
+        text: ["An operator adds server 4. The leader writes the new voters into its log, as the entry \"1234\". In Raft, a server uses the new voters at once. This is safe, because only one server changes: each old majority overlaps each new one.",
+          "运维人员添加服务器 4。领导者把新的投票成员写入日志，即条目 “1234”。Raft 中，服务器立即使用新成员。这是安全的，因为只改变了一台服务器：任何旧的多数都与任何新的多数相交。"],
         act: either(() => [["add", 4]]),
         until: either((s) => s.nodes.some((n) => n?.log.some((e) => e.voters))),
       },

@@ -12,7 +12,7 @@ import (
 func TestALegendThatCoversALineHasAWarning(t *testing.T) {
 	flat := func(d *results.Data) {
 		for i := range d.Trials {
-			d.Trials[i].CommitP50MS = 93
+			d.Trials[i].CommitP50 = 93
 		}
 	}
 	for place, want := range map[string]bool{"top left": true, "top right": true, "bottom left": false, "top": false} {

@@ -57,7 +57,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 
 	// Sort the cells by wall time, in both directions.
 	inCells := `const details = [...document.querySelectorAll("#` + with.Name + ` details")].find(d => d.textContent.startsWith("Cells"));`
-	if built := browser.Evaluate[bool](b, inCells+`details.open = true; return !!details.querySelector("table")`); built {
+	if built := browser.Evaluate[bool](b, inCells+`details.open = details.parentNode.open = true; return !!details.querySelector("table")`); built {
 		t.Error("a table is there before it is opened")
 	}
 	awaitToggles(b)

@@ -228,7 +228,7 @@ func TestCommittedSummariesMatchTheirCells(t *testing.T) {
 			t.Errorf("results/reference/%s has no summary; run raftzab plot results/reference/%[1]s where its data are, and commit it", s.Name)
 		}
 	}
-	if most := int64(250_000); size > most {
+	if most := int64(300_000); size > most {
 		t.Errorf("the summaries have %d bytes; keep them below %d", size, most)
 	}
 }

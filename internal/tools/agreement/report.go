@@ -160,7 +160,7 @@ func cellsTable(all []comparison) [][]string {
 			cause = cmp.Or(cause, "not shown")
 		}
 		rows = append(rows, []string{
-			fmt.Sprintf("[%s](../../results/reference/agreement/%[1]s.toml)", c.name),
+			fmt.Sprintf("[%s](%[1]s.toml)", c.name),
 			strings.TrimSpace(catalog.Of(c.system).Title + " " + c.version), strconv.Itoa(c.voters), network,
 			fmt.Sprintf("%d-%d", c.timeout.Milliseconds(), 2*c.timeout.Milliseconds()), c.event, "`" + c.quantity + "`",
 			live, formatMS(c.Simulated), ratio, agrees, cause,
