@@ -39,7 +39,7 @@ func TestFigureExamplesAreValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(page), "One example of each:\n\n```toml\n")
+	_, rest, _ := strings.Cut(string(page), "one example of each mark:\n\n```toml\n")
 	examples, _, found := strings.Cut(rest, "```")
 	if !found {
 		t.Fatal("docs/figures.md has no examples")

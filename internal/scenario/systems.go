@@ -43,7 +43,7 @@ func productSections() (all []field) {
 	types := map[string]reflect.Type{"raft": reflect.TypeFor[run.Raft](), "zab": reflect.TypeFor[run.Zab]()}
 	for _, s := range catalog.All() {
 		if s.Product != nil {
-			all = append(all, field{name: s.Name, typ: types[s.Protocol], doc: fmt.Sprintf("this section takes the keys of [%s], and applies them only to %s", s.Protocol, s.Name)})
+			all = append(all, field{name: s.Name, typ: types[s.Protocol], doc: fmt.Sprintf("keys of [%s], for %s only", s.Protocol, s.Name)})
 		}
 	}
 	return append(all, parameterSections()...)

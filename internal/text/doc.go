@@ -1,6 +1,7 @@
 // Package text groups the handling of text. Its packages import nothing of internal but each other.
 //
 //	escape    users' text in each format, with one function per format
+//	formula   the formulas that labels may have in LaTeX
 //	spelling  the nearest known name
 //	typeset   fonts, glyphs and line breaks
 //	manual    the pages of the manual in a terminal

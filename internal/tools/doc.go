@@ -1,6 +1,7 @@
 // Package tools groups the programs for maintainers. They may import everything, and no package imports them.
 //
-//	agreement  make agreement: drawn scenarios, simulated against live
-//	release    the HTML manual and the licences, for make dist
-//	sourcesum  the checksum of the source text
+//	agreement     make agreement: drawn scenarios, simulated against live
+//	instructions  make bench: the simulator's instructions, against the last release
+//	release       the HTML manual and the licences, for make dist
+//	sourcesum     the checksum of the source text
 package tools

@@ -60,7 +60,8 @@ func compare(dir string) (all []comparison, err error) {
 			return nil, fmt.Errorf("%s has no prediction; run make agreement", m.name)
 		}
 		live := m.sample(m.rows)
-		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(), Interval: analysis.NoInterval, Test: m.set != developmentSet}}
+		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(),
+			Interval: analysis.NoInterval, Test: m.set != developmentSet}}
 		if p.Median != nil {
 			c.Simulated = *p.Median
 		}
