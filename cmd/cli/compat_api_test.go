@@ -61,10 +61,23 @@ var modelledSizeReport = regexp.MustCompile(`(?m)^- \./(protocols\.(Command|Entr
 // withoutAliases removes apidiff's reports about types that became aliases, because programs still compile.
 // TestAliasesKeepTheirFieldsAndMethods in package experiments checks the members of the moved types.
 func withoutAliases(report string) (rest string) {
-	aliases := strings.NewReplacer("raftzab/internal/scenario.", "", "raftzab/experiments.", "", "results.Evidence", "results.Deciding")
+	aliases := strings.NewReplacer("raftzab/internal/scenario.", "", "raftzab/internal/scenario/outline.", "",
+		"raftzab/experiments.", "", "results.Evidence", "results.Deciding")
 	for line := range strings.Lines(report) {
 		_, change, _ := strings.Cut(aliases.Replace(strings.TrimSpace(line)), ": changed from ")
 		if from, to, _ := strings.Cut(change, " to "); from != to || !regexp.MustCompile(`^- \./(experiments|plots/report)\.`).MatchString(line) || change == "" {
+			rest += line
+		}
+	}
+	return rest
+}
+
+// withoutMoves removes apidiff's reports about types whose package has only moved within internal. No program can name them.
+func withoutMoves(report string) (rest string) {
+	folders := regexp.MustCompile(`raftzab/internal/(\w+/)*`)
+	for line := range strings.Lines(report) {
+		_, change, _ := strings.Cut(folders.ReplaceAllString(strings.TrimSpace(line), "internal/"), ": changed from ")
+		if from, to, _ := strings.Cut(change, " to "); from != to || !folders.MatchString(line) || change == "" {
 			rest += line
 		}
 	}
@@ -177,7 +190,7 @@ func TestReleasedNamesAreExported(t *testing.T) {
 		if err != nil {
 			t.Fatalf("apidiff cannot compare: %v", err)
 		}
-		out = strings.TrimSpace(withoutGrowth(withoutAliases(modelledSizeReport.ReplaceAllString(out, ""))))
+		out = strings.TrimSpace(withoutGrowth(withoutMoves(withoutAliases(modelledSizeReport.ReplaceAllString(out, "")))))
 		if out != "" {
 			r.reportBreak(t, "programs that import raftzab may not compile any more:\n%s", out)
 		}

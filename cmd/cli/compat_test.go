@@ -285,7 +285,7 @@ func TestReleasedColumnsExist(t *testing.T) {
 // documentedColumns lists the columns of each kind of file, with their units.
 func documentedColumns(t *testing.T) (today []string) {
 	t.Helper()
-	kinds := []string{"trials", "reads", "windows", "timeline", "histograms", "summary"}
+	kinds := []string{"trials", "reads", "regions", "windows", "timeline", "histograms", "summary"}
 	tables := strings.Split(results.Dictionary(), "|---|---|---|\n")[1:]
 	if len(tables) < len(kinds) {
 		t.Fatalf("the dictionary has %d tables", len(tables))
