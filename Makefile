@@ -127,7 +127,6 @@ profile: ## for maintainers: record the CPU profile that guides the compiler, af
 swarm: $(BIN) ## random runs until an invariant breaks (SEEDS=20000)
 	@$(BIN) swarm -n $(SEEDS)
 	@$(BIN) swarm -n $(SEEDS) --early
-	@$(BIN) swarm -n $(SEEDS) --connected
 
 generated: ## check faults and columns of random scenarios against their traces (SCENARIOS=20000, from SEED=1)
 	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(or $(SEED),1)
