@@ -23,21 +23,48 @@ var commands = [][]string{
 
 var (
 	word   = regexp.MustCompile(`[\pL\pN_]+`)
-	token  = regexp.MustCompile(`(?s)\\[a-zA-Z]+|\\.|[^ ]`)
-	symbol = regexp.MustCompile(`^[a-zA-Z0-9+\-*/=<>()\[\]|.,:;!']$`)
+	token  = regexp.MustCompile(`(?s)\\[a-zA-Z]+|\\.|'+|[^ ]`)
+	symbol = regexp.MustCompile(`^([a-zA-Z0-9+\-*/=<>()\[\]|.,:;!]|'+)$`)
 )
 
 // Words returns the words of a text that formulas can replace.
 func Words(text string) []string { return word.FindAllString(text, -1) }
+
+// A group is the state of an open brace, or of the whole formula.
+type group struct {
+	missing int    // arguments that must still follow
+	scripts string // _ and ^, if the last symbol has a subscript and a superscript
+}
+
+// needBraces lists further tokens that cannot be an argument by themselves.
+var needBraces = strings.Fields(`\min \max \log \ln \exp \Pr \ldots \, \; [ }`)
+
+var scripts = map[byte]string{'_': "_", '^': "^", '\'': "^"}
+
+// add appends a token, and reports whether TeX accepts it there. It refuses ^^, which encodes any character.
+func (g *group) add(token string, arguments int) bool {
+	script := scripts[token[0]]
+	switch {
+	case g.missing > 0:
+		g.missing--
+		return arguments <= 0 && script == "" && !slices.Contains(needBraces, token)
+	case script == "":
+		g.scripts = ""
+	case strings.Contains(g.scripts, script):
+		return false
+	}
+	g.missing, g.scripts = max(arguments, 0), g.scripts+script
+	return true
+}
 
 // Check returns an error unless the name is one word, and the formula is complete and allowed.
 func Check(name, formula string) error {
 	if !slices.Equal(Words(name), []string{name}) {
 		return fmt.Errorf("%q is not one word; write letters, digits and _, here and in the label", name)
 	}
-	missing := []int{0} // for each open brace, the number of arguments that must still follow
+	open := []group{{}}
 	for _, t := range token.FindAllString(formula, -1) {
-		last := len(missing) - 1
+		last := len(open) - 1
 		arguments := slices.IndexFunc(commands, func(list []string) bool { return slices.Contains(list, t) })
 		switch {
 		case t == "$":
@@ -45,18 +72,15 @@ func Check(name, formula string) error {
 		case arguments < 0 && t != "{" && t != "}" && !symbol.MatchString(t):
 			return fmt.Errorf("the formula of %s has %#q, which is not allowed; write it in single quotes, with these commands: %s",
 				name, t, strings.Join(slices.Concat(commands...), " "))
-		case missing[last] > 0 && (arguments > 0 || t == "}"), t == "}" && last == 0: // this also refuses ^^, which encodes any character
+		case !open[last].add(t, arguments), t == "}" && last == 0:
 			return fmt.Errorf("the formula of %s cannot have %s at that place; put each argument into braces", name, t)
 		case t == "}":
-			missing = missing[:last]
-		default:
-			missing[last] = max(missing[last]-1, arguments, 0)
-			if t == "{" {
-				missing = append(missing, 0)
-			}
+			open = open[:last]
+		case t == "{":
+			open = append(open, group{})
 		}
 	}
-	if len(missing) > 1 || missing[0] > 0 || strings.TrimSpace(formula) == "" {
+	if len(open) > 1 || open[0].missing > 0 || strings.TrimSpace(formula) == "" {
 		return fmt.Errorf("the formula of %s is incomplete; add the missing argument or brace", name)
 	}
 	return nil

@@ -6,12 +6,13 @@ import (
 )
 
 func TestOnlyMathematicsIsAllowed(t *testing.T) {
-	for _, text := range []string{`T_f`, `\frac{2d}{W}`, `\frac12`, `T_{\mathrm{min}}^2 \le \lambda\,\%`} {
+	for _, text := range []string{`T_f`, `\frac{2d}{W}`, `\frac12`, `x_a^b y_{c_d}`, `x''_a`, `T_{\mathrm{min}}^2 \le \lambda\,\%`} {
 		if err := Check("x", text); err != nil {
 			t.Error(err)
 		}
 	}
-	for _, text := range []string{``, `$x$`, `\input{a}`, `^^5cinput`, `x}{`, `{x`, `x_`, `{x_}`, `\frac{a}`, `x%`, "x\n", `x\`, `#1`, "\tau"} {
+	for _, text := range []string{``, `$x$`, `\input{a}`, `^^5cinput`, `x}{`, `{x`, `x_`, `{x_}`, `\frac{a}`, `x%`, "x\n", `x\`, `#1`, "\tau",
+		`T_\min`, `\sqrt[3`, `T_a_b`, `T^{a}_b^c`, `x^2'`, `x^'`} {
 		if Check("x", text) == nil || TeX("x", map[string]string{"x": text}) != "x" {
 			t.Errorf("%q is accepted", text)
 		}
