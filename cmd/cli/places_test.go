@@ -75,7 +75,7 @@ figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 		t.Errorf("reads %v, stale %v", reads, stale)
 	}
 	caption, _ := os.ReadFile(filepath.Join(dir, "figures", "f.txt"))
-	if !regexp.MustCompile("Readers in far use the nearest observer.*observers: 2").Match(caption) {
+	if !regexp.MustCompile("Readers in far use the nearest observer.*2 observers").Match(caption) {
 		t.Errorf("%s", caption)
 	}
 }

@@ -159,5 +159,5 @@ func EtcdNote(cells []Placed) string {
 	case len(all) > 3:
 		return "The timeouts of etcd are rounded down to whole heartbeats"
 	}
-	return "The real timeout of etcd is " + strings.Join(all, " or ")
+	return "The etcd server rounds its timeout to " + strings.Join(all, " or ")
 }

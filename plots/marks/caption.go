@@ -63,26 +63,31 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	}
 	c.addf("%s", f.WritersNote(placed))
 	var where []string
-	add := func(format, key string) {
-		if value := sharedSetting(cells, key); value != "" {
-			where = append(where, fmt.Sprintf(format, value))
+	addCount := func(noun, key string) {
+		if n := sharedSetting(cells, key); n == "1" {
+			where = append(where, "1 "+noun)
+		} else if n != "" {
+			where = append(where, n+" "+noun+"s")
 		}
 	}
-	servers := "%s servers"
+	server := "server"
 	if slices.ContainsFunc(cells, func(c results.Cell) bool { return settingsOf(&c)["cluster.observers"] != "" }) {
-		servers = "%s voters"
+		server = "voter"
 	}
-	add(servers, "cluster.voters")
-	add("observers: %s", "cluster.observers")
+	addCount(server, "cluster.voters")
+	addCount("observer", "cluster.observers")
 	if delay := delayOf(cells); delay != "" {
 		where = append(where, delay)
 	}
 	if shareOfStale.MatchString(f.Y + " " + strings.Join(f.Measures, " ")) {
-		add("keys: %s", "workload.keys")
+		addCount("key", "workload.keys")
 	}
-	add("election timeout %s", "raft.election_timeout")
+	raft := sharedSetting(cells, "raft.election_timeout")
+	if raft != "" {
+		where = append(where, "election timeout "+raft)
+	}
 	if zab := zabTimeout(cells); zab != "" {
-		if sharedSetting(cells, "raft.election_timeout") == "" {
+		if raft == "" {
 			zab = "timeout " + zab
 		}
 		where = append(where, "Zab's "+zab)
@@ -138,7 +143,7 @@ func delayOf(cells []results.Cell) (delay string) {
 		case 2:
 			is = "one-way delay " + figure.Plain(all[0]) + " or " + figure.Plain(all[1])
 		default:
-			is = fmt.Sprintf("%d different one-way delays", len(all))
+			is = "delays that differ between links"
 		}
 		if i > 0 && is != delay {
 			return ""

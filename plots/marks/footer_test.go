@@ -57,7 +57,7 @@ func TestEtcdIsPlottedAtItsEffectiveTimeout(t *testing.T) {
 	for _, s := range panels[0].Series {
 		at[s.System] = s.Points[0].X
 	}
-	if at["etcd-server"] != 140 || at["raft"] != 150 || !strings.Contains(caption, "The real timeout of etcd is 140-260 ms or 1-1.98 s.") {
+	if at["etcd-server"] != 140 || at["raft"] != 150 || !strings.Contains(caption, "The etcd server rounds its timeout to 140-260 ms or 1-1.98 s.") {
 		t.Errorf("%v: %s", at, caption)
 	}
 }
