@@ -36,8 +36,8 @@ type Settings struct {
 	Zab      Zab         `toml:"zab" doc:"settings of zab and zookeeper"`
 	Probe    Probe       `toml:"probe"`
 	Workload Workload    `toml:"workload" json:",omitzero" doc:"clients that read and write, in addition to [probe] or instead of it. They work from the end of the warm-up, until the end of observe, which is required"`
-	Writers  Side        `toml:"writers" json:",omitzero" doc:"place and distance of the writes of [workload]"`
-	Readers  Side        `toml:"readers" json:",omitzero" doc:"place and distance of the reads of [workload]"`
+	Writers  Side        `toml:"writers" json:",omitzero" doc:"the servers that get the writes of [workload], and the network delay to them"`
+	Readers  Side        `toml:"readers" json:",omitzero" doc:"the servers that get the reads of [workload], and the network delay to them"`
 	Faults   []FaultSpec `toml:"fault" doc:"faults that occur during a trial, in any order"`
 	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
 
