@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -61,9 +62,12 @@ func TestRunReturnsTheProblemsOfAScenario(t *testing.T) {
 // The servers are processes of this test program. The test needs no code to run them, because package
 // experiments does that in its init function.
 func TestRunStartsLiveServersFromTheCallingProgram(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	system, _ := run.Lookup("raft")
-	if why := system.Missing(run.World{Mode: run.Live, Loopback: true}); why != "" || testing.Short() {
-		t.Skip("runs real processes. ", why)
+	if why := system.Missing(run.World{Mode: run.Live, Loopback: true}); why != "" {
+		need.Network(t, errors.New(why))
 	}
 	path := filepath.Join(t.TempDir(), "live.toml")
 	text := `title = "Live"

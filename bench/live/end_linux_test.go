@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -220,14 +221,12 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 // On a LAN, a machine without power sends nothing, so its client keeps waiting. Power-on replaces the
 // machine, which breaks the client's connection.
 func TestAMachineWithoutPowerIsSilent(t *testing.T) {
-	if err := lan.Possible(); err != nil {
-		t.Skip(err)
-	}
+	need.Network(t, lan.Possible())
 	var cfg lan.Config
 	cfg.Network.Nodes = 2
 	network, err := lan.New(cfg)
-	if err != nil && os.Geteuid() != 0 {
-		t.Skipf("not in this process, though with Reexec: %v", err)
+	if os.Geteuid() != 0 {
+		need.Feature(t, "root", err) // this test binary does not call Reexec
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -42,6 +43,25 @@ func liveCell(system string, timeout Duration) *Cell {
 	return c
 }
 
+// NeedSystem ends the test if this machine cannot run a live cell.
+func NeedSystem(t *testing.T, cell *Cell) {
+	t.Helper()
+	system, err := Lookup(cell.System)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if system.product != nil {
+		_, err := system.product.path()
+		need.Found(t, system.product.program, err)
+	} else if system.whyMissing != nil {
+		_, err := findZooKeeper()
+		need.Found(t, "zookeeper", err)
+	}
+	if why := system.Missing(cell.World()); why != "" {
+		need.Network(t, errors.New(why))
+	}
+}
+
 // bootServers starts the network and the servers of a cell without running a trial. The network and the
 // servers are closed when the test ends.
 func bootServers(t *testing.T, cell *Cell) liveCluster {
@@ -50,9 +70,7 @@ func bootServers(t *testing.T, cell *Cell) liveCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if why := system.Missing(cell.World()); why != "" {
-		t.Skip(why)
-	}
+	NeedSystem(t, cell)
 	w := &liveWorker{cell: cell}
 	w.network, err = newLiveNetwork(cell)
 	if err != nil {

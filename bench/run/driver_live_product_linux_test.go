@@ -14,29 +14,38 @@ func TestServersOfProductsFailOver(t *testing.T) {
 		t.Skip("runs real processes")
 	}
 	for name, timeout := range map[string]Duration{"etcd-server": 300 * ms, "consul-server": 1000 * ms} {
-		system, err := Lookup(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if why := system.Missing(World{Mode: Live}); why != "" {
-			t.Logf("without %s: %s", name, why)
-			continue
-		}
-		for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate} {
-			c := liveCell(name, 500*ms)
-			c.Settings.Raft.ElectionTimeout, c.Settings.Raft.Heartbeat = Range{timeout, 2 * timeout}, timeout/10
-			c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 5000 * ms}}
-			c.Settings.Probe.Interval, c.Settings.Limit = 20*ms, 60_000*ms
-			system.Complete(&c.Settings)
-			rows, sum := measure(t, c, 1)
-			for _, r := range rows {
-				if r.Outcome != results.OK || !(r.DetectMS > 0) || !(r.ElectMS >= r.DetectMS) || !(r.OutageMS > 0) || r.Rounds < 1 {
-					t.Errorf("%s after %v: %+v", name, kind, r)
-				}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate} {
+				checkProductFailsOver(t, name, timeout, kind)
 			}
-			if len(sum.Versions) != 1 || sum.Versions[0].Is == "" {
-				t.Errorf("%s: versions %v", name, sum.Versions)
-			}
-		}
+		})
+	}
+}
+
+func checkProductFailsOver(t *testing.T, name string, timeout Duration, kind fault.Kind) {
+	c := liveCell(name, 500*ms)
+	NeedSystem(t, c)
+	c.Settings.Raft.ElectionTimeout = Range{timeout, 2 * timeout}
+	c.Settings.Raft.Heartbeat = timeout / 10
+	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 5000 * ms}}
+	c.Settings.Probe.Interval = 20 * ms
+	c.Settings.Limit = 60_000 * ms
+	system, err := Lookup(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	system.Complete(&c.Settings)
+
+	rows, sum := measure(t, c, 1)
+	if len(rows) != 1 {
+		t.Fatalf("%v: got %d rows, want 1", kind, len(rows))
+	}
+	r := rows[0]
+	if r.Outcome != results.OK || !(r.DetectMS > 0) || !(r.ElectMS >= r.DetectMS) || !(r.OutageMS > 0) || r.Rounds < 1 {
+		t.Errorf("%v: got the row %+v, want a detection, then an election, and an outage that ends", kind, r)
+	}
+	if len(sum.Versions) != 1 || sum.Versions[0].Is == "" {
+		t.Errorf("%v: versions = %v, want the version of the product", kind, sum.Versions)
 	}
 }

@@ -23,9 +23,7 @@ func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if why := system.Missing(c.World()); why != "" {
-		t.Skip(why)
-	}
+	NeedSystem(t, c)
 	system.Complete(&c.Settings)
 	w, err := system.openWorker(t.Context(), c)
 	if err != nil {

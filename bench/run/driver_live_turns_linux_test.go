@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -22,8 +23,8 @@ func liveReadCells(t *testing.T, trials int, systems ...string) (cells []*Cell) 
 		if err != nil {
 			t.Fatal(err)
 		}
-		if why := system.Missing(World{Mode: Live, Loopback: true}); why != "" {
-			t.Logf("without %s: %s", name, why)
+		if system.Missing(World{Mode: Live, Loopback: true}) != "" { // only this part of the test is skipped
+			t.Run(name, func(t *testing.T) { NeedSystem(t, &Cell{System: name, Mode: Live, Loopback: true}) })
 			continue
 		}
 		for _, mode := range []string{"local", map[string]string{"raft": "readindex", "zab": "sync"}[system.Protocol]} {
@@ -49,7 +50,7 @@ func childPIDs(t *testing.T) (pids []string) {
 	t.Helper()
 	tasks, err := filepath.Glob("/proc/self/task/*/children")
 	if err != nil || tasks == nil {
-		t.Skip("this kernel does not tell")
+		need.Feature(t, "lists of children in /proc", os.ErrNotExist)
 	}
 	for _, task := range tasks {
 		text, _ := os.ReadFile(task) // the error is ignored, because the thread may have ended

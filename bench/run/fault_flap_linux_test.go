@@ -15,10 +15,8 @@ func TestLiveLinksFlap(t *testing.T) {
 		t.Skip("runs real processes")
 	}
 	t.Parallel()
-	cell := withLoopbackFallback(t, liveCell("raft", 200*ms))
-	if cell.Loopback {
-		t.Skip("there is no network here whose links could flap")
-	}
+	cell := liveCell("raft", 200*ms)
+	NeedSystem(t, cell)
 	cell.Settings.Faults = flappingCell("raft", fault.Target{Who: fault.Leader}, 1).Settings.Faults
 	f := &cell.Settings.Faults[0]
 	f.At, f.For, f.Down, f.Up = random.Always(second/4), 2000*ms, uniformMillis(1000, 1100), uniformMillis(100, 200)

@@ -30,9 +30,7 @@ func TestLiveServersReplaceTheirLeader(t *testing.T) {
 	}
 	for _, cell := range s.Cells {
 		t.Run(cell.System, func(t *testing.T) {
-			if system, _ := run.Lookup(cell.System); system.Missing(cell.World()) != "" {
-				t.Skip(system.Missing(cell.World()))
-			}
+			run.NeedSystem(t, &cell)
 			var trial run.TrialResult
 			if _, err := run.Run(t.Context(), &cell, run.Options{Ended: func(_ int, r *run.TrialResult) { trial = *r }}); err != nil {
 				t.Fatal(err)

@@ -17,9 +17,7 @@ func withLoopbackFallback(t *testing.T, cell *Cell) *Cell {
 		t.Fatal(err)
 	}
 	cell.Loopback = system.Missing(cell.World()) != ""
-	if why := system.Missing(cell.World()); why != "" {
-		t.Skip(why)
-	}
+	NeedSystem(t, cell)
 	return cell
 }
 

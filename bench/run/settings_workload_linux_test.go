@@ -18,9 +18,7 @@ func TestLiveWritersAndReadersHaveTheirOwnDelays(t *testing.T) {
 			s := &cell.Settings
 			cell.Mode, s.Warmup, s.Observe, s.Zab.Tick = Live, 400*ms, 500*ms, 1000*ms
 			s.Network.Delay, s.Workload.Rate = random.Always(Time(ms)), 100
-			if of, _ := Lookup(system); of.Missing(cell.World()) != "" {
-				t.Skip(of.Missing(cell.World()))
-			}
+			NeedSystem(t, cell)
 			rows, _ := measure(t, cell, 1)
 			if r := rows[0]; !(float64(r.CommitP50) >= float64(2*far[0]/ms) && float64(r.ReadP50) >= float64(2*far[1]/ms)) {
 				t.Errorf("a write takes %v ms, and a read %v ms", r.CommitP50, r.ReadP50)

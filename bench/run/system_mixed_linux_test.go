@@ -22,13 +22,7 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
 	c.Settings.Probe.Interval, c.Settings.Limit = 20*ms, 60_000*ms
-	system, err := Lookup("mixed")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if why := system.Missing(c.World()); why != "" {
-		t.Skip(why)
-	}
+	NeedSystem(t, c)
 	rows, sum := measure(t, c, 1)
 	for _, r := range rows {
 		if r.Outcome != results.OK || r.Leader < 2 || !(r.ActivateMS > 0) || !(r.OutageMS > 0) {

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // The sweep has a key that only Raft uses, so Zab's rows have an empty field. There is no case either.
@@ -60,17 +62,15 @@ func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
 
 // interpreter returns the program for the examples in a language. It skips the test if there is none.
 func interpreter(t *testing.T, language string) string {
-	checks := map[string][][]string{
-		"python": {{"python3", "-c", "import pandas"}, {"/usr/bin/python3", "-c", "import pandas"}},
-		"r":      {{"Rscript", "--version"}},
+	if language == "r" {
+		return need.Program(t, "Rscript")
 	}
-	for _, check := range checks[language] {
-		if exec.Command(check[0], check[1:]...).Run() == nil {
-			return check[0]
-		}
+	if exec.Command("python3", "-c", "import pandas").Run() == nil {
+		return "python3"
 	}
-	t.Skip("apt-get install python3-pandas r-base-core")
-	return ""
+	const debians = "/usr/bin/python3"
+	need.Found(t, "pandas", exec.Command(debians, "-c", "import pandas").Run())
+	return debians
 }
 
 // summaryMedians returns the median of elect_ms in each cell.

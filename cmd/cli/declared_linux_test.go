@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 	"raftzab/results"
 )
@@ -45,9 +45,7 @@ func needProgram(t *testing.T, name string) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	if _, err := exec.LookPath(name); err != nil {
-		t.Skipf("%s is not installed; .ci/run shows how to get it", name)
-	}
+	need.Program(t, name)
 	t.Parallel()
 }
 
@@ -58,12 +56,11 @@ func TestTemplatesMeasureTheirPrograms(t *testing.T) {
 			dir := t.TempDir()
 			wantRun(t, dir, exit.OK, "raftzab run my.toml --allow-commands", "init", "my.toml", "--from", template)
 			wantRun(t, dir, exit.OK, "needs run --allow-commands", "check", "my.toml")
-			if _, err := os.Stat("/usr/share/java/zookeeper.jar"); err != nil && template == "zookeeper" {
-				t.Skip("the package zookeeper is not installed")
+			if template == "zookeeper" {
+				_, err := os.Stat("/usr/share/java/zookeeper.jar") // the template names this file
+				need.Found(t, "zookeeper", err)
 			}
-			if err := lan.Possible(); err != nil {
-				t.Skip(err)
-			}
+			need.Network(t, lan.Possible())
 			needProgram(t, program)
 			name := "my-" + strings.Replace(template, "maelstrom", "node", 1)
 			measure := func(sets ...string) *results.Data {

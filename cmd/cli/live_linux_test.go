@@ -17,9 +17,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // asUserEnv is an environment variable with a user ID. If it is set, a root process switches to that user before
@@ -86,9 +86,7 @@ type liveRun struct {
 // number.
 func startLiveRun(t *testing.T, user bool, replacements ...string) *liveRun {
 	t.Helper()
-	if err := lan.Possible(); err != nil {
-		t.Skip(err)
-	}
+	need.Network(t, lan.Possible())
 	dir, err := os.MkdirTemp("", "raftzab-test-") // other users cannot enter the folders of T.TempDir
 	if err != nil {
 		t.Fatal(err)
@@ -305,8 +303,8 @@ func TestStoppedLiveRunLeavesNoResources(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := zookeeper.Find(); err != nil && c.system == "zookeeper" {
-				t.Skip(err)
+			if c.system == "zookeeper" {
+				needZooKeeper(t)
 			}
 			before := interfaces(t)
 			r := startLiveRun(t, c.user, "SYSTEMS", strconv.Quote(c.system), "QUOTA", c.quota)
@@ -375,7 +373,7 @@ func (r *liveRun) skipWithoutUser(user bool) {
 	for begun := time.Now(); user && time.Since(begun) < processTimeout; time.Sleep(50 * time.Millisecond) {
 		begins := len(r.resources().servers) > 0 || hasExited(r.cmd.Process.Pid)
 		if said := r.stderr(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "is skipped") {
-			r.Skip(strings.TrimSpace(said))
+			need.Feature(r, "live runs as an ordinary user", errors.New(strings.TrimSpace(said)))
 		}
 		if begins {
 			return

@@ -1,12 +1,15 @@
 package cli
 
 import (
+	"errors"
 	"math"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -56,11 +59,9 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	where, kind := "false", "power-off"
 	if err := lan.Possible(); err != nil {
 		n, none := lan.Loopback(3)
-		if none != nil {
-			t.Skipf("no network for live runs here: %v; %v", err, none)
-		}
+		need.Network(t, none)
 		n.Close()
-		t.Logf("on the loopback interface only: %v", err)
+		t.Run("switch", func(t *testing.T) { need.Network(t, err) }) // the rest of the test uses loopback
 		where, kind = "true", "crash"
 	}
 	dir := t.TempDir()
@@ -80,7 +81,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 		if left.System != "zookeeper" {
 			t.Errorf("%s was left out: %s", left.System, left.Reason)
 		}
-		t.Logf("%s was left out: %s", left.System, left.Reason)
+		t.Run("zookeeper", func(t *testing.T) { need.Found(t, "zookeeper", errors.New(left.Reason)) })
 		rows[left.System] = 1
 	}
 	for _, system := range []string{"raft", "zab", "hashicorp", "zookeeper"} {
@@ -88,6 +89,12 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 			t.Errorf("%d rows of %s, want one", rows[system], system)
 		}
 	}
+}
+
+func needZooKeeper(t *testing.T) {
+	t.Helper()
+	_, err := zookeeper.Find()
+	need.Found(t, "zookeeper", err)
 }
 
 // leaderReplaced reports whether a trial ended with a new leader that completed a write.

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/text/manual"
 	"raftzab/results"
 )
@@ -122,9 +123,7 @@ func TestManPagesHaveTheTextOfTheHelp(t *testing.T) {
 	if code, _, _ := raftzab("manual", "--man", "."); code == exit.OK || string(read(t, "raftzab-run.1")) != "my notes" {
 		t.Errorf("exit %d with another file in the way", code)
 	}
-	if _, err := exec.LookPath("groff"); err != nil {
-		t.Skip("groff is not here")
-	}
+	need.Program(t, "groff")
 	for _, c := range append(rootCommand().Commands(), rootCommand()) {
 		if c.Hidden {
 			continue

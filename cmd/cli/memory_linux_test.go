@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/bench/baseline/zookeeper"
 	"raftzab/internal/study/runner"
 )
 
@@ -41,9 +40,7 @@ func TestHeapLimitGrowsWithZooKeeperClientBuffers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	if _, err := zookeeper.Find(); err != nil {
-		t.Skip(err)
-	}
+	needZooKeeper(t)
 	// A process looks for ZooKeeper only once, and other tests hide ZooKeeper. So this test runs in its own
 	// process.
 	const alone = "RAFTZAB_TEST_ALONE"

@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"raftzab/internal/tests/need"
 )
 
 const slurmConfig = `ClusterName=test
@@ -43,10 +45,15 @@ type slurmCluster struct {
 }
 
 func startSlurm(t *testing.T) *slurmCluster {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	for _, program := range []string{"munged", "slurmctld", "slurmd", "sbatch", "nsenter", "ip"} {
-		if _, err := exec.LookPath(program); err != nil || os.Getuid() != 0 || testing.Short() {
-			t.Skip("needs root, no -short, and the packages slurmctld, slurmd, slurm-client, munge and iproute2")
-		}
+		_, err := exec.LookPath(program)
+		need.Found(t, "slurm", err)
+	}
+	if os.Getuid() != 0 {
+		need.Feature(t, "root", os.ErrPermission)
 	}
 	dir, err := os.MkdirTemp("", "slurm") // the path of a socket must be short
 	if err != nil {
@@ -60,9 +67,7 @@ func startSlurm(t *testing.T) *slurmCluster {
 	}
 	holder := exec.Command("sleep", "infinity")
 	holder.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWUTS}
-	if err := c.start(holder); err != nil {
-		t.Skipf("needs network namespaces: %v", err)
-	}
+	need.Network(t, c.start(holder))
 	c.pid = holder.Process.Pid
 	c.run("sh", "-ec", "hostname localhost; ip link set lo up; ip addr add 127.0.0.2/8 dev lo; mungekey -c -k ../munge.key")
 	for _, daemon := range [][]string{

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -68,9 +69,7 @@ func TestALiveRunCatchesAPlantedBug(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the command and runs real processes")
 	}
-	if err := lan.Possible(); err != nil {
-		t.Skip(err)
-	}
+	need.Network(t, lan.Possible())
 	t.Parallel()
 	dir := t.TempDir()
 	program, file := buildWithBug(t), filepath.Join(dir, "isolated.toml")

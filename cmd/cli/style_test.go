@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // docs/figures.md restyles the README's scenario, and puts the figure into a LaTeX document.
@@ -41,9 +42,7 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 		t.Error("the trials ran again")
 	}
 
-	if _, err := exec.LookPath("pdflatex"); err != nil {
-		t.Skip("pdflatex is not here")
-	}
+	need.Program(t, "pdflatex")
 	const measure = `\setbox0\hbox{\input{results/mine/figures/failover.pgf}\unskip}\typeout{size \the\wd0 \the\ht0 \the\columnwidth}`
 	writeFile(t, "paper.tex", strings.Replace(document, `\end{document}`, measure+`\end{document}`, 1))
 	log, err := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", "paper.tex").CombinedOutput()

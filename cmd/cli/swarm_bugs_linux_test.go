@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // nodeBugs break the safety of examples/maelstrom/node.py. Each has pairs of a text and its replacement.
@@ -56,13 +57,6 @@ func plantedNode(t *testing.T, changes ...string) (dir string) {
 	return dir
 }
 
-func needNetwork(t *testing.T) {
-	t.Helper()
-	if err := lan.Possible(); err != nil {
-		t.Skip(err)
-	}
-}
-
 var swarmSeeds = flag.String("swarm-seeds", "", "search for each bug of nodeBugs once from each of these seeds, separated by commas")
 
 func TestSwarmFindsTheBugsOfANode(t *testing.T) {
@@ -72,7 +66,7 @@ func TestSwarmFindsTheBugsOfANode(t *testing.T) {
 			if *swarmSeeds == "" {
 				t.Skip("the bug still fits node.py; make node-bugs searches for it")
 			}
-			needNetwork(t)
+			need.Network(t, lan.Possible())
 			for seed := range strings.SplitSeq(*swarmSeeds, ",") {
 				cmd := newProcess(t, "swarm", filepath.Join(dir, "my.toml"), "--allow-commands", "--json", "--seed", seed, "--out", dir)
 				text, _ := cmd.Output()

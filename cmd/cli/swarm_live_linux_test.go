@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/bench/live/lan"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // logWrites makes a node print the value of each write that it receives.
@@ -17,7 +19,7 @@ var logWrites = []string{"        kind = body[\"type\"]\n", `        kind = body
 `}
 
 func TestSwarmKeepsTheEvidenceOfAViolation(t *testing.T) {
-	needNetwork(t)
+	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t, append(logWrites, nodeBugs["commit without majority"]...)...)
 	wantRun(t, dir, exit.Usage, "Nothing was started", "swarm", "my.toml")
@@ -41,7 +43,7 @@ func TestSwarmKeepsTheEvidenceOfAViolation(t *testing.T) {
 }
 
 func TestSwarmSaysWhatItHasNotTried(t *testing.T) {
-	needNetwork(t)
+	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t)
 	wantRun(t, dir, exit.OK, "warning: only 1 of the", "swarm", "my.toml", "--allow-commands", "--time", "1ms")
@@ -51,7 +53,7 @@ func TestSwarmSaysWhatItHasNotTried(t *testing.T) {
 }
 
 func TestSwarmNamesANodeThatExits(t *testing.T) {
-	needNetwork(t)
+	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t, "        kind = body[\"type\"]\n", "        kind = body[\"type\"]\n        assert (kind, self.name) != (\"read\", \"n2\"), \"<last words>\"\n")
 	wantRun(t, dir, exit.Environment, "(node n2): the program has exited", "swarm", "my.toml", "--allow-commands")

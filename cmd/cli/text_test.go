@@ -26,6 +26,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"raftzab/internal/files/glob"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 )
 
@@ -279,9 +280,7 @@ func (r textRun) checkLaTeX(dir string) {
 // toolOutput runs a program in dir. It skips the test if the program is not installed.
 func toolOutput(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		t.Skip(program, "is not installed")
-	}
+	need.Program(t, program)
 	c := exec.Command(program, args...)
 	c.Dir = dir
 	out, err := c.CombinedOutput()

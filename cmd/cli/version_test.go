@@ -8,18 +8,17 @@ import (
 	"testing"
 
 	texts "raftzab"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
 // newCheckout copies the project into a repository of its own, with one commit.
 func newCheckout(t *testing.T) (dir string) {
 	t.Helper()
-	list := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ".", ":!results/reference")
+	list := exec.Command(need.Program(t, "git"), "ls-files", "--cached", "--others", "--exclude-standard", "--", ".", ":!results/reference")
 	list.Dir = root(t)
 	names, err := list.Output()
-	if err != nil {
-		t.Skip("this is no checkout: ", err)
-	}
+	need.Feature(t, "a git checkout", err)
 	dir = t.TempDir()
 	for name := range strings.Lines(string(names)) {
 		name = strings.TrimSpace(name)

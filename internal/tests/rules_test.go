@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 )
 
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
@@ -25,8 +26,9 @@ import (
 var floors = [][]string{
 	{"internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
-		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling"},
-	{"internal/text/formula", "internal/tools/instructions",
+		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
+		"internal/tests/need"},
+	{"internal/text/formula", "internal/tools/instructions", "internal/tools/testrun",
 		"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
 		"internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
@@ -63,7 +65,7 @@ var allowedImports = map[string][]string{
 	"plots/summary": {"results", "bench/metric", "internal/study/analysis"},
 	"plots/figure": {"internal/text/formula", "internal/scenario/stored", "internal/scenario/outline", "internal/study/analysis", "internal/system/effective",
 		"internal/text/spelling", "internal/system/catalog", "internal/scenario/partition", "results", "bench/metric", "bench/verdict"},
-	"plots/browser":   {},
+	"plots/browser":   {"internal/tests/need"},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
 	"plots/paper": {"internal/scenario/stored", ".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric",
@@ -363,9 +365,7 @@ func read(t *testing.T, name string) []byte {
 
 func TestGitIgnoresOwnResultsAndKeepsTheReference(t *testing.T) {
 	t.Chdir(root)
-	if err := exec.Command("git", "rev-parse").Run(); err != nil {
-		t.Skip("only git says what it ignores, and this is no checkout: ", err)
-	}
+	need.Feature(t, "a git checkout", exec.Command(need.Program(t, "git"), "rev-parse").Run())
 	read(t, ".gitignore") // makes "go test" run this test again when the file changes
 	for name, want := range map[string]bool{
 		"results/hops/manifest.json": true, "results/hops/figures/hops.svg": true, "results/report.html": true, "results/CLAIMS.md": true, "results/paper/raftzab.tex": true,

@@ -16,6 +16,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"raftzab/internal/tests/need"
 )
 
 var screenshots = flag.String("screenshots", "", "keep pictures of what the browser shows in this `folder`")
@@ -30,7 +32,7 @@ type Page struct {
 }
 
 // Open shows a page in a window of the given size in pixels. The argument ready is a CSS selector, and Open
-// returns when a matching element is visible. If Chromium is not installed, Open skips the test.
+// returns when a matching element is visible. If Chromium is not installed, Open skips the test. With CI=true, the test fails instead.
 func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	t.Helper()
 	program := ""
@@ -41,7 +43,7 @@ func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 		}
 	}
 	if program == "" {
-		t.Skip("no chromium here: apt-get install chromium")
+		need.Found(t, "chromium", exec.ErrNotFound)
 	}
 	file := filepath.Join(t.TempDir(), "page.html")
 	if err := os.WriteFile(file, html, 0o666); err != nil {

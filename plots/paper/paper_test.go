@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"raftzab/internal/files/glob"
+	"raftzab/internal/tests/need"
 	"raftzab/plots"
 	"raftzab/plots/summary"
 	"raftzab/results"
@@ -263,9 +264,7 @@ func TestNumbersHaveFourSignificantDigits(t *testing.T) {
 // typesetWith typesets the paper in a folder with the given discussion. It returns the output of LaTeX.
 func typesetWith(t *testing.T, dir, discussion string) (string, error) {
 	t.Helper()
-	if _, err := exec.LookPath("pdflatex"); err != nil {
-		t.Skip("pdflatex is not installed")
-	}
+	need.Program(t, "pdflatex")
 	if err := os.WriteFile(filepath.Join(dir, "text", "discussion.tex"), []byte(discussion), 0o666); err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -26,9 +27,7 @@ const ms = protocols.Time(time.Millisecond)
 func findOrSkip(t *testing.T) Installation {
 	t.Helper()
 	inst, err := Find()
-	if err != nil {
-		t.Skip(err)
-	}
+	need.Found(t, "zookeeper", err)
 	return inst
 }
 

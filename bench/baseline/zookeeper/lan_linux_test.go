@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/live/lan"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -20,9 +21,7 @@ import (
 func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	t.Parallel()
 	inst := findOrSkip(t)
-	if err := lan.Possible(); err != nil {
-		t.Skip(err)
-	}
+	need.Network(t, lan.Possible())
 	net, err := lan.New(lan.Config{Network: network.Config{Nodes: 4, Default: network.Quality{Delay: random.Always(ms)}}, Seed: 1})
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/fault"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/zab"
 )
@@ -52,9 +53,7 @@ func startCluster(t *testing.T, cfg zookeeper.Config, ours ...NodeID) *cluster {
 	members := cfg.Voters + cfg.Observers
 	if len(ours) < members {
 		inst, err = zookeeper.Find()
-		if err != nil {
-			t.Skip(err)
-		}
+		need.Found(t, "zookeeper", err)
 	}
 	network, err := lan.Loopback(members)
 	if err != nil {

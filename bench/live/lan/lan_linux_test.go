@@ -17,6 +17,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 )
 
 // newTestLAN returns a LAN. It skips the test if this machine cannot create one.
@@ -27,9 +28,7 @@ func newTestLAN(t *testing.T, nodes int, q network.Quality) *lan {
 
 func newTestLANWithConfig(t *testing.T, cfg Config) *lan {
 	t.Helper()
-	if err := tryNamespace(); err != nil {
-		t.Skipf("no LAN can be made in this process: %v (with Reexec: %v)", err, Possible())
-	}
+	need.Network(t, tryNamespace())
 	n, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)

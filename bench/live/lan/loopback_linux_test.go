@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/tests/need"
 )
 
 func loopbackOf(t *testing.T, nodes int) Network {
@@ -85,8 +86,8 @@ func TestClosingALoopbackNetworkEndsItsProcesses(t *testing.T) {
 func TestProcessesDieWhenTheirParentIsKilled(t *testing.T) {
 	for _, kind := range []string{"loopback", "lan"} {
 		t.Run(kind, func(t *testing.T) {
-			if err := tryNamespace(); kind == "lan" && err != nil {
-				t.Skip(err)
+			if kind == "lan" {
+				need.Network(t, tryNamespace())
 			}
 			cmd := role("holder", kind)
 			line := startAndReadLine(t, cmd, cmd.Start)

@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"raftzab/internal/tests/need"
 )
 
 // limitedLoopback returns a network whose nodes get a fifth of a core each.
 func limitedLoopback(t *testing.T, name string) Network {
 	t.Helper()
-	if err := Limitable(); err != nil {
-		t.Skip(err)
-	}
+	need.Feature(t, "CPU quotas", Limitable())
 	n, err := Limit(loopbackOf(t, 2), 2, 0.2, name)
 	if err != nil {
 		t.Fatal(err)

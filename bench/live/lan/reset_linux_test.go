@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
+	"raftzab/internal/tests/need"
 )
 
 // connect returns both ends of a connection between two machines. With the network "tcp", the accepting end is
@@ -53,7 +54,7 @@ func TestResetClosesBothEndsOfTheNamedConnectionsOnly(t *testing.T) {
 	err := errors.Join(l.Inject(fault.Fault{Kind: fault.Cut, From: one, To: two}), l.Inject(fault.Fault{Kind: fault.Cut, From: two, To: one}),
 		l.Inject(fault.Fault{Kind: fault.Reset, From: one, To: two}))
 	if errors.Is(err, unix.EOPNOTSUPP) {
-		t.Skip(err)
+		need.Feature(t, "resets of connections", err)
 	} else if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"raftzab/bench/network"
+	"raftzab/internal/tests/need"
 )
 
 func init() {
@@ -129,10 +130,10 @@ func TestUserNamespacesWithoutNetworkPrivilegesAreNotEnough(t *testing.T) {
 func needNamespaces(t *testing.T) {
 	t.Helper()
 	if l := checkTUN(); l != nil {
-		t.Skip(l)
+		need.Network(t, l)
 	}
 	if l := checkUserNamespaces(); l != nil {
-		t.Skip(l)
+		need.Feature(t, "user namespaces", l)
 	}
 }
 
@@ -190,9 +191,7 @@ func descendants(t *testing.T, pid int) (all []int) {
 	}
 	for _, thread := range threads {
 		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%s/children", pid, thread.Name()))
-		if err != nil {
-			t.Skipf("this kernel does not list children: %v", err)
-		}
+		need.Feature(t, "lists of children in /proc", err)
 		for _, field := range strings.Fields(string(text)) {
 			child, _ := strconv.Atoi(field)
 			all = append(append(all, child), descendants(t, child)...)
@@ -221,9 +220,9 @@ func TestAnUnprivilegedUserGetsALANOrARemedy(t *testing.T) {
 	switch said := strings.TrimSpace(string(text)); {
 	case err == nil && strings.HasPrefix(said, "works, as process 1 "):
 	case errors.As(err, &exit) && exit.ExitCode() == 1 && tunIsClosed(t) && said == "lan: this user may not open /dev/net/tun; run as root, or allow it until the next boot: sudo chmod 666 /dev/net/tun":
-		t.Skip("no LAN for users here, which is said as it should be:", said)
+		need.Feature(t, "/dev/net/tun for all users", errors.New(said))
 	case errors.As(err, &exit) && exit.ExitCode() == 1 && (strings.Contains(said, "user namespaces") || strings.Contains(said, "there is no /dev/net/tun")):
-		t.Skip("no LAN for users here:", said)
+		need.Feature(t, "user namespaces", errors.New(said))
 	default:
 		t.Errorf("it says %q and ends with %v", said, err)
 	}

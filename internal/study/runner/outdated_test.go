@@ -4,18 +4,19 @@ import (
 	"slices"
 	"testing"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/stamp"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
 // Live results of ZooKeeper are outdated if the version of Java or ZooKeeper changes.
 func TestNewZooKeeperOrJavaVersionOutdatesResults(t *testing.T) {
+	_, err := zookeeper.Find()
+	need.Found(t, "zookeeper", err)
 	versions := run.Installed("zookeeper")
-	if versions == nil {
-		t.Skip("there is no ZooKeeper here")
-	}
 	const text = `title = "Live"
 question = "How long?"
 seed = 7

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 func TestEachFormatEscapesOnlyWhatItMust(t *testing.T) {
@@ -36,9 +38,7 @@ func TestEachFormatEscapesOnlyWhatItMust(t *testing.T) {
 }
 
 func TestAShellReadsArgumentsAsTyped(t *testing.T) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("sh is not installed")
-	}
+	need.Program(t, "sh")
 	words := []string{"", "my run.toml", "it's", `"$HOME"`, "a;b&c|d", "*", "~", "#", "{a,b}", `\`, "`x`", "a\nb", "São", "uniform(4ms, 6ms)"}
 	command := `printf '%s\0'`
 	for _, w := range words {

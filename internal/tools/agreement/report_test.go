@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"flag"
-	"io/fs"
 	"math"
 	"os"
 	"path/filepath"
@@ -23,9 +21,6 @@ var update = flag.Bool("update", false, "write the page and the figure from the 
 
 func TestReferenceIsUpToDate(t *testing.T) {
 	t.Chdir("../../..")
-	if _, err := os.Stat(referenceDir); errors.Is(err, fs.ErrNotExist) {
-		t.Skip("there are no live results; run make agreement")
-	}
 	if *update {
 		if err := writeReport(referenceDir); err != nil {
 			t.Fatal(err)
