@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"raftzab/bench/live"
@@ -13,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
+	"raftzab/results"
 )
 
 // prepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
@@ -75,6 +77,39 @@ func (j *job) checkSystems(scenarios []*scenario.Scenario) error {
 		}
 	}
 	return nil
+}
+
+// checkAnyTrial returns an error if this machine can run none of the cells, and has no stored trials to show instead.
+func (j *job) checkAnyTrial(scenarios []*scenario.Scenario) error {
+	var left []results.LeftOut
+	for _, s := range scenarios {
+		if slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return canRun(&cell) }) {
+			return nil
+		}
+		old := readStored(j.dirOf(s))
+		for i := range s.Cells {
+			cell := &s.Cells[i]
+			if !j.Force && old != nil && old.hasAllTrials(s, cell) {
+				return nil
+			}
+			left = append(left, results.LeftOut{System: cell.System, Reason: unavailableReason(cell)})
+		}
+	}
+	return nothingRuns(left)
+}
+
+// nothingRuns returns the error for a command that has to leave out all its systems. It returns nil for no system.
+func nothingRuns(left []results.LeftOut) error {
+	var lines []string
+	for _, l := range left {
+		if line := l.System + ": " + l.Reason; !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return exit.Errorf(exit.Environment, "none of the trials can run here:\n  %s", strings.Join(lines, "\n  "))
 }
 
 // unavailableReason returns why a cell cannot run on this machine, or "" if it can run.

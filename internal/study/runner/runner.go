@@ -124,12 +124,16 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 	if err := j.checkSystems(scenarios); err != nil {
 		return err
 	}
+	noTrial := j.checkAnyTrial(scenarios)
+	if noTrial != nil && j.Shard == "" { // a shard still records its missing systems, because the merge needs them
+		return noTrial
+	}
 	j.several = len(slices.DeleteFunc(slices.Clone(scenarios), isEmpty)) > 1
 	outdated, errs := j.useStored(scenarios)
-	if len(outdated) == 0 {
-		return errs
+	if len(outdated) > 0 {
+		errs = errors.Join(errs, j.runAll(outdated))
 	}
-	return errors.Join(errs, j.runAll(outdated))
+	return errors.Join(errs, noTrial)
 }
 
 // useStored shows the results of the scenarios that need not run, and returns the other scenarios.

@@ -148,6 +148,19 @@ func (p *Split) lacksTrials(old *storedResults, shard [2]int, ran map[string]boo
 	})
 }
 
+// CheckAnyTrial returns an error if the nodes could run no trial of any of the merged splits.
+func CheckAnyTrial(splits []*Split) error {
+	var left []results.LeftOut
+	for _, p := range splits {
+		merged := readStored(p.job.dirOf(p.Scenario))
+		if merged == nil || len(merged.cellRuns) > 0 {
+			return nil
+		}
+		left = append(left, merged.Run.LeftOut...)
+	}
+	return nothingRuns(left)
+}
+
 // Show passes the merged results to the listener, and returns their folder. The error also reports violated
 // invariants.
 func (p *Split) Show() (dir string, err error) {

@@ -81,7 +81,9 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 		return nil, err
 	}
 	dirs = map[string]string{}
+	var splits []*runner.Split
 	for _, s := range studies {
+		splits = append(splits, s.Split)
 		if !s.Merged() {
 			err = errors.Join(err, s.failure())
 			continue
@@ -89,7 +91,7 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 		dir, showErr := s.Show()
 		dirs[s.Scenario.Name], err = dir, errors.Join(err, showErr)
 	}
-	return dirs, err
+	return dirs, errors.Join(err, runner.CheckAnyTrial(splits))
 }
 
 func (s *study) logf(format string, args ...any) {

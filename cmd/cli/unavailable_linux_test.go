@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab/internal/study/exit"
+)
+
+const onlyZooKeeper = `title = "t"
+question = "q?"
+seed = 1
+cluster.voters = 3
+[[run]]
+mode = "live"
+systems = ["zookeeper"]
+trials = 2
+loopback = true
+`
+
+const alsoSimulated = onlyZooKeeper + `[[run]]
+mode = "sim"
+systems = ["raft"]
+trials = 2
+`
+
+// withoutZooKeeper is an environment in which raftzab finds no ZooKeeper.
+const withoutZooKeeper = "ZOOKEEPER_HOME=/nonexistent"
+
+// runWithoutZooKeeper starts a process for raftzab run, because a process looks for ZooKeeper only once.
+func runWithoutZooKeeper(t *testing.T, dir, args string, wantCode int, wantText string) {
+	t.Helper()
+	cmd := newProcess(t, strings.Fields("run "+args)...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Env, withoutZooKeeper)
+	out, _ := cmd.CombinedOutput()
+	if code := cmd.ProcessState.ExitCode(); code != wantCode || !strings.Contains(string(out), wantText) {
+		t.Errorf("run %s: exit code %d, want %d and %q in\n%s", args, code, wantCode, wantText, out)
+	}
+}
+
+func TestRunExits3OnlyIfItCanRunNothing(t *testing.T) {
+	t.Parallel()
+	const nothing, skipped = "none of the trials can run here:\n  zookeeper: ", "zookeeper is skipped: "
+	for _, c := range []struct {
+		args   string
+		code   int
+		text   string
+		writes bool
+	}{
+		{"live.toml", exit.Environment, nothing, false},
+		{"live.toml --json", exit.Environment, nothing, false},
+		{"both.toml --mode live", exit.Environment, nothing, false},
+		{"both.toml --systems raft,zookeeper", exit.Environment, "zookeeper cannot run here: ", false},
+		{"live.toml --shard 1/2", exit.Environment, nothing, true},
+		{"both.toml", exit.OK, skipped, true},
+		{"live.toml both.toml", exit.OK, skipped, true},
+	} {
+		dir := t.TempDir()
+		writeFile(t, filepath.Join(dir, "live.toml"), onlyZooKeeper)
+		writeFile(t, filepath.Join(dir, "both.toml"), alsoSimulated)
+		runWithoutZooKeeper(t, dir, c.args, c.code, c.text)
+		runWithoutZooKeeper(t, dir, c.args, c.code, "") // this run can find the results of the first
+		if _, err := os.Stat(filepath.Join(dir, "results")); (err == nil) != c.writes {
+			t.Errorf("run %s: has written results = %t, want %t", c.args, err == nil, c.writes)
+		}
+	}
+}
+
+func TestStoredTrialsCountUnlessANewRunIsForced(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Parallel()
+	needZooKeeper(t)
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "live.toml"), strings.Replace(onlyZooKeeper, "trials = 2", "trials = 1", 1))
+	wantRun(t, dir, exit.OK, "zookeeper", "run", "live.toml")
+	runWithoutZooKeeper(t, dir, "live.toml", exit.OK, "zookeeper")
+	runWithoutZooKeeper(t, dir, "live.toml --force", exit.Environment, "none of the trials can run here")
+	runWithoutZooKeeper(t, dir, "live.toml --seed 2", exit.Environment, "none of the trials can run here")
+}
+
+func TestSlurmExits3IfNoNodeCanRunATrial(t *testing.T) {
+	t.Parallel()
+	c := startSlurm(t)
+	writeFile(t, filepath.Join(c.work, "live.toml"), onlyZooKeeper)
+	cmd := c.command("raftzab", "run", "live.toml", "--slurm", "1")
+	cmd.Env = append(cmd.Env, withoutZooKeeper)
+	out, _ := cmd.CombinedOutput()
+	const want = "zookeeper was skipped" // this shows that the merge has succeeded
+	if code := cmd.ProcessState.ExitCode(); code != exit.Environment || !strings.Contains(string(out), want) {
+		t.Errorf("exit code %d, want %d and %q in\n%s", code, exit.Environment, want, out)
+	}
+}
