@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/internal/files/owned"
 	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
@@ -43,6 +44,11 @@ depend on the verdicts. If you press Ctrl-C, the scenarios that were finished ke
 			if err := errors.Join(err, checkJobs(cmd, jobs)); err != nil {
 				return err
 			}
+			if usesReferenceByDefault(dirs, args) {
+				if err := owned.RefuseLinks(runner.ReferenceResults); err != nil {
+					return fmt.Errorf("confirm: %w", err)
+				}
+			}
 			all, err := runner.Confirm(cmd.Context(), dirs, runner.Config{Jobs: jobs, Log: cmd.ErrOrStderr()})
 			switch {
 			case len(all) == 0 && err != nil:
@@ -56,6 +62,17 @@ depend on the verdicts. If you press Ctrl-C, the scenarios that were finished ke
 	asJSON = jsonFlag(cmd)
 	cmd.Flags().IntVar(&jobs, "jobs", 0, "number of trials that run in parallel (default: the number of cores)")
 	return cmd
+}
+
+// usesReferenceByDefault reports whether a folder belongs to the reference results, although no argument names it.
+func usesReferenceByDefault(dirs, args []string) bool {
+	return slices.ContainsFunc(dirs, func(dir string) bool {
+		parent := filepath.Dir(filepath.Clean(dir))
+		names := func(arg string) bool {
+			return slices.Contains([]string{filepath.Clean(dir), parent}, filepath.Clean(arg))
+		}
+		return parent == runner.ReferenceResults && !slices.ContainsFunc(args, names)
+	})
 }
 
 // resolveResultsDir returns the results folder of a scenario if the argument is the scenario's name or file.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"raftzab/internal/files/owned"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 
@@ -31,6 +32,9 @@ Without DIR it completes the reference results, which only a clone has.
 				args = []string{runner.ReferenceResults}
 				if len(foldersIn(args[0])) == 0 {
 					return exit.Errorf(exit.Usage, "data: name a results folder, for instance raftzab data results/my")
+				}
+				if err := owned.RefuseLinks(runner.ReferenceResults); err != nil {
+					return fmt.Errorf("data: %w", err)
 				}
 			}
 			dirs, err := resultsFolders("data", args, cmd.ErrOrStderr())

@@ -80,8 +80,11 @@ func saveLab(out string, text []byte) (file string, err error) {
 		return out, owned.WriteFile(out, text, isTrace)
 	}
 	const name = "raftzab-lab.html"
-	if home, err := os.UserHomeDir(); err == nil && owned.WriteFile(filepath.Join(home, name), text, isTrace) == nil {
-		return filepath.Join(home, name), nil
+	if home, err := os.UserHomeDir(); err == nil {
+		file = filepath.Join(home, name)
+		if owned.RefuseLinks(file) == nil && owned.WriteFile(file, text, isTrace) == nil {
+			return file, nil
+		}
 	}
 	dir, err := os.MkdirTemp("", "raftzab-lab-")
 	if err != nil {

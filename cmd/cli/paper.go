@@ -38,6 +38,11 @@ Without DIR it uses your own results, results/*. In a clone without such results
 			if err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("out") {
+				if err := owned.RefuseLinks(out, filepath.Join(out, "figures")); err != nil {
+					return fmt.Errorf("paper: %w", err)
+				}
+			}
 			path, err := writePaper(cmd.Context(), dirs, out, cmd.ErrOrStderr())
 			switch {
 			case cmd.Context().Err() != nil:

@@ -146,17 +146,19 @@ func (s *swarmer) shrinkRun(v *swarm.Report) (file string) {
 
 func replayOf(file string) string { return registry.Command() + " replay " + escape.ShellPath(file) }
 
-// writeStory writes a swarm run to NAME.toml. If that file exists, it tries NAME-2.toml and so on. It returns
-// the path of the file.
+// writeStory writes a swarm run to NAME.toml. If a file or link has that name, it tries NAME-2.toml and so on.
+// It returns the path of the file.
 func writeStory(dir, name string, encode func(replay string) []byte) (file string, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
 	file = filepath.Join(dir, name+".toml")
 	for n := 2; ; n++ {
-		err = owned.WriteFile(file, encode(replayOf(file)), func([]byte) bool { return false })
-		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
-			return file, err
+		if owned.RefuseLinks(file) == nil {
+			err = owned.WriteFile(file, encode(replayOf(file)), func([]byte) bool { return false })
+			if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
+				return file, err
+			}
 		}
 		file = filepath.Join(dir, fmt.Sprintf("%s-%d.toml", name, n))
 	}

@@ -26,6 +26,18 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("%s is not replaced, because %s; rename or delete it, or write to another place", e.Path, why)
 }
 
+// RefuseLinks returns an error if a path is a symbolic link. Call it for each place of output that the user has not
+// named, because another person may have put the link there.
+func RefuseLinks(paths ...string) error {
+	for _, path := range paths {
+		if info, err := os.Lstat(path); err == nil && info.Mode().Type() == fs.ModeSymlink {
+			return fmt.Errorf("%s is a link, and raftzab does not write through it by default; "+
+				"remove the link, or name the place in the command if the link is yours", path)
+		}
+	}
+	return nil
+}
+
 // WriteAtomic is like Dir.Write, for a path that is trusted.
 func WriteAtomic(path string, text []byte) error {
 	return Dir(filepath.Dir(path)).Write(filepath.Base(path), text)

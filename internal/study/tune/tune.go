@@ -8,7 +8,6 @@
 package tune
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -74,7 +73,13 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
-	dir := cmp.Or(o.Out, filepath.Join(runner.OwnResults, "tune-"+o.For))
+	dir := o.Out
+	if dir == "" {
+		dir = filepath.Join(runner.OwnResults, "tune-"+o.For)
+		if err := owned.RefuseLinks(dir); err != nil {
+			return nil, err
+		}
+	}
 	if err := owned.Dir(dir).Make(); err != nil {
 		return nil, exit.Errorf(exit.Environment, "cannot write the scenario: %w", err)
 	}
