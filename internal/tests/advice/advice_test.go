@@ -12,13 +12,15 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"raftzab/cmd/cli"
 )
 
 var (
-	clusters = flag.Int("clusters", 2, "number of clusters with some measurements; half as many get complete ones")
+	clusters = flag.Int("clusters", 2, "number of drawn clusters with some measurements")
+	wrong    = flag.Int("wrong", 0, "number of drawn clusters with complete measurements and a wrong timeout")
 	first    = flag.Int("first", 1, "seed of the first cluster")
 	quick    = flag.Bool("quick", true, "call tune with --quick")
 	released = flag.String("released", "", "path of raftzab 1.1, to test its advice instead")
@@ -62,7 +64,7 @@ func tune(t *testing.T, dir string, flags ...string) (r report) {
 	cmd.Dir, cmd.Stderr = dir, &errs
 	out, err := cmd.Output()
 	if err := cmp.Or(err, json.Unmarshal(out, &r)); err != nil {
-		t.Fatalf("%q: %v\n%s", flags, err, &errs)
+		t.Fatalf("tune %q has failed: %v\n%s", flags, err, &errs)
 	}
 	return r
 }
@@ -108,11 +110,50 @@ func TestAdviceDoesNoHarm(t *testing.T) {
 		if advised := measure(t, c, r, (*operator).measureSomething).ask(); advised != c.present {
 			ratio := c.downtime(t, advised) / c.downtime(t, c.present)
 			t.Logf("downtime × %.2f", ratio)
-			if ratio > 1.25 {
+			if !(ratio <= 1.25) {
 				t.Error("the advice costs over a quarter more downtime")
 			}
 		}
 	})
+}
+
+// usualTimeouts are the timeouts among which the best one is sought, in milliseconds.
+var usualTimeouts = []float64{500, 1000, 2000, 5000, 10_000}
+
+// downtimes returns the true downtime for each of usualTimeouts.
+func (c *cluster) downtimes(t *testing.T) (all []float64) {
+	for _, timeout := range usualTimeouts {
+		all = append(all, c.downtime(t, usual(timeout)))
+	}
+	return all
+}
+
+// requiredGain is the share of the possible saving from which advice counts as useful.
+const requiredGain = 0.5
+
+// Each cluster has a timeout that is clearly wrong. tune gets complete measurements, and must change the timeout.
+func TestAdviceIsUseful(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	tooShort := healthyCluster("etcd", 500)
+	tooShort.host = events{perDay: 20, median: 0.8, sigma: 0.4}
+	for name, c := range map[string]*cluster{"too short": tooShort, "too long": healthyCluster("zookeeper", 10_000)} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			advised := measure(t, c, rand.New(rand.NewPCG(uint64(*first), 3)), (*operator).measureEverything).ask()
+			if advised == c.present || (advised.Timeout > c.present.Timeout) != (c == tooShort) {
+				t.Fatalf("tune advises %v ms, but the present %v ms are %s", advised.Timeout, c.present.Timeout, name)
+			}
+			downtimes := c.downtimes(t)
+			present := downtimes[slices.Index(usualTimeouts, c.present.Timeout)]
+			gain := (present - c.downtime(t, advised)) / (present - slices.Min(downtimes))
+			t.Logf("gains %.0f %% of the possible saving", 100*gain)
+			if !(gain >= requiredGain) {
+				t.Errorf("the advice gains %.2f of the possible saving, want at least %v", gain, requiredGain)
+			}
+		})
+	}
 }
 
 // drawWrongTimeout draws clusters until one has a wrong timeout, with 1.5 times the least downtime or more. It also
@@ -120,41 +161,44 @@ func TestAdviceDoesNoHarm(t *testing.T) {
 func drawWrongTimeout(t *testing.T, r *rand.Rand, tooShort bool) (c *cluster, present, least float64) {
 	for {
 		c = drawCluster(r)
-		timeouts := []float64{500, 1000, 2000, 5000, 10_000}
-		var downtimes []float64
-		for _, timeout := range timeouts {
-			downtimes = append(downtimes, c.downtime(t, usual(timeout)))
-		}
+		downtimes := c.downtimes(t)
 		least = slices.Min(downtimes)
-		for _, i := range r.Perm(len(timeouts)) {
+		for _, i := range r.Perm(len(usualTimeouts)) {
 			if downtimes[i] >= 1.5*least && (i < slices.Index(downtimes, least)) == tooShort {
-				c.present = usual(timeouts[i])
+				c.present = usual(usualTimeouts[i])
 				return c, downtimes[i], least
 			}
 		}
 	}
 }
 
-// The test fails if the advice does harm. It reports the gain, which docs/reference/tune.md states.
-func TestAdviceIsUseful(t *testing.T) {
-	missed := make(chan int, *clusters)
-	eachSeed(t, *clusters/2, func(t *testing.T, seed int) {
+// The test fails if the advice does harm, or is useful in less than a fifth of the clusters. It reports the share,
+// which docs/reference/tune.md states.
+func TestAdviceInDrawnClustersWithAWrongTimeout(t *testing.T) {
+	if *wrong == 0 {
+		t.Skip("make advice runs it")
+	}
+	var useful atomic.Int64
+	eachSeed(t, *wrong, func(t *testing.T, seed int) {
 		r := rand.New(rand.NewPCG(uint64(seed), 2))
 		c, present, least := drawWrongTimeout(t, r, seed%2 == 1)
 		o := measure(t, c, r, (*operator).measureEverything)
 		advised := c.downtime(t, o.ask())
 		gain := (present - advised) / (present - least)
 		t.Logf("gains %.0f %% of the possible saving; downtime from %.0f s to %.0f s", 100*gain, present, advised)
-		if gain < 0.5 {
-			missed <- seed
+		if gain >= requiredGain {
+			useful.Add(1)
+		} else {
 			informed := o.ask("--election-cost", fmt.Sprint(electionCost, "s"), "--client-timeout", fmt.Sprint(clientTimeout, "s"),
 				"--failures", fmt.Sprint(failuresPerYear))
 			t.Logf("with the true costs as flags: %.0f %%", 100*(present-c.downtime(t, informed))/(present-least))
 		}
-		if advised > 1.25*present {
+		if !(advised <= 1.25*present) {
 			t.Error("the advice costs over a quarter more downtime")
 		}
 	})
-	n := *clusters / 2
-	t.Logf("in %d of %d clusters, the advice gains half of the possible saving; the goal is four in five", n-len(missed), n)
+	t.Logf("the advice is useful in %d of %d clusters; the goal is four in five", useful.Load(), *wrong)
+	if least := int64(*wrong / 5); useful.Load() < least {
+		t.Errorf("the advice is useful in %d clusters, want at least %d", useful.Load(), least)
+	}
 }

@@ -53,6 +53,17 @@ type cluster struct {
 	interruptions    events // of the network
 }
 
+// healthyCluster returns three servers in one data centre, with short pauses and fast disks.
+func healthyCluster(product string, timeoutMS float64) *cluster {
+	return &cluster{
+		product: product, voters: 3, present: usual(timeoutMS), roundTrip: 0.001,
+		collector: events{perDay: 1000, median: 0.001, sigma: 0.5},
+		host:      events{perDay: 1, median: 0.03, sigma: 0.4},
+		syncs:     events{perDay: 10 * day, median: 0.001, sigma: 0.5},
+		slowSyncs: events{perDay: 1, median: 0.05, sigma: 0.4},
+	}
+}
+
 // between draws evenly on a logarithmic scale.
 func between(r *rand.Rand, low, high float64) float64 { return low * math.Pow(high/low, r.Float64()) }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"raftzab/bench/baseline/zookeeper"
+	"raftzab/internal/tests/need"
 )
 
 var realServers = flag.Bool("real", false, "follow the steps with real servers; needs an idle machine")
@@ -177,6 +178,9 @@ func TestRealServersKeepTheirLeaderDuringTheSteps(t *testing.T) {
 	if !*realServers {
 		t.Skip("make advice runs it")
 	}
+	need.Program(t, "etcd")
+	_, err := zookeeper.Find()
+	need.Found(t, "zookeeper", err)
 	const (
 		known   = " --fsync 1ms --rtt 1ms --loss 0 --pause-every 1h --pauses-complete --failures 5000 --election-cost 0s"
 		shorten = "--pauses 1ms" + known
