@@ -75,7 +75,8 @@ func TestKindsSeparateElectionFromClientTraffic(t *testing.T) {
 			k := l.m.Kind()
 			kinds[KindName(k)] = true
 			if ElectionKind(k) == (strings.Contains(KindName(k), "Data") || strings.Contains(KindName(k), "Snapshot")) {
-				t.Errorf("%v: %s", l.m, KindName(k))
+				t.Errorf("%v has kind %s with ElectionKind %t, want false for data and snapshots only",
+					l.m, KindName(k), ElectionKind(k))
 			}
 			if (l.m.Chunk().Length > 0) != (l.m.Type == InstallSnapshot) {
 				t.Errorf("%v goes with %v", l.m, l.m.Chunk())

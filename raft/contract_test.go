@@ -44,11 +44,11 @@ func TestOwnVoteCountsOnlyWhenItIsDurable(t *testing.T) {
 	e := newEnsemble(t, 1)
 	e.fireElectionTimer(1)
 	if s := e.at(1); s.role != protocols.Candidate {
-		t.Fatalf("%v", s)
+		t.Fatalf("before its vote is durable: %v; want a candidate", s)
 	}
 	e.persist(1)
 	if s := e.at(1); s.role != protocols.Leader {
-		t.Errorf("%v", s)
+		t.Errorf("after its vote is durable: %v; want a leader", s)
 	}
 }
 
@@ -58,16 +58,16 @@ func TestFollowerAcknowledgesOnlyDurableEntries(t *testing.T) {
 	e.propose(1, 10)
 	e.deliver(nil)
 	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 0 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("responses before the entry is durable = %v, want none", ms)
 	}
 	e.fireHeartbeat(1) // the response to a heartbeat also waits for the earlier write
 	e.deliver(func(l packet) bool { return l.from == 1 })
 	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 0 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("responses to a heartbeat before the entry is durable = %v, want none", ms)
 	}
 	e.persist(2)
 	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 2 || ms[0].MatchIndex != 2 || ms[1].MatchIndex != 2 {
-		t.Errorf("%v", ms)
+		t.Errorf("responses after the entry is durable = %v, want 2 with matchIndex 2", ms)
 	}
 }
 
@@ -104,7 +104,7 @@ func TestFollowersCommitWithoutTheLeadersDisk(t *testing.T) {
 	e.persist(3)
 	e.deliver(nil)
 	if s := e.at(1); s.commitIndex != 2 || len(s.pending) == 0 {
-		t.Errorf("%v", s)
+		t.Errorf("after both followers stored the entry: %v; want index 2 committed and a write still pending", s)
 	}
 }
 
@@ -115,7 +115,7 @@ func TestOneWriteHoldsTermVoteAndLog(t *testing.T) {
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: protocols.EntryID{Epoch: 1, Index: 1}, Entries: []protocols.Entry{entry}})
 	w := e.at(1).pending
 	if len(w) != 1 || w[0].Seq != 1 || w[0].Registers != (protocols.Registers{4}) || w[0].After != (protocols.EntryID{Epoch: 1, Index: 1}) || len(w[0].Entries) != 1 {
-		t.Fatalf("%+v", w)
+		t.Fatalf("pending writes = %+v, want one with Seq 1, term 4, no vote, and one entry after 1.1", w)
 	}
 	e.crash(1, 1)
 	e.restart(1)
@@ -134,14 +134,14 @@ func TestRestartedServerDeliversEachEntryOnce(t *testing.T) {
 	e.crash(3, 0)
 	e.restart(3)
 	if s := e.at(3); len(s.committed) != 0 || s.commitIndex != 0 {
-		t.Fatalf("%v", s)
+		t.Fatalf("after the restart: %v; want nothing committed or delivered", s)
 	}
 	for range 2 {
 		e.fireHeartbeat(1)
 		e.settle()
 	}
 	if c := e.at(3).committed; len(c) != 2 || c[0].ID.Index != 1 || c[1].Command.Value != 10 {
-		t.Errorf("%v", c)
+		t.Errorf("entries delivered after the restart = %v, want the no-op and the value 10", c)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestDeposedLeaderAbandonsItsProposals(t *testing.T) {
 	e.deliver(between(2, 3))
 	s := e.at(1)
 	if s.abandoned != 0 || e.at(2).role != protocols.Leader {
-		t.Fatalf("%v; %v", s, e.at(2))
+		t.Fatalf("server 1 abandoned %d times, want 0; %v; want server 2 as leader", s.abandoned, e.at(2))
 	}
 	e.settle()
 	if s.abandoned != 1 || len(s.refused) != 0 || s.role != protocols.Follower || s.leader != 2 {
@@ -191,7 +191,7 @@ func TestFollowerRefusalNamesTheLeader(t *testing.T) {
 	}
 	got := e.at(2).refused
 	if len(got) != 3 || got[0] != want[0] || got[1] != want[1] || got[2] != want[2] {
-		t.Errorf("%v", got)
+		t.Errorf("refusals = %v, want %v", got, want)
 	}
 }
 
@@ -254,10 +254,10 @@ func TestMessagesHeldInAnOlderTermAreDropped(t *testing.T) {
 	e.receive(1, 2, Message{Type: RequestVote, Term: 5})
 	e.persist(1)
 	if ms := e.sentMessages(1, RequestVote); len(ms) != 0 {
-		t.Errorf("%v", ms)
+		t.Errorf("RequestVotes sent after a later term began = %v, want none", ms)
 	}
 	if s := e.at(1); s.role != protocols.Follower || s.votedFor != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("after a RequestVote of term 5: %v; want a follower that voted for 2", s)
 	}
 }
 
@@ -292,7 +292,7 @@ func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 		}
 	}
 	if s := e.at(1); s.role != protocols.Leader || s.commitIndex != 1 {
-		t.Errorf("%v", s)
+		t.Errorf("after acknowledgements of term 1: %v; want a leader with commit index 1", s)
 	}
 }
 

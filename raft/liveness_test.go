@@ -134,7 +134,7 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 			}
 		}
 		if s := e.at(1); s.role != protocols.Leader || s.currentTerm != 1 {
-			t.Errorf("%s: %v", c.name, s)
+			t.Errorf("%s: %v; want server 1 still leader in term 1", c.name, s)
 		}
 	}
 }
@@ -260,7 +260,7 @@ func TestMessagesAreLimitedInBytes(t *testing.T) {
 			e.persist(2)
 		}
 		if s.commitIndex != 1001 {
-			t.Errorf("%v", s)
+			t.Errorf("after 1000 commands of %d bytes: %v; want commit index 1001", size, s)
 		}
 	}
 }

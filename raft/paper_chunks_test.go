@@ -18,7 +18,7 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 	for i, want := range [][]protocols.Chunk{{part(0, 40)}, {part(40, 40), part(80, 20)}} {
 		ms := e.sentMessages(1, InstallSnapshot)
 		if len(ms) != len(want) || len(e.packets) != len(want) {
-			t.Fatalf("%v", e.packets)
+			t.Fatalf("step %d: packets in flight = %v, want only the chunks %v", i, e.packets, want)
 		}
 		for k, m := range ms {
 			if m.Snapshot != want[k] || m.Chunk() != want[k] || m.Done != (want[k].Length == 20) {
@@ -41,11 +41,11 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 	}
 	e.deliver(nil)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 5) || len(ms[0].Entries) != 1 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("AppendEntries after the snapshot = %v, want one with one entry after 1.5", ms)
 	}
 	e.settle()
 	if s := e.at(3); s.log.Last() != at(1, 6) || s.log.Base() != at(1, 5) || len(s.restored) != 1 {
-		t.Errorf("%v", s)
+		t.Errorf("after the transfer: %v; want the log from 1.5 to 1.6 and one restored snapshot", s)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 		e.deliver(to(3))
 		e.deliver(to(1))
 		if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 1 || ms[0].Snapshot.Offset != 0 {
-			t.Fatalf("%v", ms)
+			t.Fatalf("chunks after the response to a heartbeat = %v, want one at offset 0", ms)
 		}
 		e.drop(all)
 	}
@@ -126,12 +126,12 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 	e.receive(3, 1, chunkMessage(1, at(1, 5), 80, 20)) // this chunk arrives too early
 	for _, m := range e.sentMessages(3, InstallSnapshotResponse) {
 		if m.Success || m.Snapshot.Offset != 40 {
-			t.Fatalf("%v", m)
+			t.Fatalf("response to a first, duplicate or early chunk = %v, want no success and offset 40", m)
 		}
 	}
 	e.deliver(to(1)) // the other two responses change nothing
 	if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 2 || ms[0].Snapshot.Offset != 40 || ms[1].Snapshot.Offset != 80 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("chunks after the responses = %v, want those at offsets 40 and 80", ms)
 	}
 	e.drop(all)
 	e.crash(3, 0)
@@ -146,7 +146,7 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 	}
 	e.settle()
 	if s := e.at(3); s.log.Last() != at(1, 6) || len(s.restored) != 1 {
-		t.Errorf("%v", s)
+		t.Errorf("after the repeated transfer: %v; want the last entry 1.6 and one restored snapshot", s)
 	}
 }
 
@@ -161,12 +161,12 @@ func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
 		before := f.electionAt
 		e.fireHeartbeat(1)
 		if ms := e.sentMessages(1, AppendEntries); len(ms) != 2 || ms[1].PrevLog != at(0, 0) || ms[1].LeaderCommit != 6 {
-			t.Fatalf("%v", ms)
+			t.Fatalf("heartbeats during the transfer = %v, want 2, the second with prevLog 0.0 and leaderCommit 6", ms)
 		}
 		e.drop(func(l packet) bool { return l.to == 2 || l.m.Type == InstallSnapshot })
 		e.deliver(to(3))
 		if ms := e.sentMessages(3, AppendEntriesResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 0 {
-			t.Fatalf("%v", ms)
+			t.Fatalf("responses to the heartbeat = %v, want one success with matchIndex 0", ms)
 		}
 		e.deliver(to(1))
 		if f.electionAt == before || f.commitIndex > 1 || !s.progressOf(3).isInstalling() || s.confirmedAt != e.now {
@@ -203,13 +203,13 @@ func TestSilentFollowerDoesNotHoldCompactionUp(t *testing.T) {
 	}
 	e.fireHeartbeat(1)
 	if s.snapshot.At != at(1, 7) || s.log.Base() != at(1, 7) || s.progressOf(3).isInstalling() {
-		t.Fatalf("%v", s)
+		t.Fatalf("after the follower was silent too long: %v; want snapshot and log base at 1.7, and no transfer", s)
 	}
 	e.settle()
 	e.fireHeartbeat(1)
 	e.settle()
 	if f := e.at(3); len(f.restored) != 1 || f.restored[0] != at(1, 7) {
-		t.Errorf("%v", f)
+		t.Errorf("snapshots restored by the follower = %v, want only 1.7", f.restored)
 	}
 }
 
@@ -224,14 +224,14 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 		s := e.at(1)
 		e.compact(1)
 		if s.snapshot.At != at(1, 5) {
-			t.Fatalf("%v", s)
+			t.Fatalf("%s: snapshot during the transfer is at %v, want 1.5", name, s.snapshot.At)
 		}
 		end(e)
 		if s.role == protocols.Leader {
 			e.fireHeartbeat(1)
 		}
 		if s.snapshot.At != at(1, 6) {
-			t.Errorf("%s: %v", name, s)
+			t.Errorf("%s: snapshot after the transfer is at %v, want 1.6", name, s.snapshot.At)
 		}
 		e.settle()
 		e.compact(2)
@@ -241,7 +241,7 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 			e.fireHeartbeat(1)
 		}
 		if s.log.Base() != at(1, 6) {
-			t.Errorf("%s: %v", name, s)
+			t.Errorf("%s: log base after the transfer = %v, want 1.6", name, s.log.Base())
 		}
 	}
 }
@@ -264,7 +264,7 @@ func TestSlowTransferIsNotGivenUp(t *testing.T) {
 		e.drop(all)
 	}
 	if s.progressOf(3).received != 90 {
-		t.Errorf("%+v", s.progressOf(3))
+		t.Errorf("progress of the slow follower = %+v, want 90 bytes received", s.progressOf(3))
 	}
 }
 

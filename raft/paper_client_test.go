@@ -18,7 +18,7 @@ func TestLeaderBeginsItsTermWithANoOp(t *testing.T) {
 		t.Errorf("committed %v", s.committed)
 	}
 	if ev := s.eventsOf(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 2 {
-		t.Errorf("%v", ev)
+		t.Errorf("Activated events = %v, want one in term 2", ev)
 	}
 	if ev := s.eventsOf(protocols.Proposed); len(ev) != 0 {
 		t.Errorf("nobody proposed: %v", ev)
@@ -65,7 +65,7 @@ func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 			t.Errorf("CheckQuorum %t: abandoned %d times, %v", check, s.abandoned, s)
 		}
 		if check && (s.currentTerm != 1 || s.leader != protocols.None || s.electionAt <= e.now) {
-			t.Errorf("%v", s)
+			t.Errorf("after stepping down: %v; want term 1, no leader and a running election timer", s)
 		}
 	}
 }
@@ -88,7 +88,7 @@ func TestLeaderStaysWhenAnswersTakeLongerThanAHeartbeat(t *testing.T) {
 		e.deliver(nil)
 	}
 	if s := e.at(1); s.role != protocols.Leader {
-		t.Errorf("%v", s)
+		t.Errorf("after late responses: %v; want server 1 still leader", s)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestFollowersForgetTheLeaderWithItsTerm(t *testing.T) {
 		e.elect(1)
 		s := e.at(c.id)
 		if s.leader != 1 {
-			t.Fatalf("%v", s)
+			t.Fatalf("after the election: %v; want leader 1", s)
 		}
 		c.end(e)
 		e.read(c.id, 1, protocols.ReadIndex)
@@ -248,7 +248,7 @@ func TestReadIndexWaitsForARoundThatBeganAfterIt(t *testing.T) {
 	e.elect(1)
 	e.read(1, 1, protocols.ReadIndex)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 4 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("AppendEntries sent for the read = %v, want 4", ms)
 	}
 	e.deliver(from(1)) // the answers to the first round are in flight
 	e.read(1, 2, protocols.ReadIndex)
@@ -262,7 +262,7 @@ func TestReadIndexWaitsForARoundThatBeganAfterIt(t *testing.T) {
 	}
 	e.settle()
 	if s := e.at(1); len(s.reads) != 2 || s.reads[1].ID.Seq != 2 {
-		t.Errorf("%v", s.reads)
+		t.Errorf("reads permitted after the second round = %v, want 2, with read 2 last", s.reads)
 	}
 }
 

@@ -34,7 +34,8 @@ func TestLearnersAreNotCounted(t *testing.T) {
 	}
 	for id := protocols.NodeID(3); id <= 5; id++ {
 		if s := e.at(id); s.log.Last() != at(2, 2) || e.at(1).progressOf(id).matchIndex != 2 {
-			t.Errorf("%v", s)
+			t.Errorf("learner: %v; matchIndex %d; want the last entry 2.2 and matchIndex 2",
+				s, e.at(1).progressOf(id).matchIndex)
 		}
 	}
 	e.fireHeartbeat(1)
@@ -54,7 +55,7 @@ func TestLearnersDoNotCampaign(t *testing.T) {
 	e := newEnsembleWith(t, 4, func(c *Config) { withLearners(1)(c); c.PreVote = true })
 	s := e.at(4)
 	if s.role != protocols.Observer || s.electionAt != 0 {
-		t.Fatalf("%v", s)
+		t.Fatalf("new learner: %v; election timer %d; want an observer without a timer", s, s.electionAt)
 	}
 	e.elect(1)
 	e.receive(4, 1, Message{Type: TimeoutNow, Term: 1})
@@ -67,7 +68,7 @@ func TestLearnersDoNotCampaign(t *testing.T) {
 	}
 	e.elect(2)
 	if s.leader != 2 || s.currentTerm != 2 || s.log.Last() != at(2, 2) {
-		t.Errorf("%v", s)
+		t.Errorf("learner after the second election: %v; want leader 2, term 2 and the last entry 2.2", s)
 	}
 }
 
@@ -88,7 +89,7 @@ func TestLearnersInstallSnapshots(t *testing.T) {
 		e.settle()
 	}
 	if s := e.at(3); len(s.restored) != 1 || s.restored[0] != at(1, 5) || s.commitIndex != 5 {
-		t.Errorf("%v", s)
+		t.Errorf("learner: %v; restored %v; want the snapshot 1.5 and commit index 5", s, s.restored)
 	}
 }
 
@@ -156,12 +157,12 @@ func TestCandidateIncrementsItsTermOnlyWhenAMajorityIsWilling(t *testing.T) {
 	}
 	e.receive(1, 2, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true}) // a duplicate does not count
 	if s.currentTerm != 1 {
-		t.Fatalf("%v", s)
+		t.Fatalf("term after a duplicate pre-vote = %d, want 1", s.currentTerm)
 	}
 	e.receive(1, 4, Message{Type: PreVoteResponse, Term: 0, Round: s.round, VoteGranted: true})
 	e.persist(1)
 	if s.currentTerm != 2 || s.votedFor != 1 || len(e.sentMessages(1, RequestVote)) != 4 {
-		t.Fatalf("%v", s)
+		t.Fatalf("after a majority of pre-votes: %v; want term 2, its own vote and 4 RequestVotes", s)
 	}
 	e.receive(1, 3, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true})
 	e.receive(1, 5, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true})
@@ -170,7 +171,7 @@ func TestCandidateIncrementsItsTermOnlyWhenAMajorityIsWilling(t *testing.T) {
 	}
 	e.settle()
 	if s.role != protocols.Leader || s.currentTerm != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("after the votes: %v; want a leader in term 2", s)
 	}
 }
 
@@ -205,10 +206,10 @@ func TestVotersAreWillingOnlyWithoutALeader(t *testing.T) {
 		e.receive(c.id, 3, Message{Type: PreVote, Term: c.term, Round: 17, LastLog: c.last})
 		ms := e.sentMessages(c.id, PreVoteResponse)
 		if len(ms) != 1 || ms[0].VoteGranted != c.willing || ms[0].Term != 1 || ms[0].Round != 17 {
-			t.Errorf("%s: %v", c.name, ms)
+			t.Errorf("%s: responses = %v, want one of term 1 and round 17 with voteGranted=%t", c.name, ms, c.willing)
 		}
 		if s.currentTerm != 1 || s.votedFor != 1 || len(s.pending) != 0 || s.electionAt != timer || s.leader != leader {
-			t.Errorf("%s: %v", c.name, s)
+			t.Errorf("%s: after the PreVote: %v; want term, vote, disk, timer and leader unchanged", c.name, s)
 		}
 	}
 }
@@ -252,13 +253,13 @@ func TestVotesDoNotAnswerThePreVote(t *testing.T) {
 	e.persist(1)
 	e.fireElectionTimer(1) // no vote has arrived; a new PreVote round starts in the same term
 	if s.currentTerm != 1 || s.role != protocols.Candidate {
-		t.Fatalf("%v", s)
+		t.Fatalf("after the second timeout: %v; want a candidate in term 1", s)
 	}
 	for _, id := range []protocols.NodeID{2, 3, 4} {
 		e.receive(1, id, Message{Type: RequestVoteResponse, Term: 1, VoteGranted: true})
 	}
 	if s.currentTerm != 1 || s.role != protocols.Candidate {
-		t.Errorf("%v", s)
+		t.Errorf("after votes during a PreVote round: %v; want a candidate in term 1", s)
 	}
 }
 
@@ -300,11 +301,11 @@ func TestPreVoteIsAskedInTheTermThatTheOthersHave(t *testing.T) {
 	e.drop(to(3))
 	e.settle()
 	if s := e.at(1); s.currentTerm != 5 || s.role != protocols.Follower {
-		t.Fatalf("%v", s)
+		t.Fatalf("after a PreVote in an old term: %v; want a follower in term 5", s)
 	}
 	e.elect(1)
 	if s := e.at(1); s.currentTerm != 6 {
-		t.Errorf("%v", s)
+		t.Errorf("term after the election = %d, want 6", s.currentTerm)
 	}
 }
 
@@ -333,7 +334,7 @@ func TestLeaderPipelinesUpToAWindowAndThenBatches(t *testing.T) {
 	}
 	check(1, 1, 1)
 	if p.nextIndex != 5 || len(p.inflight) != 3 {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress with a full window = %+v, want nextIndex 5 and 3 messages in flight", p)
 	}
 	e.fireHeartbeat(1)
 	check(1, 1, 1, 0) // a heartbeat is sent even if the window is full
@@ -352,7 +353,8 @@ func TestLeaderPipelinesUpToAWindowAndThenBatches(t *testing.T) {
 	e.fireHeartbeat(1) // the heartbeat reveals the loss, and the leader resends
 	e.settle()
 	if s := e.at(2); s.log.Last() != at(1, 14) || p.matchIndex != 14 || len(p.inflight) != 0 {
-		t.Errorf("%v; %+v", s, p)
+		t.Errorf("after the repair: %v; progress %+v; want the last entry 1.14, matchIndex 14 and nothing in flight",
+			s, p)
 	}
 	e.propose(1, 1, 2, 3, 4, 5, 6)
 	check(4, 2)

@@ -11,10 +11,10 @@ func TestSnapshotOfADeposedLeaderIsNotTaken(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{5})
 	e.receive(1, 2, chunkMessage(4, at(4, 9), 0, snapshotSize))
 	if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Term != 5 || ms[0].Snapshot != (protocols.Chunk{}) {
-		t.Errorf("%v", ms)
+		t.Errorf("responses to a chunk of term 4 = %v, want one rejection of term 5 that names no chunk", ms)
 	}
 	if s := e.at(1); s.snapshot.At != at(0, 0) || s.incoming != (protocols.Chunk{}) || s.leader != protocols.None {
-		t.Errorf("%v", s)
+		t.Errorf("after a chunk of term 4: %v; incoming %v; want no snapshot, chunk or leader", s, s.incoming)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestEntriesFollowingASnapshotAreRetained(t *testing.T) {
 		e.receive(1, 2, chunkMessage(4, at(1, 2), 0, 40))
 		e.persist(1)
 		if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 2 {
-			t.Fatalf("%v", ms)
+			t.Fatalf("responses to a snapshot that the log covers = %v, want one success with matchIndex 2", ms)
 		}
 		e.drop(all)
 		if e.logTerms(1) != "1112" || s.snapshot.At != at(0, 0) || s.commitIndex != 2 || len(s.committed) != 2 || len(s.restored) != 0 {
@@ -118,7 +118,7 @@ func TestStateMachineIsResetWhenTheSnapshotIsDurable(t *testing.T) {
 	s.pending = s.pending[1:]
 	e.handleOutput(s)
 	if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success {
-		t.Errorf("%v", ms)
+		t.Errorf("responses after the snapshot is durable = %v, want one success", ms)
 	}
 	e.receive(1, 2, chunkMessage(4, at(4, 5), 0, snapshotSize)) // a second snapshot replaces the first
 	e.persist(1)

@@ -17,7 +17,7 @@ func TestCommandIsReplicatedCommittedAndLearned(t *testing.T) {
 	e.elect(1)
 	e.propose(1, 10, 11)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 2 || len(ms[0].Entries) != 2 || ms[0].PrevLog != at(1, 1) {
-		t.Fatalf("%v", ms)
+		t.Fatalf("AppendEntries for the proposal = %v, want 2, the first with 2 entries after 1.1", ms)
 	}
 	e.settle()
 	if n := len(e.at(1).committed); n != 3 {
@@ -34,10 +34,10 @@ func TestCommandIsReplicatedCommittedAndLearned(t *testing.T) {
 		}
 	}
 	if got := e.at(2).eventsOf(protocols.CommitAdvanced); len(got) != 2 || got[0].At.Index != 1 || got[1].At.Index != 3 {
-		t.Errorf("%v", got)
+		t.Errorf("follower's CommitAdvanced events = %v, want those at indexes 1 and 3", got)
 	}
 	if got := e.at(1).eventsOf(protocols.Proposed); len(got) != 2 || got[1].ID.Seq != 11 || got[1].At.Index != 3 {
-		t.Errorf("%v", got)
+		t.Errorf("leader's Proposed events = %v, want 2, the second for request 11 at index 3", got)
 	}
 }
 
@@ -65,7 +65,7 @@ func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 		}
 		for _, m := range notices {
 			if len(m.Entries) != 0 || m.LeaderCommit != 2 || m.Data {
-				t.Errorf("%v", m)
+				t.Errorf("commit notice = %v, want leaderCommit 2, no entries and no Data flag", m)
 			}
 		}
 		e.settle()
@@ -127,12 +127,13 @@ func TestLeaderRetriesUntilAllFollowersStoreAllEntries(t *testing.T) {
 		e.settle()
 	}
 	if s := e.at(1); s.commitIndex != 54 {
-		t.Fatalf("%v", s)
+		t.Fatalf("leader's commit index with one responding follower = %d, want 54", s.commitIndex)
 	}
 	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(3); s.log.Last().Index != 54 || e.at(1).progressOf(3).matchIndex != 54 {
-		t.Errorf("%v", s)
+		t.Errorf("after the retry: %v; matchIndex %d; want last index and matchIndex 54",
+			s, e.at(1).progressOf(3).matchIndex)
 	}
 }
 
@@ -160,7 +161,8 @@ func TestConsistencyCheckRefusesWhatDoesNotFollow(t *testing.T) {
 		e.persist(1)
 		ms := e.sentMessages(1, AppendEntriesResponse)
 		if len(ms) != 1 || ms[0].Success != c.success || ms[0].Conflict != c.conflict || c.success && ms[0].MatchIndex != c.prev.Index {
-			t.Errorf("%s: %v", c.name, ms)
+			t.Errorf("%s: responses = %v, want one with success=%t, conflict=%v, and matchIndex %d on success",
+				c.name, ms, c.success, c.conflict, c.prev.Index)
 		}
 		if e.logTerms(1) != before {
 			t.Errorf("%s: log %s became %s", c.name, before, e.logTerms(1))
@@ -297,7 +299,7 @@ func TestLateRefusalsCauseNoRepair(t *testing.T) {
 	e.propose(1, 30)
 	for _, m := range late {
 		if m.Success {
-			t.Fatalf("%v", m)
+			t.Fatalf("response to entries after a gap = %v, want a rejection", m)
 		}
 		e.receive(1, 2, m)
 	}
@@ -318,7 +320,7 @@ func TestRepairGoesToWhereTheLogsAreKnownToAgree(t *testing.T) {
 	e.deliver(nil)
 	e.deliver(nil)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 1) || len(ms[0].Entries) != 9 {
-		t.Errorf("%v", ms)
+		t.Errorf("AppendEntries of the repair = %v, want one with 9 entries after 1.1", ms)
 	}
 }
 
@@ -339,7 +341,7 @@ func TestStaleAppendEntriesDoesNotTruncate(t *testing.T) {
 			t.Fatalf("after %v the log is %s", m, got)
 		}
 		if ev := e.at(2).eventsOf(protocols.LogTruncated); len(ev) != 0 {
-			t.Fatalf("%v", ev)
+			t.Fatalf("LogTruncated events after the stale %v = %v, want none", m, ev)
 		}
 	}
 }

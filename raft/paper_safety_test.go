@@ -52,7 +52,7 @@ func newFigure8(t *testing.T) *ensemble {
 	}
 	e.deliver(func(l packet) bool { return l.m.Type == RequestVoteResponse })
 	if s := e.at(1); s.role != protocols.Leader || s.currentTerm != 4 {
-		t.Fatalf("%v", s)
+		t.Fatalf("setting up figure 8: %v; want a leader in term 4", s)
 	}
 	e.drop(all) // the no-op of term 4 is on S1 alone
 	second := *e.at(1).log.At(1)
@@ -97,7 +97,7 @@ func TestEarlierTermsAreCommittedIndirectly(t *testing.T) {
 		t.Fatalf("%v, committed %v", s, s.committed)
 	}
 	if ev := s.eventsOf(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 4 {
-		t.Errorf("%v", ev)
+		t.Errorf("Activated events = %v, want one in term 4", ev)
 	}
 	e.restart(5)
 	e.fireElectionTimer(5)
@@ -237,7 +237,7 @@ func TestCommitIndexAdvancesAgainAfterAllHaveRestarted(t *testing.T) {
 	for id := protocols.NodeID(1); id <= 3; id++ {
 		e.restart(id)
 		if s := e.at(id); s.commitIndex != 0 || s.log.Last().Index != 2 {
-			t.Fatalf("%v", s)
+			t.Fatalf("after the restart: %v; want commit index 0 and last index 2", s)
 		}
 	}
 	e.elect(2)
@@ -245,7 +245,7 @@ func TestCommitIndexAdvancesAgainAfterAllHaveRestarted(t *testing.T) {
 	e.settle()
 	for _, s := range e.servers {
 		if s.commitIndex != 3 || len(s.committed) != 3 {
-			t.Errorf("%v", s)
+			t.Errorf("after the new election: %v; want 3 entries committed and delivered", s)
 		}
 	}
 }

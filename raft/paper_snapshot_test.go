@@ -61,7 +61,7 @@ func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
 	}
 	e.propose(1, 12)
 	if w := s.pending; len(w) != 1 || w[0].Snapshot != at(1, 3) || w[0].Base != at(1, 3) || w[0].After != at(1, 3) {
-		t.Fatalf("%+v", w)
+		t.Fatalf("pending writes after the compaction = %+v, want one with Snapshot, Base and After at 1.3", w)
 	}
 	e.settle()
 	e.compact(1)
@@ -71,7 +71,7 @@ func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
 	e.drop(all)
 	e.restart(1)
 	if s := e.at(1); s.snapshot.At != at(1, 4) || s.commitIndex != 4 || s.delivered != 4 || e.logTerms(1) != "1" || len(s.committed) != 0 {
-		t.Fatalf("%v", s)
+		t.Fatalf("after the restart: %v; want snapshot 1.4, committed and delivered 4, one entry and no new delivery", s)
 	}
 	e.elect(1)
 	if c := e.at(1).committed; len(c) != 2 || c[0].ID != at(1, 5) {
@@ -195,7 +195,7 @@ func TestNewLeaderFindsThatOnlyASnapshotHelps(t *testing.T) {
 			e.settle()
 			s := e.at(1)
 			if s.log.Base() != at(3, 6) {
-				t.Fatalf("%v", s)
+				t.Fatalf("log base after the compaction = %v, want 3.6", s.log.Base())
 			}
 			e.restart(3)
 			s.progressOf(3).reset(s.log.Last().Index) // reset the progress, as a new leader does

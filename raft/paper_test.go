@@ -58,7 +58,7 @@ func TestOutdatedLeaderRevertsToFollower(t *testing.T) {
 	e.receive(1, 2, Message{Type: AppendEntriesResponse, Term: 7})
 	s := e.at(1)
 	if s.role != protocols.Follower || s.currentTerm != 7 || s.votedFor != protocols.None {
-		t.Errorf("%v", s)
+		t.Errorf("after a response of term 7: %v; want a follower in term 7 without a vote", s)
 	}
 	e.persist(1)
 	if s.disk.Registers != (protocols.Registers{7}) {
@@ -77,11 +77,11 @@ func TestStaleRequestsAreRejectedWithTheCurrentTerm(t *testing.T) {
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4})
 	e.receive(1, 3, Message{Type: RequestVote, Term: 4, LastLog: at(9, 9)})
 	if len(e.packets) != 2 {
-		t.Fatalf("%v", e.packets)
+		t.Fatalf("responses to two stale requests = %v, want 2", e.packets)
 	}
 	for _, l := range e.packets {
 		if l.m.Success || l.m.VoteGranted || l.m.Term != 5 {
-			t.Errorf("%v", l.m)
+			t.Errorf("response to a stale request = %v, want a rejection in term 5", l.m)
 		}
 	}
 	if e.at(1).electionAt != before {
@@ -102,13 +102,13 @@ func TestLeaderSendsPeriodicHeartbeats(t *testing.T) {
 		e.fireHeartbeat(1)
 		ms := e.sentMessages(1, AppendEntries)
 		if len(ms) != 3 || len(ms[0].Entries)+len(ms[1].Entries)+len(ms[2].Entries) != 0 {
-			t.Fatalf("%v", ms)
+			t.Fatalf("heartbeats = %v, want 3 without entries", ms)
 		}
 		timers := []protocols.Time{e.at(2).electionAt, e.at(3).electionAt, e.at(4).electionAt}
 		e.settle()
 		for i, before := range timers {
 			if s := e.at(protocols.NodeID(2 + i)); s.electionAt == before || s.leader != 1 {
-				t.Errorf("%v", s)
+				t.Errorf("after a heartbeat: %v; want leader 1 and a new election deadline", s)
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func TestElectionTimeoutsAreDrawnAnewFromTheInterval(t *testing.T) {
 	e := newEnsemble(t, 3)
 	s := e.at(1)
 	if s.role != protocols.Follower {
-		t.Fatalf("%v", s)
+		t.Fatalf("role of a new server = %v, want follower", s.role)
 	}
 	s.Wake(s.electionAt-1, &s.out)
 	if s.role != protocols.Follower {
@@ -154,7 +154,7 @@ func TestCandidateVotesForItselfAndAsksTheOthers(t *testing.T) {
 	}
 	asked := e.sentMessages(1, RequestVote)
 	if len(asked) != 2 || asked[0].Term != 3 || asked[0].LastLog != at(2, 2) || asked[0].Transfer {
-		t.Errorf("%v", asked)
+		t.Errorf("RequestVotes = %v, want 2 of term 3 with lastLog 2.2 and no Transfer flag", asked)
 	}
 	s.Wake(s.electionAt-1, &s.out)
 	e.handleOutput(s)
@@ -163,7 +163,7 @@ func TestCandidateVotesForItselfAndAsksTheOthers(t *testing.T) {
 	}
 	for _, k := range []protocols.EventKind{protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast} {
 		if got := s.eventsOf(k); len(got) != 1 || got[0].Epoch != 3 {
-			t.Errorf("%v: %v", k, got)
+			t.Errorf("%v events = %v, want one in term 3", k, got)
 		}
 	}
 }
@@ -222,7 +222,7 @@ func TestVotesOfAnOlderTermDoNotCount(t *testing.T) {
 	e.persist(1)
 	e.receive(1, 2, Message{Type: RequestVoteResponse, Term: 1, VoteGranted: true})
 	if s := e.at(1); s.role != protocols.Candidate || s.currentTerm != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("after a vote of term 1: %v; want a candidate in term 2", s)
 	}
 }
 
@@ -289,7 +289,7 @@ func TestCandidateRecognisesTheLeaderOfItsTerm(t *testing.T) {
 	e.persist(1)
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 1})
 	if s := e.at(1); s.role != protocols.Follower || s.leader != 2 || s.votedFor != 1 {
-		t.Errorf("%v", s)
+		t.Errorf("after AppendEntries of its term: %v; want a follower of 2 that keeps its own vote", s)
 	}
 }
 
@@ -304,10 +304,10 @@ func TestCandidateRejectsTheLeaderOfAnOlderTerm(t *testing.T) {
 		before := e.at(1).electionAt
 		e.receive(1, 2, Message{Type: typ, Term: 1, Snapshot: protocols.Chunk{At: at(1, 9), Length: snapshotSize}, Done: true})
 		if s := e.at(1); s.role != protocols.Candidate || s.currentTerm != 2 || s.leader != protocols.None || s.electionAt != before {
-			t.Errorf("%v: %v", typ, s)
+			t.Errorf("after %v of term 1: %v; want a candidate in term 2 with no leader and the same timer", typ, s)
 		}
 		if ms := e.sentMessages(1, typ+1); len(ms) != 1 || ms[0].Success || ms[0].Term != 2 {
-			t.Errorf("%v: %v", typ, ms)
+			t.Errorf("responses to %v of term 1 = %v, want one rejection in term 2", typ, ms)
 		}
 	}
 }
@@ -325,11 +325,11 @@ func TestSplitVoteEndsInANewElection(t *testing.T) {
 	e.settle()
 	for id := protocols.NodeID(1); id <= 2; id++ {
 		if s := e.at(id); s.role != protocols.Candidate || s.currentTerm != 1 {
-			t.Fatalf("%v", s)
+			t.Fatalf("after the split vote: %v; want a candidate in term 1", s)
 		}
 	}
 	e.elect(2)
 	if s := e.at(2); s.currentTerm != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("term after the second election = %d, want 2", s.currentTerm)
 	}
 }

@@ -77,12 +77,12 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(2); s.log.Last() != at(1, 3) || s.role != protocols.Follower || s.currentTerm != 1 {
-		t.Errorf("%v", s)
+		t.Errorf("target of the aborted transfer: %v; want a follower in term 1 with the last entry 1.3", s)
 	}
 	e.transfer(1, 3) // a transfer to another server is possible again
 	e.settle()
 	if s := e.at(3); s.role != protocols.Leader || s.currentTerm != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("target of the second transfer: %v; want a leader in term 2", s)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestTargetGetsTimeoutNowWhenItHasTheSnapshot(t *testing.T) {
 	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(3); s.role != protocols.Leader || s.currentTerm != 2 || len(s.restored) != 1 || s.restored[0] != at(1, 6) {
-		t.Errorf("%v", s)
+		t.Errorf("target: %v; restored %v; want a leader in term 2 that restored only 1.6", s, s.restored)
 	}
 }
 
@@ -148,7 +148,8 @@ func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
 	}
 	e.settle()
 	if e.at(2).role != protocols.Leader || e.at(1).role != protocols.Follower || e.at(1).leader != 2 || e.at(1).abandoned != 1 {
-		t.Fatalf("%v, %v", e.at(1), e.at(2))
+		t.Fatalf("after the transfer: %v; %v; want 2 as leader, and 1 as its follower that abandoned its proposals once",
+			e.at(1), e.at(2))
 	}
 	e.drop(all)
 	e.fireElectionTimer(3) // later elections must not have the Transfer flag
@@ -157,7 +158,7 @@ func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
 	e.persist(3)
 	for _, m := range append(e.sentMessages(3, RequestVote), e.sentMessages(3, PreVote)...) {
 		if m.Transfer {
-			t.Errorf("%v", m)
+			t.Errorf("request in a later election = %v, want no Transfer flag", m)
 		}
 	}
 }
@@ -184,7 +185,7 @@ func TestTimeoutNowOfAnotherTermDoesNothing(t *testing.T) {
 		term, role := s.currentTerm, s.role
 		e.receive(2, c.from, Message{Type: TimeoutNow, Term: c.term})
 		if s.currentTerm != term || s.role != role {
-			t.Errorf("%s: %v", name, s)
+			t.Errorf("%s: after TimeoutNow: %v; want still %v in term %d", name, s, role, term)
 		}
 	}
 	e := newEnsemble(t, 3) // this ensemble receives TimeoutNow twice
@@ -210,7 +211,7 @@ func TestOnlyALeaderTransfersAndOnlyToAnotherVoter(t *testing.T) {
 	e.propose(1, 1)
 	e.settle()
 	if s := e.at(1); s.commitIndex != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("commit index of a proposal after the ignored transfers = %d, want 2", s.commitIndex)
 	}
 }
 
@@ -239,6 +240,6 @@ func TestSecondTransferReplacesTheFirst(t *testing.T) {
 	}
 	e.settle()
 	if x := e.at(3); x.role != protocols.Leader || x.currentTerm != 2 {
-		t.Errorf("%v", x)
+		t.Errorf("target of the second transfer: %v; want a leader in term 2", x)
 	}
 }

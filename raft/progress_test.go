@@ -22,11 +22,11 @@ func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	e.handleOutput(s)
 	e.propose(1, 12)
 	if len(e.packets) != 0 {
-		t.Fatalf("%v", e.packets)
+		t.Fatalf("packets after the stream broke = %v, want none before the heartbeat", e.packets)
 	}
 	e.fireHeartbeat(1)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 0 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("heartbeats after the stream broke = %v, want one without entries after index 1", ms)
 	}
 	e.settle()
 	if s.commitIndex != 4 || e.logTerms(2) != "1111" {
@@ -44,7 +44,7 @@ func TestHeartbeatFindsWhatWasLostUnnoticed(t *testing.T) {
 	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(1); s.commitIndex != 2 {
-		t.Errorf("%v", s)
+		t.Errorf("commit index after the heartbeat = %d, want 2", s.commitIndex)
 	}
 }
 
@@ -60,12 +60,12 @@ func TestManyRefusalsOfOneGapMakeOneRepair(t *testing.T) {
 	}
 	e.deliver(nil)
 	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 5 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("responses to 5 messages after a gap = %v, want 5", ms)
 	}
 	e.deliver(nil)
 	e.propose(1, 30)
 	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 6 {
-		t.Fatalf("%v", ms)
+		t.Fatalf("AppendEntries after the rejections = %v, want one with 6 entries after index 1", ms)
 	}
 	e.settle()
 	if got := e.logTerms(2); got != "11111111" {
@@ -84,29 +84,29 @@ func TestProgressOnlyGoesForward(t *testing.T) {
 	p.recordSuccess(6)
 	p.recordSuccess(4)
 	if !equalProgress(p, progress{id: 2, matchIndex: 6, nextIndex: 10}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after successes at 6 and 4 = %+v, want matchIndex 6, nextIndex 10", p)
 	}
 	if !p.recordRejection(2) || !equalProgress(p, progress{id: 2, matchIndex: 6, nextIndex: 7, probing: true}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after a rejection at 2 = %+v, want a new probe with matchIndex 6, nextIndex 7", p)
 	}
 	if p.recordRejection(8) || p.recordRejection(6) {
 		t.Fatalf("refusals of what lies behind are news: %+v", p)
 	}
 	p.recordSuccess(8)
 	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 9}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after a success at 8 = %+v, want matchIndex 8, nextIndex 9 and no probe", p)
 	}
 	p.nextIndex = 12
 	if !p.recordRejection(9) || !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after a rejection at 9 = %+v, want a new probe with matchIndex 8, nextIndex 10", p)
 	}
 	p.recordSuccess(5) // an old acknowledgement does not answer the probe of index 9
 	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after an old success = %+v, want still a probe with matchIndex 8, nextIndex 10", p)
 	}
 	p.becomeProbe()
 	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 9, probing: true}) {
-		t.Fatalf("%+v", p)
+		t.Fatalf("progress after becomeProbe = %+v, want a probe with matchIndex 8, nextIndex 9", p)
 	}
 }
 

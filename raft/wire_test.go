@@ -93,7 +93,7 @@ func TestInvalidEncodingsAreRejected(t *testing.T) {
 		"more entries than there are bytes": {0, 0, hasEntries >> 8, 0, 255, 255, 255, 255, 1, 2, 3},
 	} {
 		if got, err := ParseMessage(b); err == nil {
-			t.Errorf("%s: %+v", name, got)
+			t.Errorf("%s: parsed as %+v, want an error", name, got)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestProposalIsSentBeforeTheLeadersFsync(t *testing.T) {
 	s.persisted(s.r.seq - 1)
 	s.expectSent("with the first write durable", "1: COMMIT 1.1", "1: COMMIT 1.2")
 	if s.r.committed != zx(1, 2) || len(s.done) != 2 {
-		t.Errorf("%v", s.r)
+		t.Errorf("with the first write durable: %v; delivered %v; want 1.2 committed and 2 delivered", s.r, s.done)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestAcknowledgementsEndWithTheConnection(t *testing.T) {
 	s.call(func(r *Replica) { r.Disconnected(s.now, 1, &s.out) })
 	s.persisted(s.r.seq)
 	if s.r.committed != (Zxid{}) {
-		t.Fatalf("%v", s.r)
+		t.Fatalf("committed with the ACK of a closed connection = %v, want nothing", s.r.committed)
 	}
 	s.takeSent()
 	s.fromLearner(1, Message{Type: FollowerInfo, Zxid: Zxid{Epoch: 1}}, Message{Type: AckEpoch, CurrentEpoch: NoEpoch, Zxid: zx(1, 1)})
@@ -239,7 +239,7 @@ func steadyBroadcast(t *testing.T, mode SyncMode) {
 		wake()
 	}
 	if !servers[3].serving || !servers[n].serving {
-		t.Fatalf("%v\n%v", servers[3], servers[n])
+		t.Fatalf("leader: %v\nobserver: %v\nwant both to serve after 1 s", servers[3], servers[n])
 	}
 	const runs = 2000
 	cs := []Command{command(1)}

@@ -100,7 +100,7 @@ func TestNewLeaderResignsWhenItsOnlyFollowerLooksAgain(t *testing.T) {
 		s.call(func(r *Replica) { r.Disconnected(s.now, 1, &s.out) })
 		s.receive(1, looking(1, c.vote))
 		if stays := s.r.role == protocols.Leader; stays != c.stays {
-			t.Errorf("%s: %v", c.name, s.r)
+			t.Errorf("%s: server is still leader = %t, want %t: %v", c.name, stays, c.stays, s.r)
 		}
 	}
 	s := newEstablishedLeader(t, protocols.Recovered{})

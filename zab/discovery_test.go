@@ -24,7 +24,7 @@ func TestLearnerPromisesALaterEpochOnly(t *testing.T) {
 		s.fromLeader(Message{Type: LeaderInfo, Zxid: Zxid{Epoch: c.epoch}})
 		s.expectSent(c.name, c.want...)
 		if s.r.role != c.state {
-			t.Errorf("%s: %v", c.name, s.r)
+			t.Errorf("%s: role after LEADERINFO = %v, want %v: %v", c.name, s.r.role, c.state, s.r)
 		}
 	}
 }
@@ -86,7 +86,7 @@ func TestLearnerConnectsAtOnceUnlessItWasRejected(t *testing.T) {
 		s := newLearner(t, newDisk(3, 2))
 		c.end(s)
 		if s.r.role != protocols.Candidate {
-			t.Fatalf("%s: %v", c.name, s.r)
+			t.Fatalf("%s: after the connection ended: %v; want LOOKING", c.name, s.r)
 		}
 		s.takeSent()
 		v := Vote{Leader: 3, PeerEpoch: 9}
@@ -191,11 +191,11 @@ func TestPacketsOfAnotherConnectionAreDropped(t *testing.T) {
 	s.receive(3, Message{Type: Close, Learner: 3, Conn: 1}) // from a connection on which server 3 is the learner
 	s.receive(2, Message{Type: Close, Learner: 1, Conn: 1})
 	if s.r.role != protocols.Follower {
-		t.Fatalf("%v", s.r)
+		t.Fatalf("after CLOSE on other connections: %v; want FOLLOWING", s.r)
 	}
 	s.receive(3, Message{Type: Close, Learner: 1, Conn: 1})
 	if s.r.role != protocols.Candidate {
-		t.Errorf("%v", s.r)
+		t.Errorf("after CLOSE on its own connection: %v; want LOOKING", s.r)
 	}
 	s = newEstablishedLeader(t, protocols.Recovered{})
 	s.receive(1, Message{Type: Close, Learner: 3, Conn: 1}) // from a connection on which server 1 is the leader
@@ -254,7 +254,7 @@ func TestLeaderElectResignsForAMoreRecentVoter(t *testing.T) {
 		s.takeSent()
 		s.fromLearner(1, Message{Type: AckEpoch, CurrentEpoch: c.epoch, Zxid: c.last})
 		if stays := s.r.role == protocols.Leader; stays != c.stays {
-			t.Errorf("%s: %v", c.name, s.r)
+			t.Errorf("%s: server is still leader = %t, want %t: %v", c.name, stays, c.stays, s.r)
 		}
 		if !c.stays && s.takeSent()[0] != "1: CLOSE" {
 			t.Errorf("%s: does not hang up", c.name)

@@ -45,7 +45,7 @@ func TestVoteEquality(t *testing.T) {
 				want = c.sameIfLooked
 			}
 			if got := c.a.isSameVote(&c.b); got != want {
-				t.Errorf("%s, %v: %v", c.name, states, got)
+				t.Errorf("%s, states %v: isSameVote = %t, want %t", c.name, states, got, want)
 			}
 		}
 	}
@@ -291,7 +291,7 @@ func TestCheckLeader(t *testing.T) {
 	}
 	s.receive(5, leading(3, v))
 	if s.r.role != protocols.Follower || s.r.leader != 5 || s.r.logicalClock != 3 {
-		t.Errorf("%v", s.r)
+		t.Errorf("after server 5 reports LEADING: %v; want a follower of 5 in round 3", s.r)
 	}
 
 	// A server does not become leader if the others name it as the leader of another round.

@@ -38,7 +38,7 @@ func TestFinalizeEarlyNeedsAllVotersExceptThePreviousLeader(t *testing.T) {
 		}
 		s.receive(c.from, c.last)
 		if decided := s.r.role == protocols.Follower && s.r.leader == 4; decided != c.decides {
-			t.Errorf("%s: %v", c.name, s.r)
+			t.Errorf("%s: server follows 4 at once = %t, want %t: %v", c.name, decided, c.decides, s.r)
 		}
 	}
 }

@@ -169,7 +169,7 @@ func TestMoreRecentObserverIsDisconnected(t *testing.T) {
 	s.fromLearner(4, Message{Type: AckEpoch, CurrentEpoch: 2, Zxid: zx(2, 3)})
 	s.expectSent("more recent", "4: CLOSE")
 	if s.r.role != protocols.Leader || s.r.leaderState.learners[4].stage != absent {
-		t.Errorf("%v", s.r)
+		t.Errorf("after a more recent observer's ACKEPOCH: %v; want a leader that has dropped the observer", s.r)
 	}
 }
 
@@ -202,7 +202,8 @@ func TestObserversDoNotCountForTheQuorum(t *testing.T) {
 		s.fromLearner(1, Message{Type: Ping})
 	}
 	if s.r.role != protocols.Leader || s.r.leaderState.learners[5].stage != absent || s.r.leaderState.learners[4].stage != upToDate {
-		t.Fatalf("%v: %+v", s.r, s.r.leaderState.learners[4:])
+		t.Fatalf("after 10 ticks: %v; observers %+v; want a leader with 4 up to date and 5 absent",
+			s.r, s.r.leaderState.learners[4:])
 	}
 	for range 20 {
 		s.advance(s.r.cfg.Tick / 2)

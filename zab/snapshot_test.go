@@ -73,7 +73,8 @@ func TestCompactOnlyGoesForward(t *testing.T) {
 	s := newServingFollower(t, compactedDisk(), 3)
 	s.call(func(r *Replica) { r.Compact(s.now, protocols.Snapshot{At: zx(1, 4), Size: 99}, &s.out) })
 	if s.r.snapshot.Size != 10 {
-		t.Errorf("%+v", s.r.snapshot)
+		t.Errorf("snapshot after a Compact that does not go forward = %+v, want the previous one of size 10",
+			s.r.snapshot)
 	}
 }
 
@@ -177,6 +178,7 @@ func TestSnapEmitsLogTruncated(t *testing.T) {
 	s := newLearner(t, newDisk(3, 3, zx(1, 1), zx(3, 2)))
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: zx(4, 0)}, Message{Type: Snap, Zxid: zx(2, 3), SnapshotSize: 7}, Message{Type: NewLeader, Zxid: zx(4, 0)})
 	if s.count(protocols.LogTruncated) != 1 || s.r.history.Last() != zx(2, 3) {
-		t.Errorf("%v", s.r)
+		t.Errorf("after SNAP: %d LogTruncated events; %v; want 1 event and the last zxid 2.3",
+			s.count(protocols.LogTruncated), s.r)
 	}
 }

@@ -49,7 +49,7 @@ func (s *solo) call(input func(r *Replica)) {
 	input(s.r)
 	for {
 		if problem := s.r.checkInvariants(); problem != "" {
-			s.t.Fatalf("%s: %v", problem, s.r)
+			s.t.Fatalf("invariant violated: %s: %v", problem, s.r)
 		}
 		var local []Message
 		for _, e := range s.out.Messages {

@@ -152,7 +152,7 @@ func TestOrderAtNewLeader(t *testing.T) {
 	s.expectSent("durable", "3: ACK 2.2", "3: ACK 2.3", "3: ACK 2.4")
 	s.fromLeader(Message{Type: Commit, Zxid: zx(2, 3)}, Message{Type: Commit, Zxid: zx(2, 4)})
 	if s.r.committed != zx(2, 4) {
-		t.Errorf("%v", s.r)
+		t.Errorf("committed after the last COMMIT = %v, want 2.4", s.r.committed)
 	}
 }
 
@@ -219,7 +219,7 @@ func TestEverySynchronizationMethod(t *testing.T) {
 		w.start(3)
 		w.settle()
 		if how := w.findEvents(from, protocols.SyncChosen); len(how) != 1 || how[0].Phase != c.want {
-			t.Errorf("%s: %v", c.name, how)
+			t.Errorf("%s: SyncChosen events = %v, want one with %v", c.name, how, c.want)
 		}
 		if got, want := w.servers[3].r.history.Len(), len(w.order); got != want || w.servers[3].delivered != want {
 			t.Errorf("%s: has %d entries and has delivered %d, of %d", c.name, got, w.servers[3].delivered, want)

@@ -81,7 +81,7 @@ func TestInvalidEncodingsAreRejected(t *testing.T) {
 		"a state of nobody":       {0, 0, hasState, 9},
 	} {
 		if got, err := ParseMessage(b); err == nil {
-			t.Errorf("%s: %+v", name, got)
+			t.Errorf("%s: parsed as %+v, want an error", name, got)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func TestHistoryCheck(t *testing.T) {
 func TestUndeliveredWritesAreIgnored(t *testing.T) {
 	h := parseHistory("w1 r1@1 r1@1=1,1")
 	if got, _ := h.Check(func(protocols.RequestID) bool { return false }); got != NotLinearizable {
-		t.Errorf("%v", got)
+		t.Errorf("verdict on a read of an undelivered write = %v, want %v", got, NotLinearizable)
 	}
 }
 
@@ -410,7 +410,7 @@ func BenchmarkHistory(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				if got, v := h.Check(nil); got != Linearizable {
-					b.Fatal(got, v)
+					b.Fatalf("verdict = %v (%v), want %v", got, v, Linearizable)
 				}
 			}
 			perRequest(b)

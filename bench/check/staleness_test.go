@@ -35,10 +35,10 @@ func parseOps(t *testing.T, words string) (ops []workload.Operation) {
 		var op rune
 		var start, end float64
 		if n, err := fmt.Sscanf(what, "c%d%c%d", &o.Client, &op, &o.Version); n != 3 {
-			t.Fatalf("%q: %v", line, err)
+			t.Fatalf("cannot parse the client, operation and version of %q: %v", line, err)
 		}
 		if n, err := fmt.Sscanf(when, "%f-%f", &start, &end); n != 2 {
-			t.Fatalf("%q: %v", line, err)
+			t.Fatalf("cannot parse the start and end of %q: %v", line, err)
 		}
 		o.Start, o.End = ms(start), ms(end)
 		if op == 'r' {
@@ -155,11 +155,11 @@ func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	}
 	r = s.Reads(protocols.Leader, protocols.ReadIndex)
 	if r.Completed != 1 || r.Refused != 1 || r.Unknown != 2 || r.Failed() != 0.75 || r.Stale != 0 {
-		t.Errorf("%+v", r)
+		t.Errorf("leader's ReadIndex reads = %+v, want 1 completed, 1 refused, 2 unknown, 0 stale, 75 %% failed", r)
 	}
 	r = s.Reads(protocols.Follower, protocols.ReadLocal)
 	if r.Completed != 0 || !math.IsNaN(r.Late(0.5)) || !math.IsNaN(r.Failed()) {
-		t.Errorf("%+v", r)
+		t.Errorf("follower's local reads = %+v, want none, and NaN from Late and Failed", r)
 	}
 }
 
@@ -364,11 +364,12 @@ func TestReadsOfTrialsAddUp(t *testing.T) {
 	twice := part
 	twice.Add(&part)
 	if twice != (Reads{Refused: 2, Unknown: 4, NonMonotonic: 6, NotOwn: 8, Clipped: 10}) {
-		t.Errorf("%+v", twice)
+		t.Errorf("%+v added to itself = %+v, want each count doubled", part, twice)
 	}
 	share, wilson, clustered := StaleShare([]Reads{sum, {Completed: 4}}, 0.95, 1)
 	if share != 3.0/8 || !wilson.Contains(share) || clustered.Low != 0 || clustered.High != 0.75 {
-		t.Errorf("%v, %v, %v", share, wilson, clustered)
+		t.Errorf("StaleShare = %v, Wilson %v, clustered %v; want 0.375, an interval around it, and 0 to 0.75",
+			share, wilson, clustered)
 	}
 }
 
@@ -401,7 +402,7 @@ func BenchmarkStaleness(b *testing.B) {
 		runtime.ReadMemStats(&after)
 		r := s.Reads(protocols.Follower, protocols.ReadLocal)
 		if r.Stale == 0 || r.Clipped > 0 {
-			b.Fatalf("%+v", *r)
+			b.Fatalf("reads = %+v, want some stale and none clipped", *r)
 		}
 		b.ReportMetric(float64(after.Sys)/(1<<20), "MiB-of-process")
 		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/(1<<20), "MiB-kept")

@@ -178,7 +178,7 @@ func TestBucketsCountEachValueOnce(t *testing.T) {
 	v := parseTrial(t, 3, 0, "1+1@1 !1@2 2+1@2.1 3+1@7 1+2@7 !2@7 end@8.25")
 	want := []Bucket{{0, 0, 2, 0}, {0, ms(0.1), 1, 0}, {ms(1), ms(1.25), 0, 2}, {ms(4), ms(5), 1, 0}}
 	if got := v.Lags(protocols.Follower).Buckets(); !slices.Equal(got, want) {
-		t.Errorf("%v", got)
+		t.Errorf("buckets of the followers' lags = %v, want %v", got, want)
 	}
 	rng := rand.New(rand.NewPCG(5, 6))
 	r := &Reads{}

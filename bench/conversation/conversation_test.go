@@ -16,7 +16,7 @@ func TestEveryConversationMatchesItsFile(t *testing.T) {
 		}
 		for _, name := range names {
 			if _, wrong := Play(protocol, name); wrong != "" {
-				t.Error(wrong)
+				t.Errorf("conversation %s of %s does not match its file: %s", name, protocol, wrong)
 			}
 		}
 	}

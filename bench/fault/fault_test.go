@@ -35,14 +35,14 @@ func TestKindAndTargetTextRoundTrip(t *testing.T) {
 		text, _ := k.MarshalText()
 		back := Chaotic + 1
 		if err := back.UnmarshalText(text); err != nil || back != k {
-			t.Errorf("%s: %v, %v", text, back, err)
+			t.Errorf("kind parsed from %q = %v, %v; want %v", text, back, err, k)
 		}
 	}
 	for _, want := range []Target{Servers(3), Servers(65535), Servers(2, 5, 1), {Who: Leader}, {Who: Follower}, {Who: Best}, {Who: Random}, {Who: Minority}, {Who: Majority}, {Who: Observer}} {
 		text, _ := want.MarshalText()
 		var back Target
 		if err := back.UnmarshalText(text); err != nil || !reflect.DeepEqual(back, want) {
-			t.Errorf("%s: %v, %v", text, back, err)
+			t.Errorf("target parsed from %q = %v, %v; want %v", text, back, err, want)
 		}
 	}
 }

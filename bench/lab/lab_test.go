@@ -96,7 +96,7 @@ func TestAWorldHasTheSameEventsAsReplay(t *testing.T) {
 	for _, cell := range cells(t) {
 		_, checksum, violation, err := run.Replay(&cell, 0, false, nil)
 		if err != nil || violation != nil {
-			t.Fatal(err, violation)
+			t.Fatalf("Replay gives the error %v and the violation %v, want neither", err, violation)
 		}
 		w, texts, wrote := open(t, &cell), "", 0
 		for _, until := range []float64{17, 1000.5, 1001, 2000, 5000} {
@@ -129,7 +129,7 @@ func TestRunRejectsAnEarlierTime(t *testing.T) {
 	w := open(t, &cells(t)[0])
 	runUntil(t, w, 100)
 	if _, err := w.Run(50, true); err == nil || !strings.Contains(err.Error(), "open it again") {
-		t.Error(err)
+		t.Errorf("error of Run to an earlier time = %v, want the advice \"open it again\"", err)
 	}
 }
 
@@ -137,11 +137,11 @@ func TestOpenRejectsAnInvalidSetup(t *testing.T) {
 	s := lab.Of(&cells(t)[0], 0, false)
 	s.Settings.Cluster.Voters = 0
 	if _, err := lab.Open(&s); err == nil || !strings.Contains(err.Error(), "0 voters") {
-		t.Error(err)
+		t.Errorf("error of Open without voters = %v, want one with \"0 voters\"", err)
 	}
 	s = lab.Of(&cells(t)[1], 0, false)
 	s.Settings.Requests = []run.Request{{Read: "lease"}}
 	if _, err := lab.Open(&s); err == nil || !strings.Contains(err.Error(), "request[0].read") {
-		t.Error(err)
+		t.Errorf("error of Open with an invalid read mode = %v, want one that names request[0].read", err)
 	}
 }

@@ -64,7 +64,7 @@ func TestANodeKilledFromOutsideIsReported(t *testing.T) {
 	mustReady(t, e)
 	e.nodes[0].proc.cmd.Process.Kill()
 	if err := e.Run(newClient(t, e), e.Now()+protocols.Time(testTimeout)); err == nil || !strings.Contains(err.Error(), "node 1 ended on its own: signal: killed") {
-		t.Errorf("%v", err)
+		t.Errorf("error of Run = %v, want \"node 1 ended on its own: signal: killed\"", err)
 	}
 }
 
@@ -135,7 +135,7 @@ func TestReadyNeedsOneLeaderThatAllNodesFollow(t *testing.T) {
 			e.nodes = append(e.nodes, n)
 		}
 		if got := e.readyProblems(nil); len(got) == 0 != c.whole {
-			t.Errorf("%s: %v", c.name, got)
+			t.Errorf("%s: problems = %v, want ready = %t", c.name, got, c.whole)
 		}
 	}
 }
@@ -205,7 +205,7 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 	}
 	_, err = Start(cfg)
 	if err == nil || !strings.Contains(err.Error(), "node 2: start /nothing") {
-		t.Errorf("%v", err)
+		t.Errorf("error of Start = %v, want one with \"node 2: start /nothing\"", err)
 	}
 	if processExists(first.Process.Pid) {
 		t.Error("the first node is left")
@@ -266,7 +266,7 @@ func TestPressureIsTheKernelsTotal(t *testing.T) {
 		"":                       -1,
 	} {
 		if got, ok := parsePressure(text); ok != (want >= 0) || ok && got != want {
-			t.Errorf("%q: %v, %v", text, got, ok)
+			t.Errorf("parsePressure(%q) = %v, %t; want %v (negative: not ok)", text, got, ok, want)
 		}
 	}
 	a, b := Pressure{at: 1e9, stalled: time.Second}, Pressure{at: 3e9, stalled: time.Second + 500*time.Millisecond}

@@ -154,7 +154,7 @@ func (c *client) runUntil(what string, cond func() bool) {
 			c.t.Fatalf("%s: not after %v", what, testTimeout)
 		}
 		if err := c.e.Run(c, c.e.Now()+5*ms); err != nil {
-			c.t.Fatalf("%s: %v", what, err)
+			c.t.Fatalf("%s: Run failed during the wait: %v", what, err)
 		}
 	}
 }
@@ -359,7 +359,7 @@ func TestUnsupportedFaultsAreRejected(t *testing.T) {
 	for k := fault.Crash; k < fault.Kinds; k++ {
 		want := slices.Contains([]fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume, fault.Disk, fault.Transfer}, k)
 		if e.Supports(k) != want {
-			t.Errorf("%v: %v", k, !want)
+			t.Errorf("Supports(%v) = %t, want %t", k, !want, want)
 		}
 		if err := e.Inject(newFault(k)); (err == nil) != want {
 			t.Errorf("%v injected: %v", k, err)

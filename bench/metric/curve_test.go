@@ -68,7 +68,7 @@ func TestCurrentStatusPoolsDecreasingShares(t *testing.T) {
 		near(t, "share", c.At(x), want, 1e-12)
 	}
 	if len(c) != 3 || c[0].At != 1 {
-		t.Errorf("%v", c)
+		t.Errorf("curve = %v, want 3 points, the first at 1", c)
 	}
 }
 
@@ -117,6 +117,6 @@ func TestClusterShareWidensWhenTrialsDiffer(t *testing.T) {
 // A trial with more measurements has more weight in the share.
 func TestClusterShareIsARatioOfSums(t *testing.T) {
 	if i := ClusterShare([]int{1, 0}, []int{1, 99}, 0.5, 1); i.Low > 0.01 || i.High < 0.01 {
-		t.Errorf("%v", i)
+		t.Errorf("interval of 1 in 1 and 0 in 99 = %v, want it to contain 0.01", i)
 	}
 }

@@ -14,7 +14,7 @@ func TestHolmAgreesWithR(t *testing.T) {
 	} {
 		got := Holm(c.p)
 		if len(got) != len(c.want) {
-			t.Fatalf("%v: %v", c.p, got)
+			t.Fatalf("Holm(%v) = %v, want %v", c.p, got, c.want)
 		}
 		for i := range got {
 			near(t, "adjusted", got[i], c.want[i], 1e-12)

@@ -50,7 +50,7 @@ func TestEachSampleKeepsItsNumberOfTrials(t *testing.T) {
 	a := NewPaired([]float64{3, 1, 2, math.NaN()}, []int{0, 1, 2, 3})
 	b := NewPaired([]float64{5, 4}, []int{2, 1})
 	if !slices.Equal(a.Sample, Sample{1, 2, 3}) || !slices.Equal(a.Units, []int{1, 2, 0}) {
-		t.Fatalf("%v", a)
+		t.Fatalf("paired sample = %v, want the values 1, 2, 3 with the units 1, 2, 0", a)
 	}
 	BootstrapPaired([]Paired{a, b}, 0.95, 1, func(s []Sample) float64 {
 		if len(s[0]) != 3 || len(s[1]) != 2 || !slices.IsSorted(s[0]) {
@@ -81,7 +81,7 @@ func TestNaNInAResampleGivesUnboundedInterval(t *testing.T) {
 	a := NewPaired([]float64{1, 2, inf, inf, inf}, []int{0, 1, 2, 3, 4})
 	got := BootstrapPaired([]Paired{a, a}, 0.95, 1, func(s []Sample) float64 { return s[0].Median() - s[1].Median() })
 	if !math.IsInf(got.Low, -1) || !math.IsInf(got.High, 1) {
-		t.Errorf("%v", got)
+		t.Errorf("interval with NaN in a resample = %v, want -Inf to +Inf", got)
 	}
 }
 

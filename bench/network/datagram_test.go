@@ -17,7 +17,7 @@ func TestChannelTextRoundTrip(t *testing.T) {
 		text, _ := c.MarshalText()
 		back := Channel(9)
 		if err := back.UnmarshalText(text); err != nil || back != c {
-			t.Errorf("%s: %v, %v", text, back, err)
+			t.Errorf("channel parsed from %q = %v, %v; want %v", text, back, err, c)
 		}
 		if got := New(Config{Nodes: 1, Channel: c}, 1, 0).Channel(); got != c {
 			t.Errorf("a network of %v says %v", c, got)
@@ -25,7 +25,7 @@ func TestChannelTextRoundTrip(t *testing.T) {
 	}
 	var c Channel
 	if err := c.UnmarshalText([]byte("pigeon")); err == nil || err.Error() != `"pigeon" is no channel; there are stream, datagram` {
-		t.Errorf("%v", err)
+		t.Errorf("error for the channel \"pigeon\" = %v, want one that lists stream and datagram", err)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestTotalLossDropsEveryDatagram(t *testing.T) {
 	n := newDatagramNetwork(Quality{Delay: random.Always(5 * ms), Loss: 1, Duplicate: 1})
 	for range 1000 {
 		if a := n.Cast(0, 1, 2); a.Count != 0 {
-			t.Fatalf("%v", a)
+			t.Fatalf("arrivals at total loss = %v, want none", a)
 		}
 	}
 }

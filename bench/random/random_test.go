@@ -64,10 +64,10 @@ func TestKeySeedsTheSameStream(t *testing.T) {
 	var pcg rand.PCG
 	pcg.Seed(Key(3, 4, Disk, 5))
 	if a, b := rand.New(&pcg).Uint64(), Stream(3, 4, Disk, 5).Uint64(); a != b {
-		t.Errorf("%x, %x", a, b)
+		t.Errorf("first number from a generator seeded with Key = %x, want %x as from Stream", a, b)
 	}
 	if a, b := Source(3, 4, Disk, 5).Uint64(), Stream(3, 4, Disk, 5).Uint64(); a != b {
-		t.Errorf("%x, %x", a, b)
+		t.Errorf("first number from Source = %x, want %x as from Stream", a, b)
 	}
 }
 

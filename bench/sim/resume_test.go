@@ -41,7 +41,7 @@ func TestConnectionsAreReadInRandomOrderAfterAPause(t *testing.T) {
 			calls = append(calls, what)
 		}
 		if len(calls) != 8 || calls[7] != "wake" || slices.Index(calls, "read") != slices.Index(calls, "propose")+1 {
-			t.Fatalf("%q", calls)
+			t.Fatalf("calls after the pause = %q, want 8, with read directly after propose and wake last", calls)
 		}
 		first[calls[0]] = true
 	}

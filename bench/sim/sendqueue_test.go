@@ -157,7 +157,7 @@ func TestPayloadUsesBandwidth(t *testing.T) {
 	}
 	w.run(began + 55*ms)
 	if len(w.replies) != 1 || w.replies[0].Outcome != bench.OK {
-		t.Fatalf("%+v", w.replies)
+		t.Fatalf("replies after 55 ms = %+v, want one OK", w.replies)
 	}
 	w.Submit(leader, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: 2}, Key: 1, Op: kv.Get}})
 	w.run(began + 68*ms)

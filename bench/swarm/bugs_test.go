@@ -136,7 +136,7 @@ func TestParseBugNamesTheLine(t *testing.T) {
 	good := header + "\nfile: a.go\n--- old\nx\n\n--- new\n--- end\n"
 	b, err := parseBug("n", good)
 	if err != nil || len(b.Edits) != 1 || b.Edits[0] != (Edit{"a.go", "x\n\n", ""}) || !slices.Equal(b.Caught, []string{"a", "b"}) || b.Within != 3 {
-		t.Fatalf("%+v, %v", b, err)
+		t.Fatalf("parsed bug = %+v, %v; want one edit of a.go, caught by a and b within 3", b, err)
 	}
 	for _, c := range []struct{ text, want string }{
 		{strings.Replace(good, "breaks", "brakes", 1), "2: neither"},

@@ -24,6 +24,6 @@ func TestConnectedRunsPassAndCanBeReplayed(t *testing.T) {
 // In this run, two servers win each round, and neither gets a quorum of followers.
 func TestFailedWinnersDoNotStayInStep(t *testing.T) {
 	if r := (Options{Connected: true}).Run("zab", 8127, nil); r.Violation != "" {
-		t.Errorf("%s: %s", r.Replay(), r.Violation)
+		t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
 	}
 }

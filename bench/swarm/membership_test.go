@@ -11,7 +11,7 @@ func TestMembersChangeWithoutViolations(t *testing.T) {
 			tally.Add(Options{Membership: true, Early: seed%4 == 0}.Run(system, seed, nil))
 		}
 		for _, r := range tally.Violations {
-			t.Errorf("%s: %s", r.Replay(), r.Violation)
+			t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
 		}
 		if c := tally.Sum.Changes; min(c.Committed, c.RemovedLeader, c.Overwritten, c.FromSnapshot) < 3 {
 			t.Errorf("%s: too few runs reach a situation: %+v", system, c)
@@ -38,7 +38,7 @@ func TestStoryFilesRepeatChanges(t *testing.T) {
 func TestLaterRoundsEndTheWaitOfANeededServer(t *testing.T) {
 	for _, seed := range []uint64{48503, 77169} {
 		if r := (Options{Membership: true}).Run("zab", seed, nil); r.Violation != "" {
-			t.Errorf("%s: %s", r.Replay(), r.Violation)
+			t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
 		}
 	}
 }

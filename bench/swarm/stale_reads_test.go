@@ -249,7 +249,7 @@ func countStaleTrials(t *testing.T, g readScenario) (trials int) {
 	for seed := range uint64(10) {
 		if v := g.run(&g, seed).stale.Violation(); v != nil {
 			if v.Invariant != check.NeverStale || !strings.Contains(v.Text, "versions and") {
-				t.Errorf("%v", v)
+				t.Errorf("seed %d: violation = %v, want NeverStale with the age of the read in versions", seed, v)
 			}
 			trials++
 		}
@@ -298,7 +298,8 @@ func TestReadScenariosDetectPlantedBugs(t *testing.T) {
 			}
 			test := exec.Command("go", "test", "-overlay", overlay, "-vet", "off", "-run", "^TestReadsThatPromiseLinearizabilityAreNeverStale$/^"+c.gate+"$", ".")
 			if out, err := test.CombinedOutput(); err == nil || !strings.Contains(string(out), check.NeverStale+" violated") {
-				t.Errorf("%v\n%s", err, out)
+				t.Errorf("test with the planted bug ends with error %v, want a violation of %s; output:\n%s",
+					err, check.NeverStale, out)
 			}
 		})
 	}

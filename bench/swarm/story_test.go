@@ -77,7 +77,7 @@ func TestWithoutNodeRenumbersNodes(t *testing.T) {
 	got := s.withoutNode(2, false)
 	want := []string{"crash [1]", "crash [3]", "partition [[1 3] [2]]", "heal"}
 	if got.Voters != 3 || len(got.Faults) != len(want) {
-		t.Fatalf("%+v", got)
+		t.Fatalf("story without node 2 = %+v, want 3 voters and the faults %q", got, want)
 	}
 	for i, w := range want {
 		if g := got.Faults[i].Fault.String(); g != w {
@@ -114,7 +114,7 @@ func TestNoPartOfAFaultIsLostInAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !reflect.DeepEqual(read, s) {
-		t.Errorf("\n%+v\n%+v", read, s)
+		t.Errorf("story after Encode and Decode =\n%+v\nwant\n%+v", read, s)
 	}
 }
 

@@ -64,7 +64,7 @@ func recordTrial(t *testing.T, system string, probed bool) *trace.Trace {
 	}
 	x, broken, err := run.Record(&scenarios[0].Cells[0], 0, probed)
 	if err != nil || broken != nil {
-		t.Fatal(err, broken)
+		t.Fatalf("Record gives the error %v and the violation %v, want neither", err, broken)
 	}
 	return x
 }
@@ -133,7 +133,7 @@ func lines(t *testing.T, text string) (header line, events []line) {
 	for s := range strings.Lines(text) {
 		l := line{}
 		if err := json.Unmarshal([]byte(s), &l); err != nil {
-			t.Fatalf("%v: %s", err, s)
+			t.Fatalf("line of the trace is not valid JSON: %v: %s", err, s)
 		}
 		events = append(events, l)
 	}

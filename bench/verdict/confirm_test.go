@@ -57,7 +57,7 @@ func TestConfirmUsesOnlySimulatedTrials(t *testing.T) {
 		}
 		rule, problems := Compile(c.rule, s)
 		if problems != nil {
-			t.Fatalf("%q: %v", c.rule.Holds, problems)
+			t.Fatalf("rule %q does not compile: %v", c.rule.Holds, problems)
 		}
 		v := rule.Confirm(d, 1)
 		if v.Verdict != c.want || v.Reason != c.because {

@@ -55,7 +55,7 @@ func mustCompile(t *testing.T, r Rule) *Rule {
 	}
 	rule, problems := Compile(r, testScope())
 	if problems != nil {
-		t.Fatalf("%q: %v", r.Holds, problems)
+		t.Fatalf("rule %q does not compile: %v", r.Holds, problems)
 	}
 	return rule
 }
@@ -114,11 +114,11 @@ func TestARuleThatFailsMayHoldWithALimit(t *testing.T) {
 	})
 	r := Rule{Holds: `share(zab.rounds == 1) == 1`, Limited: `share(zab.rounds == 1) > 0.9`, Limit: "in nine of ten"}
 	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Limited || v.Limit != "in nine of ten" {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict if only the limited rule holds = %+v, want Limited with the limit %q", v, r.Limit)
 	}
 	r.Limited = `share(zab.rounds == 1) > 0.999`
 	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Refuted || v.Limit != "" {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict if the limited rule fails too = %+v, want Refuted without a limit", v)
 	}
 }
 
@@ -229,7 +229,7 @@ func TestFollowTimeIsCensoredSeparately(t *testing.T) {
 		t.Fatal(problems)
 	}
 	if v := rule.Judge(d, 1); v.Verdict != results.Holds {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict on a share of 0.75 with follow_ms < 100 = %+v, want Holds", v)
 	}
 }
 
@@ -242,7 +242,7 @@ func TestUnreportedPhasesAreNotCensored(t *testing.T) {
 		t.ElectMS = results.None
 	})
 	if v := judgeRule(t, `n(raft.detect_ms) == 80 && n(raft.elect_ms) == 160`, d); v.Verdict != results.Holds {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict on 80 detection times and 160 election times = %+v, want Holds", v)
 	}
 }
 
@@ -260,7 +260,7 @@ func TestTrialThatRanTwiceCountsOnce(t *testing.T) {
 		`min(where(raft.elect_ms, probed == true)) == 900 && n(where(raft.elect_ms, probed == true)) == 160`,
 	} {
 		if v := judgeRule(t, holds, calm); v.Verdict != results.Holds {
-			t.Errorf("%s: %+v", holds, v)
+			t.Errorf("verdict on %s = %+v, want Holds", holds, v)
 		}
 	}
 }
@@ -290,7 +290,7 @@ func TestReadsAreJudgedByRole(t *testing.T) {
 	} {
 		r, problems := Compile(Rule{N: 40, Holds: holds}, s)
 		if problems != nil {
-			t.Errorf("%s: %v", holds, problems)
+			t.Errorf("rule %q does not compile: %v", holds, problems)
 		} else if v := r.Judge(d, 1); v.Verdict != want {
 			t.Errorf("%s: %s, want %s (%s; %v)", holds, v.Verdict, want, v.Reason, v.Numbers)
 		}
@@ -358,7 +358,7 @@ func TestRowOrderAndFailedTrialsDoNotChangeVerdict(t *testing.T) {
 	const rule = `low(mean(zab.elect_ms) / mean(raft.elect_ms)) > 1 && n(zab.elect_ms) == 160`
 	a, b := judgeRule(t, rule, d), judgeRule(t, rule, mixed)
 	if !reflect.DeepEqual(a, b) || a.Verdict != results.Holds {
-		t.Errorf("%+v\n%+v", a, b)
+		t.Errorf("want Holds and equal verdicts; plain rows give\n%+v\nreversed rows with a failed trial give\n%+v", a, b)
 	}
 }
 
@@ -373,7 +373,7 @@ func TestEvidenceIsReportedWithIntervals(t *testing.T) {
 		t.Fatalf("%q, want %q", of, want)
 	}
 	if d := v.Numbers[2]; d.Value != 50 || d.N != 160 || d.Interval == nil || *d.Interval != [2]results.Number{50, 50} {
-		t.Errorf("%+v", d)
+		t.Errorf("difference of the medians = %+v, want 50 from 160 trials, in the interval 50 to 50", d)
 	}
 }
 
@@ -477,7 +477,7 @@ func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 		v := judgeRule(t, rule, d)
 		in := v.Numbers[0].Interval
 		if in == nil {
-			t.Fatalf("%+v", v)
+			t.Fatalf("verdict on %s = %+v, want an interval for its first number", rule, v)
 		}
 		return in[1] - in[0]
 	}

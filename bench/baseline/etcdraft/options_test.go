@@ -126,7 +126,8 @@ func TestALearnerFollowsAndNeverCampaigns(t *testing.T) {
 	w.run(300 * ms)
 	learner := w.hosts[4]
 	if s := learner.rep.Status(); s.Role != protocols.Observer || !s.Active || s.Last != w.hosts[w.activeLeader()].rep.Status().Last || len(learner.committed) != 2 {
-		t.Errorf("%+v, %v", s, learner.committed)
+		t.Errorf("learner has status %+v and committed %v, want an active observer with the leader's log and 2 commits",
+			s, learner.committed)
 	}
 	w.cut = func(from, to NodeID) bool { return from == 4 || to == 4 }
 	w.run(3000 * ms)

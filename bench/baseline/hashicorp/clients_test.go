@@ -17,7 +17,8 @@ func TestClientsNoticeOnlyACrash(t *testing.T) {
 			})
 		}, func(s *script) {
 			if len(s.replies) != want || want == 1 && (s.replies[0].Outcome != bench.Unknown || s.replies[0].at > 3010*ms) {
-				t.Errorf("%v: %+v", kind, s.replies)
+				t.Errorf("replies after %v = %+v, want %d (any reply must be Unknown, within 10 ms)",
+					kind, s.replies, want)
 			}
 		})
 	}

@@ -273,7 +273,7 @@ func TestRestartRecoversTheLog(t *testing.T) {
 			})
 		}, func(s *script) {
 			if len(s.replies) != 3 || s.replies[1].Outcome != bench.Unknown || s.replies[2].Value != 1 {
-				t.Errorf("%v: %+v", kind, s.replies)
+				t.Errorf("%v: replies = %+v, want 3: the second Unknown, the third with the value 1", kind, s.replies)
 			}
 			new := activeLeader(s.sys)
 			st, _ := s.sys.Status(l)
@@ -349,7 +349,7 @@ func TestPartitionAndHeal(t *testing.T) {
 		})
 	}, func(s *script) {
 		if len(s.replies) != 3 || s.replies[0].Outcome != bench.Unknown || s.replies[1].Outcome != bench.OK || s.replies[2].Value != 2 {
-			t.Fatalf("%+v", s.replies)
+			t.Fatalf("replies = %+v, want Unknown, OK, and a read of the value 2", s.replies)
 		}
 		if _, ok := s.firstEvent(protocols.LogTruncated, 0, 0); !ok {
 			t.Error("the old leader's entry was never taken back")
@@ -419,7 +419,7 @@ func TestPanicOfAHandlerEndsTheTrial(t *testing.T) {
 		return sys.Run(s, 2000*ms)
 	})
 	if err == nil || !strings.Contains(err.Error(), "out of ideas") {
-		t.Errorf("%v", err)
+		t.Errorf("error of the trial = %v, want one with the text of the panic", err)
 	}
 }
 
@@ -429,7 +429,7 @@ func TestSettingsAreChecked(t *testing.T) {
 	cfg.Network.Nodes = 3
 	err := Trial(cfg, func(bench.System) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "LeaderLeaseTimeout") || !strings.Contains(err.Error(), "3 nodes") {
-		t.Errorf("%v", err)
+		t.Errorf("error of the trial = %v, want one that names LeaderLeaseTimeout and 3 nodes", err)
 	}
 }
 

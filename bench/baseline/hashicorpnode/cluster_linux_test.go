@@ -452,6 +452,6 @@ func (l *client) retry(r bench.Request, stop <-chan struct{}) (bench.Reply, bool
 func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil && err != io.EOF {
-		t.Fatal(err)
+		t.Fatalf("error = %v, want nil or EOF", err)
 	}
 }

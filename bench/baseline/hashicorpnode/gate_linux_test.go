@@ -170,7 +170,7 @@ func TestGateFailsOnALeaderThatSkipsVerification(t *testing.T) {
 	t.Parallel()
 	g := runGate(t, asUnverified+"=1")
 	if v := g.stale.Violation(); v == nil || v.Invariant != check.NeverStale || v.Node != deposed || !strings.Contains(v.Text, "versions and") {
-		t.Errorf("%v", v)
+		t.Errorf("violation = %v, want NeverStale at node %d with the age of the read in versions", v, deposed)
 	}
 	if n := g.stale.Reads(protocols.Follower, protocols.ReadIndex).Stale; n < depositions*oldReads/2 {
 		t.Errorf("%d stale reads of %d", n, depositions*oldReads)

@@ -136,7 +136,7 @@ func TestRequestHandlingOnLeaderAndFollower(t *testing.T) {
 	}
 	late := l.put(1, 8)
 	if a, err := l.ask(leader, l.put(1, 9)); err != nil || a.Version != 2 {
-		t.Errorf("%+v, %v", a, err)
+		t.Errorf("reply to the next write = %+v, %v; want version 2", a, err)
 	}
 	if a, err := l.ask(leader, late); err != nil || a.Outcome != bench.Unknown || a.Version != 0 {
 		t.Errorf("a write behind which its session has gone on: %+v, %v", a, err)

@@ -244,7 +244,7 @@ func TestStartThatFailsShowsTheEndOfTheLog(t *testing.T) {
 	inst.ClassPath = []string{filepath.Join(t.TempDir(), "nothing.jar")}
 	_, err := Start(context.Background(), inst, fastConfig())
 	if err == nil || !strings.Contains(err.Error(), "ended on its own") || !strings.Contains(err.Error(), "QuorumPeerMain") {
-		t.Errorf("%v", err)
+		t.Errorf("error of Start = %v, want \"ended on its own\" and the log that names QuorumPeerMain", err)
 	}
 }
 

@@ -83,7 +83,7 @@ func TestFindErrorExplainsTheInstallation(t *testing.T) {
 		t.Fatal("found Java in an empty JAVA_HOME")
 	}
 	if text := err.Error(); strings.Contains(text, "\n") || !strings.Contains(text, "apt-get install -y zookeeper") || !strings.Contains(text, "raftzab doctor") {
-		t.Errorf("%v", err)
+		t.Errorf("error of Find = %q, want one line that names the apt-get command and raftzab doctor", text)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestVersionsAreReadFromWhatTheProgramsPrint(t *testing.T) {
 	}
 	for version, ok := range map[string]bool{"3.4.13": false, "3.5.9": false, "3.6.0": true, "3.10.1": true, "4.0.0": true} {
 		if _, err := zookeeperVersion("Apache ZooKeeper, version " + version + "-1, built on 2018"); (err == nil) != ok {
-			t.Errorf("%s: %v", version, err)
+			t.Errorf("version %s: error = %v, want accepted = %t", version, err, ok)
 		}
 	}
 	if _, err := zookeeperVersion("Error: Could not find or load main class\n"); err == nil {
@@ -166,7 +166,7 @@ func TestPropertiesBecomeSortedJVMFlags(t *testing.T) {
 	flags := c.JVMFlags()
 	want := []string{"-Dzookeeper.fastleader.maxNotificationInterval=500", "-Dzookeeper.snapCount=10"}
 	if got := flags[len(jvmFlags):]; !slices.Equal(got, want) || !slices.Equal(flags[:len(jvmFlags)], jvmFlags) {
-		t.Errorf("%q", flags)
+		t.Errorf("JVM flags = %q, want %q followed by %q", flags, jvmFlags, want)
 	}
 }
 

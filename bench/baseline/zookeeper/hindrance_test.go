@@ -96,7 +96,7 @@ func TestObserverRetriesAreNotCounted(t *testing.T) {
 	e.feedLog(4, 0, earlyVoteLog)
 	e.feedLog(4, 0, earlyDialLog)
 	if h, want := e.Hindered(), (Hindrances{Unheard: []int{0, 0, 0, 0}}); !reflect.DeepEqual(h, want) {
-		t.Errorf("%+v", h)
+		t.Errorf("hindrances after an observer's retries = %+v, want %+v", h, want)
 	}
 }
 

@@ -92,7 +92,7 @@ func (p *prober) run(t *testing.T, d time.Duration) {
 		t.Fatal(err)
 	}
 	for _, err := range p.errs {
-		t.Error(err)
+		t.Errorf("error while the prober ran: %v", err)
 	}
 }
 

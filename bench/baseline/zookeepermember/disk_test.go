@@ -27,7 +27,7 @@ func newFilledDisk(t *testing.T) (dir string, want protocols.Recovered, transact
 		t.Fatal(err)
 	}
 	durable := make(chan uint64)
-	go d.writeLoop(func(seq uint64) { durable <- seq }, func(err error) { t.Error(err) })
+	go d.writeLoop(func(seq uint64) { durable <- seq }, func(err error) { t.Errorf("write to the disk failed: %v", err) })
 	transactions = map[Zxid][]byte{}
 	seq := uint64(0)
 	write := func(w protocols.Write, entries ...Zxid) {

@@ -95,7 +95,7 @@ func TestMalformedPacketsAreRejected(t *testing.T) {
 		"a request without an operation":     {kind: qpRequest, data: make([]byte, requestSize-1)},
 	} {
 		if m, err := p.toMessage(); err == nil {
-			t.Errorf("%s: %v", name, m)
+			t.Errorf("%s: packet is converted to %v, want an error", name, m)
 		}
 	}
 	for name, b := range map[string][]byte{
@@ -105,7 +105,7 @@ func TestMalformedPacketsAreRejected(t *testing.T) {
 	} {
 		r := newReader(b)
 		if p := r.readPacket(); r.err == nil {
-			t.Errorf("%s: %+v", name, p)
+			t.Errorf("%s: packet is read as %+v, want an error", name, p)
 		}
 	}
 	for name, b := range map[string][]byte{
@@ -114,7 +114,7 @@ func TestMalformedPacketsAreRejected(t *testing.T) {
 	} {
 		r := newReader(b)
 		if m := r.readNotification(); r.err == nil {
-			t.Errorf("%s: %v", name, m)
+			t.Errorf("%s: notification is read as %v, want an error", name, m)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (p *clientConn) readReply() bench.Reply {
 	p.t.Helper()
 	kind, body, err := p.r.Next()
 	if err != nil || kind != wire.TypeReply {
-		p.t.Fatalf("a %v, %v", kind, err)
+		p.t.Fatalf("next frame has type %v and error %v, want a reply", kind, err)
 	}
 	r, err := wire.ParseReply(body)
 	if err != nil {
@@ -131,7 +131,7 @@ func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 			old.conn.Close()
 			next.send(read(2, 2, 1, protocols.ReadLocal), read(2, 3, 1, protocols.ReadLocal))
 			if a, b := next.readReply(), next.readReply(); a.ID.Seq != 2 || b.ID.Seq != 3 {
-				t.Errorf("%+v, %+v", a, b)
+				t.Errorf("replies on the new connection = %+v, %+v; want those to requests 2 and 3", a, b)
 			}
 		},
 	} {
@@ -183,7 +183,7 @@ func TestInvalidClientInputClosesOnlyThatConnection(t *testing.T) {
 	}
 	good.send(write(1, 2, 1, 2))
 	if r := good.readReply(); r.Outcome != bench.OK || r.Version != 2 {
-		t.Errorf("%+v", r)
+		t.Errorf("reply on the valid connection = %+v, want OK with version 2", r)
 	}
 }
 

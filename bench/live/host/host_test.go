@@ -164,7 +164,7 @@ func TestLargeValuesArriveInASnapshot(t *testing.T) {
 	for key := range uint32(50) {
 		s.seq++
 		if r, err := s.sendOnce(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: s.seq}, Key: key, Op: kv.Put, Size: size}}); err != nil || r.Outcome != bench.OK {
-			t.Fatal(r, err)
+			t.Fatalf("reply to the write of key %d = %+v, %v; want OK", key, r, err)
 		}
 	}
 	e.start(3)

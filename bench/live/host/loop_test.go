@@ -115,7 +115,7 @@ func (x *scriptedNode) connectPeer() *fakePeer {
 		if conn, err := dialOnce(x.peers[2]); err == nil {
 			p = x.newPeer(conn)
 		} else if time.Since(begin) > testTimeout {
-			x.t.Fatal(err)
+			x.t.Fatalf("cannot connect to the node's port within %v: %v", testTimeout, err)
 		}
 	}
 	p.hello(3, now(), 1)

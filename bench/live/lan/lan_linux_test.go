@@ -256,7 +256,7 @@ func TestACutIsOneWayAndKeepsPacketsInFlight(t *testing.T) {
 		t.Errorf("machine 1 hears %q", got)
 	}
 	if c := l.Counts(1, 2); c.Cut != 1 {
-		t.Errorf("%+v", c)
+		t.Errorf("counts of link 1->2 = %+v, want 1 packet cut", c)
 	}
 }
 
@@ -338,7 +338,8 @@ func TestAPartitionSeparatesNodesButNotClients(t *testing.T) {
 			conn.Close()
 		}
 		if c.parted != errors.Is(err, os.ErrDeadlineExceeded) || !c.parted && err != nil {
-			t.Errorf("%d->%d: %v", c.from, c.to, err)
+			t.Errorf("dial %d->%d: error = %v, want a timeout if separated and nil otherwise (separated: %t)",
+				c.from, c.to, err, c.parted)
 		}
 	}
 	if err := l.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
@@ -374,7 +375,7 @@ func TestALANSupportsFaultsOfLinksAndPower(t *testing.T) {
 	l := newTestLAN(t, 1, network.Quality{})
 	for k := range fault.Kinds {
 		if want := k.Has(fault.OnLinks) || k == fault.PowerOff; l.Supports(k) != want {
-			t.Errorf("%v: %t", k, !want)
+			t.Errorf("Supports(%v) = %t, want %t", k, !want, want)
 		}
 	}
 }
@@ -423,7 +424,7 @@ func TestForwardingAllocatesNothing(t *testing.T) {
 			t.Errorf("%+v: %v allocations in 200 packets", q, n)
 		}
 		if c := s.links.link(1, 2).loadCounts(); c.Delivered != c.Sent-c.Lost+c.Duplicated || c.Delivered == 0 {
-			t.Errorf("%+v", c)
+			t.Errorf("counts of link 1->2 = %+v, want Delivered = Sent - Lost + Duplicated, and more than 0", c)
 		}
 	}
 }

@@ -33,10 +33,10 @@ func TestLatenessCountsSinceTheLastReset(t *testing.T) {
 		sum += b.Count
 	}
 	if l.Count != 100 || sum != 100 || len(l.Histogram) != 3 || l.Max != 3*time.Millisecond {
-		t.Errorf("%+v", l)
+		t.Errorf("lateness = %+v, want 100 values in 3 buckets and a maximum of 3 ms", l)
 	}
 	if l.P50 < 10*time.Microsecond || l.P50 > 13*time.Microsecond || l.P99 < 50*time.Microsecond || l.P99 > 63*time.Microsecond {
-		t.Errorf("p50 %v, p99 %v", l.P50, l.P99)
+		t.Errorf("lateness has p50 %v and p99 %v, want 10 to 13 us and 50 to 63 us", l.P50, l.P99)
 	}
 	y.reset()
 	if l := y.lateness(); l.Count != 0 || l.Max != 0 || l.String() != "no packet was delayed" {

@@ -101,7 +101,7 @@ func TestLossDuplicationAndReorderingMatchTheirProbabilities(t *testing.T) {
 		t.Errorf("%+v, where %d arrived, %d twice, %d late", c, arrived, twice, overtaken)
 	}
 	if !isPlausible(c.Lost, n, 0.1) || !isPlausible(twice, n-c.Lost, 0.05) || !isPlausible(c.HeldBack, arrived, 0.02) {
-		t.Errorf("%+v", c)
+		t.Errorf("counts = %+v, want about 10 %% lost, 5 %% duplicated and 2 %% held back", c)
 	}
 }
 
@@ -119,7 +119,7 @@ func TestACutDropsAllNewPackets(t *testing.T) {
 		t.Errorf("after the cut: %d copies, the first at %d", copies, at[0])
 	}
 	if c := l.loadCounts(); c.Cut != 10 || c.Sent != 12 {
-		t.Errorf("%+v", c)
+		t.Errorf("counts = %+v, want 12 packets sent and 10 cut", c)
 	}
 }
 

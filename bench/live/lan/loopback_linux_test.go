@@ -93,7 +93,7 @@ func TestProcessesDieWhenTheirParentIsKilled(t *testing.T) {
 			line := startAndReadLine(t, cmd, cmd.Start)
 			pid, err := strconv.Atoi(line)
 			if err != nil {
-				t.Fatalf("%q: %v", line, err)
+				t.Fatalf("holder printed %q, want a process ID: %v", line, err)
 			}
 			if err := cmd.Process.Kill(); err != nil {
 				t.Fatal(err)

@@ -56,7 +56,7 @@ func roundTrip(t *testing.T, n Network, count int) (p50, p99 time.Duration) {
 	start(t, n, 2, "echo", n.Address(2).String()+port)
 	_, line := start(t, n, 1, "pingpong", n.Address(2).String()+port, strconv.Itoa(count))
 	if _, err := fmt.Sscan(line, (*int64)(&p50), (*int64)(&p99)); err != nil {
-		t.Fatalf("%q: %v", line, err)
+		t.Fatalf("pingpong printed %q, want two round-trip times: %v", line, err)
 	}
 	return p50, p99
 }

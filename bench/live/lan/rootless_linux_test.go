@@ -242,7 +242,7 @@ func TestFactsHaveAStateAndARemedy(t *testing.T) {
 	for _, f := range Facts() {
 		t.Logf("%s: %s; %s; %s", f.Name, f.State, f.Meaning, f.Remedy)
 		if f.Name == "" || f.State == "" || f.Meaning == "" || names[f.Name] {
-			t.Errorf("%+v", f)
+			t.Errorf("fact = %+v, want a unique name, a state and a meaning", f)
 		}
 		names[f.Name] = true
 		if strings.HasPrefix(f.State, "impossible") && f.Remedy == "" {

@@ -105,7 +105,7 @@ func TestInvalidBodiesAreRejected(t *testing.T) {
 	e := protocols.Entry{ID: protocols.EntryID{Epoch: 1, Index: 1}, Command: protocols.Command{Size: 9, Op: 3, Value: 5}}
 	good := appendWrite(nil, &protocols.Write{Entries: []protocols.Entry{e, e}})
 	if w, err := parseWrite(good, 2, nil); err != nil || len(w.Entries) != 2 || w.Entries[1] != e {
-		t.Fatalf("%+v, %v", w, err)
+		t.Fatalf("valid body is parsed as %+v, %v; want 2 entries %+v", w, err, e)
 	}
 	for n := range good {
 		if _, err := parseWrite(good[:n], 2, nil); err == nil {

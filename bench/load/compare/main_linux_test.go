@@ -26,7 +26,7 @@ func TestTheTableHasARowForEachSystem(t *testing.T) {
 			rows = append(rows, strings.Join(f[:3], " "))
 			ratios := regexp.MustCompile(`%  +\d+\.\d\d \(\d+\.\d\d-\d+\.\d\d\) +\d+\.\d\d \(\d+\.\d\d-\d+\.\d\d\)`).MatchString(line)
 			if f[3] == "0" || ratios != (f[2] == "hashicorp") {
-				t.Errorf("%q", line)
+				t.Errorf("row = %q, want a fourth column other than 0, and ratios in the rows of hashicorp only", line)
 			}
 		}
 	}
