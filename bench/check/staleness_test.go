@@ -150,7 +150,8 @@ func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	words += ", c3r9/leader* 10000-10002, c3r9/leader*! 10000-10003, c3r9/leader*? 10000-10004, c3r9/leader*? 10000-10005"
 	s := measureStaleness(parseOps(t, words))
 	r := s.Reads(protocols.Observer, protocols.ReadLocal)
-	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || math.Abs(r.Late(1)-9000) > 90 || math.Abs(r.Late(0.5)-4000) > 40 || r.Failed() != 0 {
+	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || r.Failed() != 0 ||
+		!isNear(r.Late(1), 9000, 90) || !isNear(r.Late(0.5), 4000, 40) {
 		t.Errorf("%+v: k %v to %v, t %v to %v", r, r.Behind(0.5), r.Behind(1), r.Late(0.5), r.Late(1))
 	}
 	r = s.Reads(protocols.Leader, protocols.ReadIndex)
@@ -357,7 +358,8 @@ func TestReadsOfTrialsAddUp(t *testing.T) {
 	for _, words := range []string{"c1w1 0-1, c2r0 2-3, c2r1 4-5, c2r0! 6-7", "c1w1 0-1, c1w2 0-2, c2r0 12-13, c2r1 14-15"} {
 		sum.Add(measureStaleness(parseOps(t, words)).Reads(protocols.Follower, protocols.ReadLocal))
 	}
-	if sum.Completed != 4 || sum.Stale != 3 || sum.MostBehind != 2 || sum.MostLate != ms(12) || sum.Refused != 1 || sum.Behind(1) != 2 || sum.Behind(0.25) != 0 || math.Abs(sum.Late(1)-12) > 0.12 {
+	if sum.Completed != 4 || sum.Stale != 3 || sum.MostBehind != 2 || sum.MostLate != ms(12) || sum.Refused != 1 ||
+		sum.Behind(1) != 2 || sum.Behind(0.25) != 0 || !isNear(sum.Late(1), 12, 0.12) {
 		t.Errorf("%+v, t up to %v", sum, sum.Late(1))
 	}
 	part := Reads{Refused: 1, Unknown: 2, NonMonotonic: 3, NotOwn: 4, Clipped: 5}

@@ -14,6 +14,9 @@ import (
 	"raftzab/protocols"
 )
 
+// isNear reports whether got differs from want by at most the tolerance. NaN is near nothing.
+func isNear(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance }
+
 // parseTrial builds a Visibility from a list of events, with times in ms:
 //
 //	2+3@5       node 2 applies entry 1.3 at time 5
@@ -90,7 +93,7 @@ func TestVisibilityByHand(t *testing.T) {
 			for _, point := range strings.Fields(c.curve) {
 				var at, want float64
 				fmt.Sscanf(point, "%f:%f", &at, &want)
-				if got := curve.At(at); math.Abs(got-want) > 1e-3 {
+				if got := curve.At(at); !isNear(got, want, 1e-3) {
 					t.Errorf("V(%v) = %v, want %v; %v", at, got, want, curve)
 				}
 			}
@@ -164,10 +167,10 @@ func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
 	}
 	exact, fromEvents, probed := metric.NewSample(lags), v.Lags(protocols.Follower).Curve(), s.Reads(protocols.Follower, protocols.ReadLocal).Visibility()
 	for _, x := range []float64{0, 0.5, 1, 3, 5, 6.5, 8} {
-		if got, want := fromEvents.At(x), exact.Fraction(x*1.005); math.Abs(got-want) > 0.005 {
+		if got, want := fromEvents.At(x), exact.Fraction(x*1.005); !isNear(got, want, 0.005) {
 			t.Errorf("V(%v) = %v, by listing %v", x, got, want)
 		}
-		if got, want := probed.At(x), exact.Fraction(x); x > 0 && math.Abs(got-want) > 0.05 {
+		if got, want := probed.At(x), exact.Fraction(x); x > 0 && !isNear(got, want, 0.05) {
 			t.Errorf("V(%v) = %v by probes, by listing %v", x, got, want)
 		}
 	}

@@ -116,7 +116,11 @@ func TestClusterShareWidensWhenTrialsDiffer(t *testing.T) {
 
 // A trial with more measurements has more weight in the share.
 func TestClusterShareIsARatioOfSums(t *testing.T) {
-	if i := ClusterShare([]int{1, 0}, []int{1, 99}, 0.5, 1); i.Low > 0.01 || i.High < 0.01 {
+	if i := ClusterShare([]int{1, 0}, []int{1, 99}, 0.5, 1); !i.Contains(0.01) {
 		t.Errorf("interval of 1 in 1 and 0 in 99 = %v, want it to contain 0.01", i)
+	}
+	// Half of the resamples have both trials, so a narrow interval is their share. A mean of shares would be 0.5.
+	if i := ClusterShare([]int{1, 0}, []int{1, 99}, 0.1, 1); i != (Interval{0.01, 0.01}) {
+		t.Errorf("10 %% interval of 1 in 1 and 0 in 99 = %v, want exactly 0.01", i)
 	}
 }

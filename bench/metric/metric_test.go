@@ -127,7 +127,7 @@ func TestMediansAreThoseOfMedianInterval(t *testing.T) {
 func TestBootstrapOfCensoredSampleReachesInfinity(t *testing.T) {
 	s := NewSample([]float64{1, 2, 3, 4, 5, inf, inf, inf, inf})
 	i := s.MedianInterval(0.95, 1)
-	if i.High != inf || i.Low > 4 {
+	if i.High != inf || !i.Contains(4) {
 		t.Errorf("median of nine with four censored in %v", i)
 	}
 	if d := MedianDifference(singleUnits(s), singleUnits(s), 0.95, 1); math.IsNaN(d.Low) || math.IsNaN(d.High) {
@@ -167,7 +167,7 @@ func TestKSExceedsCriticalValueAtRateAlpha(t *testing.T) {
 		}
 	}
 	// At n = 200 the critical value is slightly too high, so fewer pairs than alpha predicts may exceed it.
-	if i := ClopperPearson(over, pairs, 0.999); i.Low > alpha || i.High < alpha/2 {
+	if i := ClopperPearson(over, pairs, 0.999); !(i.Low <= alpha && i.High >= alpha/2) {
 		t.Errorf("%d of %d pairs from one distribution were over the critical value: %v", over, pairs, i)
 	}
 }

@@ -25,14 +25,14 @@ func meanDifference(s []Sample) float64 { return s[1].Mean() - s[0].Mean() }
 func TestPairingCancelsCommonNoise(t *testing.T) {
 	a, b := newPairedSamples(200, 1, 1)
 	paired := BootstrapPaired([]Paired{a, b}, 0.95, 1, meanDifference)
-	if paired.Low > 1 || paired.High < 1 || paired.High-paired.Low > 0.1 {
+	if !paired.Contains(1) || paired.High-paired.Low > 0.1 {
 		t.Errorf("paired: %v, want a narrow interval around 1", paired)
 	}
 	for i := range b.Units {
 		b.Units[i] += 200 // renumber the trials, so that the two samples share none
 	}
 	apart := BootstrapPaired([]Paired{a, b}, 0.95, 1, meanDifference)
-	if apart.High-apart.Low < 50*(paired.High-paired.Low) {
+	if !(apart.High-apart.Low >= 50*(paired.High-paired.Low)) { // NaN fails too
 		t.Errorf("of other trials: %v, which should be far wider than %v", apart, paired)
 	}
 }
@@ -41,8 +41,10 @@ func TestOneSampleHasTheIntervalOfThePlainBootstrap(t *testing.T) {
 	a, _ := newPairedSamples(400, 0, 2)
 	got := BootstrapPaired([]Paired{a}, 0.95, 3, func(s []Sample) float64 { return s[0].Median() })
 	want := a.MedianInterval(0.95, 3)
-	if math.Abs(got.Low-want.Low) > 3 || math.Abs(got.High-want.High) > 3 {
-		t.Errorf("got %v, want about %v", got, want)
+	near(t, "low end of the paired interval", got.Low, want.Low, 3)
+	near(t, "high end of the paired interval", got.High, want.High, 3)
+	if m := a.Median(); !got.Contains(m) {
+		t.Errorf("paired interval = %v, want it to contain the median %v", got, m)
 	}
 }
 
@@ -106,11 +108,12 @@ func TestCorrelatedTrialsWidenTheInterval(t *testing.T) {
 	}
 	x := NewPaired(values, boots.Of(trials))
 	drawn, each := x.MedianInterval(0.95, 1), x.Sample.MedianInterval(0.95, 1)
-	if drawn.High-drawn.Low < 1.5*(each.High-each.Low) {
+	if !(drawn.High-drawn.Low >= 1.5*(each.High-each.Low)) { // NaN fails too
 		t.Errorf("boots are drawn: %v; trials are drawn: %v", drawn, each)
 	}
 	others := MedianDifference(x, singleUnits(x.Sample), 0.95, 1)
-	if narrow := MedianDifference(singleUnits(x.Sample), singleUnits(x.Sample), 0.95, 1); others.High-others.Low <= narrow.High-narrow.Low {
+	narrow := MedianDifference(singleUnits(x.Sample), singleUnits(x.Sample), 0.95, 1)
+	if !(others.High-others.Low > narrow.High-narrow.Low) {
 		t.Errorf("the difference of boots is in %v, of trials in %v", others, narrow)
 	}
 	if got := boots.Sum(trials, trials); !slices.Equal(got, []int{190, 590, 990, 1390, 1790, 2190}) {

@@ -9,7 +9,7 @@ import (
 // values, to detect a machine that computes different bits.
 func TestExpIsAccurateAndPortable(t *testing.T) {
 	for x := -30.0; x < 30; x += 0.0137 {
-		if got, want := exp(x), math.Exp(x); math.Abs(got-want) > 4e-16*want {
+		if got, want := exp(x), math.Exp(x); !(math.Abs(got-want) <= 4e-16*want) { // NaN fails too
 			t.Fatalf("exp(%v) = %v, want %v", x, got, want)
 		}
 	}

@@ -410,7 +410,7 @@ func TestTrialsThatAreInSeveralCellsCountOnceInTheIntervalOfAShare(t *testing.T)
 		return float64(i[1] - i[0])
 	}
 	one, four := width(`low(share(where(zab.rounds > 1, case == "crash", cluster.voters == 3))) > 0`), width(`low(share(zab.rounds > 1)) > 0`)
-	if math.Abs(four-one) > 0.05 {
+	if !(math.Abs(four-one) <= 0.05) { // NaN fails too
 		t.Errorf("the interval is %.3f wide in one cell and %.3f in all four", one, four)
 	}
 	if v := judgeRule(t, `high(share(zab.rounds > 2)) > 0`, d); v.Verdict != results.Holds {
@@ -482,7 +482,7 @@ func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 		return in[1] - in[0]
 	}
 	for _, rule := range []string{"low(mean(zookeeper.elect_ms)) > 0", "low(share(zookeeper.rounds == 1)) > 0"} {
-		if drawn, each := width(rule, true), width(rule, false); drawn < 2*each {
+		if drawn, each := width(rule, true), width(rule, false); !(each > 0 && drawn >= 2*each) {
 			t.Errorf("%s: the interval is %v wide if boots are drawn, and %v if trials are", rule, drawn, each)
 		}
 	}
