@@ -29,6 +29,9 @@ func TestPayloadsAreZero(t *testing.T) {
 		buffer[i] = 7
 	}
 	b := AppendCommand(buffer[:0], &Command{Size: 50})
+	if len(b) != CommandSize+50 {
+		t.Fatalf("a command with a payload of 50 bytes takes %d bytes, want %d", len(b), CommandSize+50)
+	}
 	for i, x := range b[CommandSize:] {
 		if x != 0 {
 			t.Fatalf("byte %d of the payload is %d", i, x)

@@ -124,7 +124,11 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 	e.receive(3, 1, chunkMessage(1, at(1, 5), 0, 40))
 	e.receive(3, 1, chunkMessage(1, at(1, 5), 0, 40))
 	e.receive(3, 1, chunkMessage(1, at(1, 5), 80, 20)) // this chunk arrives too early
-	for _, m := range e.sentMessages(3, InstallSnapshotResponse) {
+	responses := e.sentMessages(3, InstallSnapshotResponse)
+	if len(responses) != 3 {
+		t.Fatalf("responses to a first, a duplicate and an early chunk = %v, want 3", responses)
+	}
+	for _, m := range responses {
 		if m.Success || m.Snapshot.Offset != 40 {
 			t.Fatalf("response to a first, duplicate or early chunk = %v, want no success and offset 40", m)
 		}

@@ -343,6 +343,9 @@ func TestLeaderPipelinesUpToAWindowAndThenBatches(t *testing.T) {
 	e.persist(2)
 	answers := e.packets
 	e.packets = nil
+	if len(answers) != 3 {
+		t.Fatalf("responses to a full window = %v, want 3", answers)
+	}
 	for i, l := range answers { // each response makes room for one more message
 		e.receive(l.to, l.from, l.m)
 		check([][]int{{4}, {4, 4}, {4, 4, 1}}[i]...)

@@ -295,6 +295,9 @@ func TestLateRefusalsCauseNoRepair(t *testing.T) {
 	}
 	e.deliver(nil)
 	late := e.sentMessages(2, AppendEntriesResponse)
+	if len(late) != 3 {
+		t.Fatalf("responses to 3 messages after a gap = %v, want 3", late)
+	}
 	e.settle()
 	e.propose(1, 30)
 	for _, m := range late {

@@ -152,11 +152,16 @@ func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
 			e.at(1), e.at(2))
 	}
 	e.drop(all)
-	e.fireElectionTimer(3) // later elections must not have the Transfer flag
+	e.fireElectionTimer(3) // server 3 replaces server 2
 	e.settle()
-	e.fireElectionTimer(3)
-	e.persist(3)
-	for _, m := range append(e.sentMessages(3, RequestVote), e.sentMessages(3, PreVote)...) {
+	e.fireElectionTimer(2) // a later election of the former target must not have the Transfer flag
+	e.receive(2, 1, Message{Type: PreVoteResponse, Term: 3, Round: e.at(2).round, VoteGranted: true})
+	e.persist(2)
+	later := append(e.sentMessages(2, PreVote), e.sentMessages(2, RequestVote)...)
+	if len(later) != 4 {
+		t.Fatalf("requests in a later election = %v, want 2 PreVotes and 2 RequestVotes", later)
+	}
+	for _, m := range later {
 		if m.Transfer {
 			t.Errorf("request in a later election = %v, want no Transfer flag", m)
 		}

@@ -151,6 +151,7 @@ func TestOmniPaxosPartitions(t *testing.T) {
 		Chained:             {1, 1, 2, 2, 2, 2, 2},
 	}
 	leads := map[Variant]int{QuorumLoss: 1, ConstrainedElection: 5, Chained: 1}
+	seen := map[Variant]bool{}
 	for range 200 {
 		chaos.Variant = [Variants]int{}
 		f, _ := chaos.drawPartialPartition(v)
@@ -158,6 +159,7 @@ func TestOmniPaxosPartitions(t *testing.T) {
 			if chaos.Variant[kind] == 0 {
 				continue
 			}
+			seen[kind] = true
 			if got, leader := degrees(f); !slices.Equal(got, d) || leader != leads[kind] {
 				t.Errorf("%v: %v: links %v, the leader's %d", kind, f, got, leader)
 			}
@@ -171,6 +173,9 @@ func TestOmniPaxosPartitions(t *testing.T) {
 				t.Errorf("the hub %d heard the leader in %v", hub, f)
 			}
 		}
+	}
+	if len(seen) != len(want) {
+		t.Errorf("200 draws gave the partitions %v, want all %d kinds", seen, len(want))
 	}
 }
 

@@ -102,11 +102,20 @@ func TestLossIsARetransmissionDelayThatDoubles(t *testing.T) {
 // The timeout does not double unless RTOMax is above RTOMin.
 func TestRTOMaxIsAtLeastRTOMin(t *testing.T) {
 	n := New(lossyConfig(func(c *Config) { constantDelay(0.6)(c); c.RTOMax = 0 }), 1, 0)
+	lostTwice := 0
 	for i := range 1000 {
 		now := Time(i) * 1_000_000 * ms
-		if at, _ := n.Send(now, 1, 2); (at-now-5*ms)%(200*ms) != 0 {
-			t.Fatalf("%v late", at-now)
+		at, _ := n.Send(now, 1, 2)
+		late := at - now - 5*ms
+		if late%(200*ms) != 0 {
+			t.Fatalf("a message is %v late, want a multiple of 200 ms", late)
 		}
+		if late == 400*ms { // with doubling, two losses would cost 600 ms
+			lostTwice++
+		}
+	}
+	if lostTwice < 100 { // the expected number is 144, with a standard deviation of 11
+		t.Errorf("%d of 1000 messages are 400 ms late, want at least 100", lostTwice)
 	}
 }
 

@@ -109,9 +109,22 @@ func TestCrashDropsDeferredEvents(t *testing.T) {
 	}
 }
 
-// A paused node learns of a broken stream after the pause. This holds even if the node was down when its peer
-// stopped.
+// A paused node learns of a broken stream after the pause.
 func TestPauseDefersBrokenStreams(t *testing.T) {
+	w := newScripted(t, 2, nil)
+	w.sendAt(1, 0, 2)
+	w.run(20 * ms)
+	w.injectNodes(fault.Pause, 1)
+	w.injectNodes(fault.Crash, 2)
+	w.run(200 * ms)
+	w.expectCalls(1, 1)
+	w.injectNodes(fault.Resume, 1)
+	w.run(300 * ms)
+	w.expectCalls(1, 1, "200 disconnected 2")
+}
+
+// A node that was down when its peer stopped has no stream to the peer. So a pause has nothing to defer.
+func TestPauseDefersNoStreamOfAnEarlierIncarnation(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	w.sendAt(1, 0, 2)
 	w.sendAt(2, 0, 1)

@@ -163,6 +163,9 @@ func TestNoAllocationPerEvent(t *testing.T) {
 	before, _ := w.Events()
 	allocs := testing.AllocsPerRun(1, func() { w.run(w.now + 2000*ms) })
 	after, _ := w.Events()
+	if after == before {
+		t.Fatal("the loaded cluster had no event, want many")
+	}
 	per := allocs / (float64(after-before) / 2) // AllocsPerRun runs once to warm up
 	t.Logf("%.0f allocations in %d events", allocs, (after-before)/2)
 	if per > 0.001 {

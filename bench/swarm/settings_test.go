@@ -9,6 +9,7 @@ import (
 func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 	const runs = 4000
 	never := map[string]bool{"raft learners 4": true, "zab clocks drift within the bound": true} // Zab has no bound on clock drift
+	isDrawn := make([]bool, len(settings))
 	for _, system := range Systems {
 		var n settingCounts
 		for seed := uint64(1); seed <= runs; seed++ {
@@ -24,6 +25,7 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 			if drawn == 0 {
 				continue // the setting belongs to the other protocol
 			}
+			isDrawn[i] = true
 			for v, value := range x.values {
 				if n[i][v] < runs/20 && !never[system+" "+x.name+" "+value] {
 					t.Errorf("%s: %s is %s in %d of %d runs", system, x.name, value, n[i][v], runs)
@@ -37,6 +39,11 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 			t.Errorf("%s prints%s", system, text)
 		}
 	}
+	for i, x := range settings {
+		if !isDrawn[i] {
+			t.Errorf("the setting %s has no value in any run, want one for at least one system", x.name)
+		}
+	}
 }
 
 // In runs with leases, no clock drifts more than the leases allow.
@@ -44,9 +51,13 @@ func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	bounded := 0
 	for seed := uint64(1); seed <= 300; seed++ {
 		s, _ := Record("raft", seed)
 		drifting, bound := 0, s.Raft.ClockDrift
+		if bound > 0 {
+			bounded++
+		}
 		for _, x := range s.Faults {
 			if f := &x.Fault; f.Drift != 0 || f.Skew != 0 {
 				drifting++
@@ -58,6 +69,9 @@ func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
 		if bound > 0 && drifting == 0 {
 			t.Errorf("seed %d: no clock drifts", seed)
 		}
+	}
+	if bounded == 0 {
+		t.Error("no run has a bound on clock drift, want some runs with leases")
 	}
 }
 

@@ -211,13 +211,23 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 func TestAMessageIsReceivedAtMostOnce(t *testing.T) {
 	for seed := range uint64(2) {
 		received := 0
+		sent := map[uint32]trace.Event{}
 		x := &trace.Trace{}
 		r := swarm.Run("raft", seed+1, func(e *trace.Event) {
-			if e.Kind == trace.Received {
+			switch e.Kind {
+			case trace.Message:
+				sent[e.Message] = *e
+			case trace.Received:
 				received++
+				if m, ok := sent[e.Message]; !ok || e.Node != m.Node || e.Peer != m.Peer || e.At < m.At {
+					t.Fatalf("seed %d: received %+v, want the receipt of the earlier message %+v", seed+1, *e, m)
+				}
 			}
 			x.Add(e)
 		})
+		if received == 0 {
+			t.Errorf("seed %d: no message was received, want some", seed+1)
+		}
 		x.Voters = r.Voters
 		for i := range x.Events {
 			if e := &x.Events[i]; e.Kind == trace.Message && e.Arrived != 0 && e.Lost == "" {

@@ -96,6 +96,9 @@ func TestElectionsAreCutToOneWindow(t *testing.T) {
 		return &Trace{Header: Header{To: 1000, Marks: []Mark{{begin, "begin"}, {begin + 1, "detect"}, {active, "activate"}}}}
 	}
 	cut := CutElections(10, 20, with(100, 150), with(90, 120), &Trace{Header: Header{To: 1000}})
+	if len(cut) != 3 {
+		t.Fatalf("CutElections returns %d traces, want 3", len(cut))
+	}
 	for i, x := range cut {
 		if x.From != 80 || x.To != 170 {
 			t.Errorf("the trace %d is from %d to %d", i, x.From, x.To)

@@ -272,6 +272,10 @@ func TestLogsAgreeAfterCrashes(t *testing.T) {
 				t.Fatalf("seed %d: server %d has %v, the leader %v", seed, h.id, h.committed, l.committed)
 			}
 		}
+		delete(acked, 0) // the no-op of a new leader
+		if len(acked) == 0 {
+			t.Fatalf("seed %d: no command was acknowledged, want some", seed)
+		}
 		for _, e := range l.committed {
 			delete(acked, e.Command.ID.Seq)
 		}

@@ -472,10 +472,17 @@ func TestBandwidthDelaysLargeCommands(t *testing.T) {
 		if len(s.replies) != 1 || s.replies[0].at < 8220*ms || s.replies[0].at > 8290*ms {
 			t.Errorf("replies %+v", s.replies)
 		}
+		applied := map[NodeID]bool{}
 		for _, e := range s.events {
+			if e.Kind == protocols.Applied {
+				applied[e.node] = true
+			}
 			if late := e.at > 9100*ms; e.Kind == protocols.Applied && late != (e.node == slow) {
 				t.Errorf("server %d applies the command at %d ms; %d has the slow link", e.node, e.at/ms, slow)
 			}
+		}
+		if len(applied) != 5 {
+			t.Errorf("servers that applied the command = %v, want all 5", applied)
 		}
 	})
 }

@@ -24,6 +24,9 @@ func readRecordedPackets(t testing.TB) (lines [][4]string) {
 			lines = append(lines, [4]string(fields))
 		}
 	}
+	if len(lines) == 0 {
+		t.Fatal("testdata/packets.txt has no packet, want some")
+	}
 	return lines
 }
 

@@ -161,6 +161,9 @@ func TestEveryMachineIsSetUpAlike(t *testing.T) {
 			if err := unix.IoctlIfreq(s, unix.SIOCGIFTXQLEN, r); err != nil || r.Uint32() != queueLength {
 				t.Errorf("queue length %d, %v", r.Uint32(), err)
 			}
+			if len(m.applied) == 0 {
+				t.Errorf("machine %d has no kernel settings, want some", id)
+			}
 			for _, set := range m.applied {
 				text, err := os.ReadFile("/proc/sys/" + strings.ReplaceAll(set.name, ".", "/"))
 				if got := strings.TrimSpace(string(text)); set.err == nil && (err != nil || got != set.value) {

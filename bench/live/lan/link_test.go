@@ -26,6 +26,7 @@ func isPlausible(got, n int64, p float64) bool {
 func TestPacketsStayInOrderWhateverTheirDelays(t *testing.T) {
 	l := linkOf(network.Quality{Delay: jitter, Loss: 0.1, Duplicate: 0.2})
 	now, last := began, int64(0)
+	arrived := 0
 	for range 20_000 {
 		now += int64(ms) / 10
 		at, copies := l.schedulePacket(now, 100)
@@ -34,7 +35,11 @@ func TestPacketsStayInOrderWhateverTheirDelays(t *testing.T) {
 				t.Fatalf("sent at %d it arrives at %d, the one before at %d", now, at[i], last)
 			}
 			last = at[i]
+			arrived++
 		}
+	}
+	if arrived < 20_000 { // about 21,600: more packets are duplicated than lost
+		t.Errorf("%d packets arrived, want at least 20000", arrived)
 	}
 }
 
