@@ -16,6 +16,6 @@ func TestAConfirmationOfAnotherSchemaIsRefused(t *testing.T) {
 	}
 	_, err := ReadConfirmation(dir)
 	if path := filepath.Join(dir, confirmationName); err == nil || !strings.Contains(err.Error(), path+" has schema 2") || !strings.Contains(err.Error(), "raftzab confirm "+dir) {
-		t.Errorf("%v", err)
+		t.Errorf("error = %v, want one that names %s, its schema 2 and raftzab confirm", err, path)
 	}
 }

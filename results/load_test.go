@@ -169,6 +169,6 @@ func TestRowsOfUnknownCellsAreReported(t *testing.T) {
 	d := Data{Manifest: Manifest{Cells: []Cell{{Mode: "sim", System: "zab"}}}, Trials: []Trial{{Mode: "sim", System: "zab"}, {Mode: "SIM", System: "zab"}, {Mode: "SIM", System: "zab"}}}
 	d.warnUnknownCells()
 	if len(d.Warnings) != 1 || !strings.Contains(d.Warnings[0], "2 rows") || !strings.Contains(d.Warnings[0], "zab SIM") {
-		t.Errorf("%q", d.Warnings)
+		t.Errorf("warnings = %q, want one about 2 rows of zab SIM", d.Warnings)
 	}
 }

@@ -114,11 +114,11 @@ func TestOptionalColumnsAppearOnlyIfRequested(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(d.Trials) != 2 || d.Trials[0].PaperMS != 87.5 || !math.IsNaN(float64(d.Trials[1].PaperMS)) {
-		t.Errorf("%v", d.Trials)
+		t.Errorf("loaded trials = %v, want two, with paper_ms 87.5 and empty", d.Trials)
 	}
 	without, err := ReadTrials("f", writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, heard) }))
 	if err != nil || !math.IsNaN(float64(without[0].PaperMS)) {
-		t.Errorf("%v, %v", without, err)
+		t.Errorf("trials of a file without paper_ms = %v (error %v), want that column empty", without, err)
 	}
 }
 
@@ -311,7 +311,7 @@ func TestFolderHoldsOneRun(t *testing.T) {
 		names = append(names, e.Name())
 	}
 	if want := []string{"manifest.json", "notes.txt", "run.json", "trials-sim-zab.csv"}; !slices.Equal(names, want) {
-		t.Errorf("%v", names)
+		t.Errorf("files after the second run = %v, want %v", names, want)
 	}
 }
 
@@ -328,7 +328,7 @@ func TestAbandonedRunLeavesTheEarlierOne(t *testing.T) {
 	f.Abandon()
 	d, err := Load(dir)
 	if err != nil || len(d.Trials) != 1 || len(d.Warnings) != 0 {
-		t.Errorf("%v, %+v", err, d)
+		t.Errorf("after an abandoned run, Load = %+v (error %v), want the earlier trial and no warning", d, err)
 	}
 	if files, _ := filepath.Glob(filepath.Join(dir, "*"+partialSuffix)); len(files) > 0 {
 		t.Errorf("left behind: %v", files)
@@ -349,7 +349,7 @@ func TestChangedFileIsReported(t *testing.T) {
 		}
 		d, err := Load(dir)
 		if err != nil || len(d.Warnings) == 0 || !strings.Contains(d.Warnings[0], "was changed after the run") {
-			t.Errorf("%s: %v, %+v", system, err, d)
+			t.Errorf("%s: Load = %+v (error %v), want a warning that the file was changed", system, d, err)
 		}
 	}
 }
@@ -363,7 +363,7 @@ func TestUnwritableFolderIsFoundBeforeAnythingRuns(t *testing.T) {
 		_, err := Open(dir)
 		var unwritable *UnwritableError
 		if !errors.As(err, &unwritable) || !strings.Contains(err.Error(), dir) {
-			t.Errorf("%s: %v", dir, err)
+			t.Errorf("error of Open(%q) = %v, want an UnwritableError that names the folder", dir, err)
 		}
 	}
 }

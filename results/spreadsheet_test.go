@@ -17,7 +17,7 @@ func TestReadsWhatSpreadsheetsSave(t *testing.T) {
 	text := string(writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, row, row) }))
 	want, err := ReadTrials("f", []byte(text))
 	if err != nil || len(want) == 0 {
-		t.Fatal(len(want), err)
+		t.Fatalf("the unchanged file has %d rows (error %v), want at least one", len(want), err)
 	}
 	semicolons := strings.NewReplacer(",", ";", "171.5", "171,5").Replace(text)
 	wide := []byte{0xff, 0xfe}
@@ -41,7 +41,7 @@ func TestReadsWhatSpreadsheetsSave(t *testing.T) {
 		"both, with quoted names":       "\ufeff\"scenario\"" + strings.TrimPrefix(strings.ReplaceAll(text, "\n", "\r\n"), "scenario"),
 	} {
 		if got, err := ReadTrials("f", []byte(saved)); err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
-			t.Errorf("%s: %v, %v", name, got, err)
+			t.Errorf("%s: rows = %v (error %v), want %v", name, got, err, want)
 		}
 	}
 }

@@ -16,7 +16,7 @@ func TestEachConversationProducesOneRow(t *testing.T) {
 		for _, conversation := range system.Conversations() {
 			rows, _ := measure(t, &Cell{Scenario: "test", Mode: Conversation, System: name, Case: conversation, Trials: 1, Seed: 1}, 1)
 			if len(rows) != 1 || rows[0].Outcome != results.OK || rows[0].ElectMS == rows[0].ElectMS || rows[0].Rounds < 1 {
-				t.Errorf("%s %s: %+v", name, conversation, rows)
+				t.Errorf("%s %s: rows = %+v, want one ok row with a round and without elect_ms", name, conversation, rows)
 			}
 		}
 	}

@@ -127,7 +127,7 @@ func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 	for i := range all {
 		checkBoots(t, all[i], map[int]int{0: 0, 1: 1})
 		if sums[i].Live == nil || sums[i].Rows != 2 || sums[i].Wall == 0 {
-			t.Errorf("%+v", sums[i])
+			t.Errorf("summary of cell %d = %+v, want 2 rows, a live report and a wall time", i, sums[i])
 		}
 	}
 	if pids := childPIDs(t); pids != nil {

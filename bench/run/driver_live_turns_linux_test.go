@@ -76,7 +76,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 			order = append(order, fmt.Sprint(trial, i))
 			for _, r := range result.Rows {
 				if r.System != c.System || r.Trial != trial || r.Outcome != results.OK {
-					t.Errorf("%s: %+v", c, r)
+					t.Errorf("%s: row = %+v, want an ok row of this system for trial %d", c, r, trial)
 				}
 				totals[i].reads += r.Reads
 				totals[i].writes += r.Writes
@@ -85,7 +85,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 			totals[i].modes += len(result.Reads)
 			for _, r := range result.Reads {
 				if r.ReadMode != c.Settings.Workload.ReadMode {
-					t.Errorf("%s: %+v", c, r)
+					t.Errorf("%s: read mode of a row = %q, want %q", c, r.ReadMode, c.Settings.Workload.ReadMode)
 				}
 			}
 		}}
@@ -105,10 +105,10 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	}
 	for i, s := range sums {
 		if s.Cell != cells[i] || s.Rows != 2 || s.Live == nil || s.Wall == 0 {
-			t.Errorf("%s: %+v", cells[i], s)
+			t.Errorf("%s: summary = %+v, want this cell with 2 rows, a live report and a wall time", cells[i], s)
 		}
 		if n := totals[i]; n.reads < 1 || n.writes < 1 || n.modes < 1 || n.failed > n.reads+n.writes {
-			t.Errorf("%s: %+v", cells[i], n)
+			t.Errorf("%s: totals = %+v, want reads, writes, read rows, and no more failures than successes", cells[i], n)
 		}
 		if boots := strings.Count(strings.Join(s.Observed, "\n"), "fsync of"); boots != 1-i%2 {
 			t.Errorf("%s: %d boots", cells[i], boots)
@@ -178,7 +178,7 @@ func TestFailedServersEndOnlyTheirOwnCells(t *testing.T) {
 	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // nodes reject this value
 	sums, err := Turns(t.Context(), cells, make([]Options, len(cells)))
 	if err == nil || strings.Count(err.Error(), cells[0].System+":") == 0 {
-		t.Errorf("%v", err)
+		t.Errorf("error of the turns = %v, want one that names %s", err, cells[0].System)
 	}
 	for i, s := range sums {
 		if want := 2 * min(i/2, 1); s.Rows != want {

@@ -28,7 +28,7 @@ func benchmarkTrials(b *testing.B, system string, probed bool) {
 	b.ReportAllocs()
 	for b.Loop() {
 		if _, _, violation, err := w.runPass(trial, probed); err != nil || violation != nil {
-			b.Fatal(err, violation)
+			b.Fatalf("trial %d: error %v, violation %v, want neither", trial, err, violation)
 		}
 		events += w.(eventCounter).events()
 		trial++
@@ -53,7 +53,7 @@ func BenchmarkAgainstEtcd(b *testing.B) {
 		start := time.Now()
 		for i := range trials {
 			if _, _, violation, err := w.runPass(round*trials+i, false); err != nil || violation != nil {
-				b.Fatal(err, violation)
+				b.Fatalf("trial %d: error %v, violation %v, want neither", round*trials+i, err, violation)
 			}
 		}
 		return time.Since(start) / time.Duration(trials)

@@ -38,7 +38,7 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 				*marginsOf(w) = m
 				row, checksum, violation, err := w.runPass(0, true)
 				if err != nil || violation != nil {
-					t.Fatal(system, kind, err, violation)
+					t.Fatalf("%s, %v, margins %+v: error %v, violation %v, want neither", system, kind, m, err, violation)
 				}
 				return fmt.Sprint(row, checksum, w.clientRows(&row)), *marginsOf(w) != m
 			}
@@ -71,7 +71,7 @@ func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
 				m := marginsOf(w)
 				m.Behind, m.Ahead = 1024, 8192 // both trials must be longer than the margins
 				if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
-					t.Fatal(err, violation)
+					t.Fatalf("%s, %v: the trial has error %v, violation %v, want neither", system, c.kind, err, violation)
 				}
 				defer runtime.KeepAlive(w)
 				return reachable() - before
@@ -97,7 +97,7 @@ func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
 		cell.Settings.Workload.Keys = 20
 		before, w := reachable(), openSimWorker(t, cell)
 		if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
-			t.Fatal(err, violation)
+			t.Fatalf("trial of %d s: error %v, violation %v, want neither", seconds, err, violation)
 		}
 		defer runtime.KeepAlive(w)
 		return reachable() - before
@@ -121,7 +121,7 @@ func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
 			for trial := range 3 {
 				row, checksum, violation, err := w.runPass(trial, false)
 				if err != nil || violation != nil {
-					t.Fatal(err, violation)
+					t.Fatalf("channel %q, trial %d: error %v, violation %v, want neither", channel, trial, err, violation)
 				}
 				rows += fmt.Sprintln(row, checksum)
 			}

@@ -16,12 +16,12 @@ func TestARecordedTraceMatchesTheTrial(t *testing.T) {
 			emitted := 0
 			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { emitted++ })
 			if err != nil || violation != nil {
-				t.Fatal(err, violation)
+				t.Fatalf("replay of trial %d: error %v, violation %v, want neither", trial, err, violation)
 			}
 			_, untraced, _, _ := Replay(cell, trial, false, nil)
 			x, violation, err := Record(cell, trial, false)
 			if err != nil || violation != nil {
-				t.Fatal(err, violation)
+				t.Fatalf("recording of trial %d: error %v, violation %v, want neither", trial, err, violation)
 			}
 			if checksum != untraced || emitted < 100 {
 				t.Errorf("%s, trial %d: checksum %x when it is told, in %d events, and else %x", system, trial, checksum, emitted, untraced)

@@ -22,7 +22,7 @@ func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
 func TestEstimatesOfSimulatedCellsReportTheErrorsOfTrials(t *testing.T) {
 	cell := loadedCell("raft", 100*ms)
 	if d, err := EstimateContext(t.Context(), cell); d <= 0 || err != nil {
-		t.Errorf("%v, %v", d, err)
+		t.Errorf("estimate = %v (error %v), want a positive time", d, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

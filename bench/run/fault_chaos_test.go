@@ -190,7 +190,8 @@ func TestChaosDrawsExactlyTheSupportedFaults(t *testing.T) {
 			}
 		}
 		if partial := slices.Contains(c.want, fault.Partition); partial != (chaos.Variant[fault.Chained] > 0) || c.fails != (chaos.Variant[fault.Failing] > 0) {
-			t.Errorf("%s %v: %v", c.system, c.world, chaos.Variant)
+			t.Errorf("%s %v: drawn variants = %v, want chained partitions: %t, failing disks: %t",
+				c.system, c.world, chaos.Variant, partial, c.fails)
 		}
 		if packets := c.world == live; packets != (chaos.Variant[fault.Unruly] > 0) {
 			t.Errorf("%s %v: links are unruly %d times", c.system, c.world, chaos.Variant[fault.Unruly])

@@ -100,7 +100,7 @@ func TestLaggingServersCampaignAndNeverWin(t *testing.T) {
 			t.Errorf("%s: %d of 200 trials had a term without a winner", system, again)
 		}
 		if sum.Counts[results.OK] != 200 {
-			t.Errorf("%s: %v", system, sum.Counts)
+			t.Errorf("%s: outcomes = %v, want 200 ok", system, sum.Counts)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestLiveServersReplaceTheirLeader(t *testing.T) {
 				t.Fatal(err)
 			}
 			if r := trial.Rows[0]; r.Members != 3 || r.ChangesRefused != 0 || !(r.ChangeMS > 0) || !(r.ElectMS > 0) || r.Safety != "passed" {
-				t.Errorf("%+v", r)
+				t.Errorf("row = %+v, want 3 members, no refused change, change_ms, elect_ms and passed safety", r)
 			}
 		})
 	}

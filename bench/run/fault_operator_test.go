@@ -20,7 +20,8 @@ func TestClientsAndTargetsFollowTheMembers(t *testing.T) {
 			change("remove", "node:1", ""), change("remove", "node:2", ""), change("remove", "node:3", ""), `{at = "4s", kind = "power-off", target = [1, 2, 3]}`)
 		for _, r := range rows {
 			if r.Members != 2 || r.ChangesRefused != 0 || !(r.ChangeMS < 2000) || r.Settled != results.Stable || r.Outside != 0 || !(r.TimeMost < 1000) || r.Writes < 150 {
-				t.Errorf("%s: %+v", system, r)
+				t.Errorf("%s: row = %+v\nwant a stable cluster of 2 members, none outside, no refused change, "+
+					"changes within 2 s, operations within 1 s, and at least 150 writes", system, r)
 			}
 		}
 	}
@@ -45,7 +46,7 @@ func TestZabDesignatesTheSuccessorOfARemovedLeader(t *testing.T) {
 
 func TestMembersChangeWhileTimersAreMeasured(t *testing.T) {
 	if r := runFaults(t, "raft", 1, "columns = ['timer_min_ms']", change("remove", "leader", ""))[0]; r.Members != 2 || !(r.TimerLeast >= 150) {
-		t.Errorf("%+v", r)
+		t.Errorf("%v members and timer_min_ms %v, want 2 members and at least 150 ms", r.Members, r.TimerLeast)
 	}
 }
 
@@ -53,7 +54,7 @@ func TestOutageAfterARemovalHasAWarning(t *testing.T) {
 	for keys, want := range map[string]bool{withProbes: true, withSpares: false, "": false} {
 		warnings := fmt.Sprint(loadFaults(t, "raft", 1, keys, change("remove", "leader", "")).Warnings())
 		if strings.Contains(warnings, "outage_ms can miss") != want {
-			t.Errorf("%q: %s", keys, warnings)
+			t.Errorf("keys %q: warnings = %s, want a warning about outage_ms: %t", keys, warnings, want)
 		}
 	}
 }

@@ -104,7 +104,7 @@ func TestZabStandsStillIfTheOldLeaderOutranksItsNeighbour(t *testing.T) {
 		}
 	}})
 	if err != nil || len(outcomes) != 2 {
-		t.Error(err, outcomes)
+		t.Errorf("trials by standstill = %v (error %v), want trials with and without one", outcomes, err)
 	}
 }
 

@@ -44,7 +44,7 @@ func runFaults(t *testing.T, system string, trials int, keys string, faults ...s
 	cell := &loadFaults(t, system, trials, keys, faults...).Cells[0]
 	sum, err := run.Run(t.Context(), cell, run.Options{Ended: func(_ int, r *run.TrialResult) { rows = append(rows, r.Rows[len(r.Rows)-1]) }})
 	if err != nil || len(sum.Breaches) > 0 {
-		t.Fatal(err, sum.Breaches)
+		t.Fatalf("%s with the faults %s: error %v, violations %v, want neither", system, faults, err, sum.Breaches)
 	}
 	return rows
 }
@@ -195,6 +195,6 @@ run = [{mode = "sim", systems = ["zab"], trials = 1}]`
 		t.Fatal(err)
 	}
 	if sum, err := run.Run(t.Context(), &s.Cells[0], run.Options{}); err != nil || sum.Counts[results.OK] != 1 {
-		t.Error(err, sum.Counts)
+		t.Errorf("outcomes = %v (error %v), want 1 ok", sum.Counts, err)
 	}
 }

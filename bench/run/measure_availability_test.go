@@ -150,7 +150,7 @@ func TestAnUnfinishedWindowReportsNothing(t *testing.T) {
 	w := newWindowMeter(&epochSystem{})
 	w.poll(129*second, 3, &epochSystem{})
 	if r := w.row(); r.Terms == r.Terms || r.Settled != "" {
-		t.Errorf("%+v", r)
+		t.Errorf("an unfinished window has terms %v and settled %q, want both empty", r.Terms, r.Settled)
 	}
 }
 

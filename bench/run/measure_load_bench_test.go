@@ -41,7 +41,7 @@ func BenchmarkLoad(b *testing.B) {
 				}
 				row, _, violation, err := w.runPass(0, false)
 				if err != nil || violation != nil || row.Outcome != results.OK || row.ReadsFailed+row.WritesFailed > 0 {
-					b.Fatal(err, violation, row)
+					b.Fatalf("row = %+v (error %v, violation %v), want ok without failed operations", row, err, violation)
 				}
 				runtime.ReadMemStats(&most)
 				events += w.(eventCounter).events()
@@ -61,7 +61,7 @@ func BenchmarkOperation(b *testing.B) {
 		b.Run(system, func(b *testing.B) {
 			w := openSimWorker(b, loadedCell(system, Duration(b.N)*ms/10))
 			if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
-				b.Fatal(err, violation)
+				b.Fatalf("the trial has error %v, violation %v, want neither", err, violation)
 			}
 		})
 	}

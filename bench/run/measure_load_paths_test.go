@@ -38,7 +38,7 @@ func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 		var violation *Violation
 		row, _, violation, err = w.runPass(trial, false)
 		if err != nil || violation != nil {
-			t.Fatal(err, violation)
+			t.Fatalf("%s, trial %d: error %v, violation %v, want neither", cell.System, trial, err, violation)
 		}
 	}
 	return row

@@ -157,7 +157,8 @@ func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
 		if row := c.resultRow(); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
-			t.Errorf("%s: %v, %v", system, row.Outcome, c.newReadViolation(0, false))
+			t.Errorf("%s: a stale read gives outcome %v and violation %v, want violated: %t",
+				system, row.Outcome, c.newReadViolation(0, false), violated)
 		}
 	}
 }

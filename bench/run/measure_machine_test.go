@@ -20,7 +20,8 @@ func TestTheMachineIsMeasured(t *testing.T) {
 		"fsync": func() (Latency, error) { return FsyncLatency(t.TempDir()) }, "loopback": LoopbackDelay,
 	} {
 		if l, err := measure(); err != nil || l.Median < 0 || l.P95 < l.Median || l.Most < l.P95 || l.Most == 0 || l.N < 200 {
-			t.Errorf("%s: %v, %v", name, l, err)
+			t.Errorf("%s: latency = %+v (error %v), want 200 samples or more, ordered quantiles and a maximum above 0",
+				name, l, err)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	(*sys)[1] = protocols.Candidate
 	e.countRetry(2, 1, uint8(zab.Notification), sys)
 	if e.retries.unheard[1] != 0 || e.retries.unheard[2] != 1 || e.retries.refused != 1 {
-		t.Errorf("%+v", e.retries)
+		t.Errorf("retries = %+v, want no unheard vote for server 1, one for server 2, and one refusal", e.retries)
 	}
 }
 

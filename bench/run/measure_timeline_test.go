@@ -101,6 +101,6 @@ func TestTheLastWindowEndsWithTheTrial(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(moments) != 5 || !strings.HasPrefix(moments[0].Faults, "crash") || moments[0].Leader == 0 {
-		t.Errorf("%+v", moments)
+		t.Errorf("timeline = %+v, want 5 rows, the first with the crash and a leader", moments)
 	}
 }

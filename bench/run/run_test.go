@@ -36,7 +36,7 @@ func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Sum
 		t.Fatal(err)
 	}
 	for _, b := range sum.Breaches {
-		t.Errorf("%v", b)
+		t.Errorf("the run found a violation: %v", b)
 	}
 	return rows, sum
 }

@@ -279,7 +279,7 @@ func judge(t *testing.T, file string, s *run.System, w run.World, key string, x 
 	cell, warnings, err := load(append(slices.Clone(x.needs), key+" = "+x.value)...)
 	if err != nil {
 		if !strings.Contains(err.Error(), "not supported by "+s.Name) {
-			t.Errorf("%s, %v: %s: %v", s.Name, w, key, err)
+			t.Errorf("%s, %v: error for %s = %v, want none or \"not supported by\" this system", s.Name, w, key, err)
 		}
 		return "rejected"
 	}

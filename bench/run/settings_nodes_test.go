@@ -39,11 +39,11 @@ func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	s := failoverCell("raft", fault.Crash, 1).Settings
 	if lost := checkHeartbeat(Sim, &s); lost != nil {
-		t.Errorf("%v", lost)
+		t.Errorf("problems with a heartbeat below all timeouts = %v, want none", lost)
 	}
 	s.Nodes = []Node{{ID: []NodeID{3}, Timeout: Range{60 * ms, 70 * ms}}}
 	if lost := checkHeartbeat(Sim, &s); len(lost) != 1 {
-		t.Errorf("%v", lost)
+		t.Errorf("problems with a heartbeat above the timeout of server 3 = %v, want one", lost)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestAServerWithALowerTermCannotWinTheFirstRound(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		rows, sum := measure(t, coldStartCell(system, 100, Node{ID: []NodeID{5}, Term: 1000}), 1)
 		if sum.Counts[results.OK] != 100 {
-			t.Errorf("%s: %v", system, sum.Counts)
+			t.Errorf("%s: outcomes = %v, want 100 ok", system, sum.Counts)
 		}
 		if _, sum := measure(t, coldStartCell(system, 40, Node{ID: []NodeID{4}, Term: 9}, Node{ID: []NodeID{5}, Term: 10}), 1); sum.Counts[results.OK] != 40 {
 			t.Errorf("%s: a term apart: %v", system, sum.Counts) // server 4 may win in term 10 and stay the leader

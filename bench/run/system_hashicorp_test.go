@@ -20,7 +20,7 @@ func TestChecksSeeHashicorpApplyDifferentCommands(t *testing.T) {
 	}
 	for _, v := range sum.Breaches {
 		if !strings.HasPrefix(v.What, "StateMachineSafety") {
-			t.Error(v)
+			t.Errorf("violation = %v, want one of StateMachineSafety", v)
 		}
 	}
 }

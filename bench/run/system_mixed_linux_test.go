@@ -26,7 +26,7 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	rows, sum := measure(t, c, 1)
 	for _, r := range rows {
 		if r.Outcome != results.OK || r.Leader < 2 || !(r.ActivateMS > 0) || !(r.OutageMS > 0) {
-			t.Errorf("%+v", r)
+			t.Errorf("row = %+v, want ok, server 2 or 3 as the leader, activate_ms and outage_ms", r)
 		}
 	}
 	if !slices.ContainsFunc(sum.Observed, func(line string) bool { return strings.HasSuffix(line, "equal byte by byte") }) || len(sum.Breaches) > 0 {
@@ -56,7 +56,7 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 func TestWhichVersionsOfZooKeeperWriteTheirHistoryFirst(t *testing.T) {
 	for version, want := range map[string]bool{"3.6.4": false, "3.7.2": false, "3.8.0": false, "3.8.4": false, "3.8.5": true, "3.9.1": false, "3.9.2": true, "3.10.0": true, "4.0": true} {
 		if syncsBeforeAck(version) != want {
-			t.Errorf("%s: %t", version, !want)
+			t.Errorf("syncsBeforeAck(%q) = %t, want %t", version, !want, want)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestTheModelOfZooKeeperOpensAConnectionForEachAttempt(t *testing.T) {
 		var times []float64
 		sum, err := Run(t.Context(), cell, Options{Ended: func(_ int, r *TrialResult) { times = append(times, float64(r.Rows[0].ActivateMS)) }})
 		if err != nil || len(sum.Breaches) > 0 {
-			t.Fatal(err, sum.Breaches)
+			t.Fatalf("the run has error %v and violations %v, want neither", err, sum.Breaches)
 		}
 		slices.Sort(times)
 		return times[trials/2]

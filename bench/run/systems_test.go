@@ -105,7 +105,7 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 		}
 		rows, sum := measure(t, cell, 1)
 		if sum.Counts[results.OK] != 40 {
-			t.Errorf("%s: %v", system, sum.Counts)
+			t.Errorf("%s: outcomes = %v, want 40 ok", system, sum.Counts)
 		}
 		for _, r := range rows {
 			if r.Leader > 5 {
@@ -125,7 +125,7 @@ func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	s.Zab.CommittedLog, s.Zab.Sync, s.Zab.LastCounter, s.Zab.ObserverDelay = new(0), "quorum", 300, 0
 	rows, sum := measure(t, cell, 1)
 	if sum.Counts[results.OK] != 40 {
-		t.Errorf("%v", sum.Counts)
+		t.Errorf("outcomes = %v, want 40 ok", sum.Counts)
 	}
 	for _, r := range rows {
 		if r.Leader > 5 {
@@ -147,7 +147,7 @@ func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 			least = 4
 		}
 		if sum.Counts[results.OK] < least {
-			t.Errorf("%s: %v", system, sum.Counts)
+			t.Errorf("%s: outcomes = %v, want at least %d ok", system, sum.Counts, least)
 		}
 		for _, r := range rows {
 			if r.Outcome == results.OK && !(r.ElectMS < 140) { // faster than the shortest election timeout, 150 ms

@@ -293,6 +293,6 @@ fault = [{at = "2s", kind = "crash", target = "leader"}]
 case = [{name = "a", "fault[0].kind" = "power-off"}]
 `, Options{})
 	if c := s.Cells[0]; c.Settings.Cluster.Voters != 3 || c.Settings.Faults[0].Kind != fault.PowerOff {
-		t.Errorf("%+v", c)
+		t.Errorf("cell = %+v, want 3 voters and a power-off", c)
 	}
 }

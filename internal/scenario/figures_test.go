@@ -98,6 +98,6 @@ func TestASharedStyleKeyNeedsToFitOnlyOneFigure(t *testing.T) {
 func TestAKeyThatAMarkIgnoresGivesAWarning(t *testing.T) {
 	s, err := loadStyled(t, cdfFigure+`expected = "split_votes()"`, Options{})
 	if err != nil || !strings.Contains(s.Warnings().Error(), "figure[0].expected: has no effect on the mark cdf") {
-		t.Error(s, err)
+		t.Errorf("scenario = %v (error %v), want a warning that expected has no effect on the mark cdf", s, err)
 	}
 }

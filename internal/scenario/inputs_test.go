@@ -61,7 +61,7 @@ func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
 		}
 		all, err := Load([]string{path}, Options{})
 		if err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: cannot load the scenario with this table: %v", name, err)
 			continue
 		}
 		got := linkDelays(&all[0].Cells[0].Settings)
@@ -97,7 +97,7 @@ func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 		}
 		all, err := Load([]string{path}, Options{})
 		if err != nil {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: cannot load the scenario with these measurements: %v", c.name, err)
 			continue
 		}
 		d := all[0].Cells[0].Settings.Network.Delay
@@ -191,7 +191,7 @@ func TestFilesAnywhereAndInAnyEncodingAreStored(t *testing.T) {
 		}
 		stored, err := LoadText("x.toml", all[0].Text, o)
 		if err != nil || stored.Cells[0].Settings.Network.Delay.Mean() != 7000 {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the stored scenario does not load with its delay of 7µs (error %v)", name, err)
 		}
 	}
 }

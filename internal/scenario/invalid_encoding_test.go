@@ -18,7 +18,7 @@ func TestWrongEncodingIsReported(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := Load([]string{path}, Options{}); err == nil || !strings.Contains(err.Error(), "save it as UTF-8 text") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: error = %v, want the advice to save the file as UTF-8", name, err)
 		}
 	}
 }

@@ -81,7 +81,7 @@ bandwidth = 1e6
 	}
 	x := &s.Cells[1].Settings
 	if n, l, f := x.Network, x.Links[0], x.Faults[0]; n.Duplicate != 0.2 || n.Reorder != 0.2 || n.Bandwidth != 1e7 || *l.Reorder != 0.3 || *l.Bandwidth != 0 || *f.Duplicate != 0.4 || *f.Bandwidth != 1e6 {
-		t.Errorf("%+v, %+v, %+v", n, l, f)
+		t.Errorf("network, link and fault = %+v, %+v, %+v, want the scenario's duplicate, reorder and bandwidth", n, l, f)
 	}
 	quiet, _, _ := strings.Cut(text, "[[fault]]")
 	s = load(t, strings.Replace(quiet, "trials", "loopback = true\ntrials", 1), Options{})
@@ -98,7 +98,7 @@ bandwidth = 1e6
 func TestChaosSettingsRecordTheDefaultInterval(t *testing.T) {
 	s := load(t, minimalScenario+"[[fault]]\nat = \"2s\"\nkind = \"chaos\"\nfor = \"5s\"\n", Options{})
 	if f := s.Cells[0].Settings.Faults[0]; f.Kind != fault.Chaotic || f.Every == nil || f.Every.String() != "uniform(200ms, 900ms)" {
-		t.Errorf("%+v", f)
+		t.Errorf("fault = %+v, want chaos every uniform(200ms, 900ms)", f)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestALargeFileIsNotRead(t *testing.T) {
 	}
 	if n := testing.AllocsPerRun(1, func() {
 		if _, err := readLimited("x.toml"); err != errLarge {
-			t.Fatal(err)
+			t.Fatalf("error for a file of 100 MiB = %v, want %v", err, errLarge)
 		}
 	}); n > 50 {
 		t.Errorf("%v allocations", n)

@@ -17,13 +17,13 @@ func TestTimeoutsThatAProductRejectsOrRoundsAreReported(t *testing.T) {
 		text := fmt.Sprintf("title = \"T\"\nquestion = \"Q?\"\nseed = 1\n%s\n[cluster]\nvoters = 3\n[[run]]\nmode = \"live\"\nloopback = true\nsystems = [%q]\ntrials = 1\n", c.settings, c.system)
 		s, err := LoadText("x.toml", []byte(text), Options{})
 		if (err == nil) != (c.refused == "") || err != nil && !strings.Contains(err.Error(), c.refused) {
-			t.Errorf("%s, %s: %v", c.system, c.settings, err)
+			t.Errorf("%s, %s: error = %v, want %q in it (no error if empty)", c.system, c.settings, err, c.refused)
 		}
 		if err != nil {
 			continue
 		}
 		if advice := s.Advice().Error(); (advice == "") != (c.advice == "") || !strings.Contains(advice, c.advice) {
-			t.Errorf("%s, %s: %s", c.system, c.settings, advice)
+			t.Errorf("%s, %s: advice = %q, want %q in it (no advice if empty)", c.system, c.settings, advice, c.advice)
 		}
 	}
 }

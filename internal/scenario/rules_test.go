@@ -36,16 +36,16 @@ func TestFlagsDoNotChangeRules(t *testing.T) {
 	for _, o := range []Options{{}, {Mode: "sim"}, {Systems: []string{"raft"}}, {Set: []string{set}}, {Seed: &seed, Trials: 2}} {
 		rules := load(t, claimsScenario, o).Rules
 		if len(rules) != 2 || rules[0].Claim != "E4" || rules[0].Main || !rules[1].Main || rules[0].Limit != "or it is" || rules[1].N != 10 {
-			t.Errorf("%+v: %v", o, rules)
+			t.Errorf("rules with the options %+v = %v, want the two rules as the file has them", o, rules)
 		}
 	}
 	rules, err := Rules("manifest.json", []byte(claimsScenario))
 	if err != nil || len(rules) != 2 {
-		t.Fatalf("%v, %v", rules, err)
+		t.Fatalf("rules of the stored scenario = %v (error %v), want two", rules, err)
 	}
 	var few verdict.Data
 	if v := rules[1].Judge(&few, 1); v.Verdict != results.NotMeasured || v.Reason != "raft sim cluster.voters=5 has 0 trials, and the rule asks for 10" {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict without trials = %+v, want not measured, because a cell has 0 of 10 trials", v)
 	}
 }
 
@@ -129,7 +129,7 @@ holds = "n(hashicorp.elect_ms) == 1"
 	row.Mode, row.System, row.ElectMS, row.Swept = "sim", "hashicorp", 1, []results.Setting{{Key: "cluster.observers", Value: "0"}}
 	d.Add(row)
 	if v := s.Rules[0].Judge(&d, 1); v.Verdict != results.Holds {
-		t.Errorf("%+v", v)
+		t.Errorf("verdict without the skipped cell = %+v, want %v", v, results.Holds)
 	}
 }
 

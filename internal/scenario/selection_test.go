@@ -33,7 +33,7 @@ set = { warmup = "1500ms" }`
 				got = append(got, fmt.Sprint(cell.System, " ", cell.Settings.Cluster.Voters, " ", cell.Settings.Warmup))
 			}
 			if strings.Join(got, ", ") != c.want {
-				t.Errorf("%+v: %v", c.o, got)
+				t.Errorf("cells with the options %+v = %q, want %q", c.o, strings.Join(got, ", "), c.want)
 			}
 		}
 	}
@@ -51,7 +51,7 @@ func TestMistakesInTheTablesOfARunAreReported(t *testing.T) {
 		"sweep = { \"cluster.voters\" = [3] }\nquick_sweep = { \"cluster.voters\" = [5] }": "5 is not in the sweep of this run",
 	} {
 		if got := problems(t, withRun(lines)); !strings.Contains(got, want) {
-			t.Errorf("%s: %s", lines, got)
+			t.Errorf("problems of %q = %q, want %q in them", lines, got, want)
 		}
 	}
 }

@@ -60,7 +60,7 @@ func TestQuickTierHasTheCellsThatTheFileSelects(t *testing.T) {
 			got = append(got, fmt.Sprint(cell.System, " ", cell.Case, " ", cell.Swept[0].Value, " ", cell.Trials))
 		}
 		if strings.Join(got, ", ") != c.want {
-			t.Errorf("%+v: %q", c.o, got)
+			t.Errorf("cells with the options %+v = %q, want %q", c.o, strings.Join(got, ", "), c.want)
 		}
 	}
 }
@@ -76,15 +76,15 @@ func TestMistakesInTheQuickTierAreReported(t *testing.T) {
 		{"cases = [\"crash\"]\n\"cluster.voters\" = [5]\n", "", "quick: is empty; write for instance cases"},
 	} {
 		if !strings.Contains(tieredScenario, c.from) {
-			t.Fatal(c.from)
+			t.Fatalf("the test's scenario lacks the text to replace, %q", c.from)
 		}
 		text := strings.Replace(tieredScenario, c.from, c.to, 1)
 		if sectionPath := problems(t, text); !strings.Contains(sectionPath, c.says) {
-			t.Errorf("%s: %s", c.to, sectionPath)
+			t.Errorf("problems with %q = %q, want %q in them", c.to, sectionPath, c.says)
 		}
 	}
 	if _, err := Load(nil, Options{Tier: "fast"}); err == nil || !strings.Contains(err.Error(), `--tier: "fast" is not a tier; write quick or full`) {
-		t.Error(err)
+		t.Errorf("error for the tier fast = %v, want the advice to write quick or full", err)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestSettingsWithoutEffectCauseWarnings(t *testing.T) {
 	} {
 		all, err := Load([]string{writeScenario(t, minimalScenario+c.add)}, Options{})
 		if err != nil {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: cannot load the scenario: %v", c.name, err)
 			continue
 		}
 		if got := all[0].Warnings().Error(); got != c.want {

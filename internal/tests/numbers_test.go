@@ -40,7 +40,7 @@ func TestNumbersInPagesAreThoseOfTheResults(t *testing.T) {
 		tables += pageTables
 		numbers += pageNumbers
 		for _, err := range append(tableErrs, numberErrs...) {
-			t.Errorf("%s: %v", page, err)
+			t.Errorf("%s: cannot compute a table or a number from the results: %v", page, err)
 		}
 		switch {
 		case updated == text:
@@ -141,7 +141,7 @@ func TestWrongNumberIsDetected(t *testing.T) {
 		strings.Replace(mark, "raft", "paxos", 1) + "1 2\n",
 	} {
 		if _, _, errs := s.updateNumbers(text); len(errs) != 1 {
-			t.Errorf("%q: %q", text, errs)
+			t.Errorf("errors for the wrong mark %q = %q, want one", text, errs)
 		}
 	}
 	for _, c := range []struct {

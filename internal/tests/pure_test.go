@@ -40,7 +40,7 @@ func TestCorePackagesAreDeterministic(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, w := range wrong {
-			t.Error(w)
+			t.Errorf("a core package must be deterministic: %s", w)
 		}
 	}
 }

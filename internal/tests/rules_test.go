@@ -121,7 +121,7 @@ func TestPackagesImportLowerFloorsOnly(t *testing.T) {
 		}
 	}
 	for _, wrong := range importViolations(imports) {
-		t.Error(wrong)
+		t.Errorf("the rules for imports are broken: %s", wrong)
 	}
 	for pkg := range floorOf() {
 		if imports[pkg] == nil {
@@ -162,7 +162,7 @@ func TestOnlyOneFileOfPlotsImportsTheDrivers(t *testing.T) {
 	drivers := regexp.MustCompile(`"raftzab/(bench/run|internal/scenario)"`)
 	for _, name := range goFiles(t) {
 		if strings.HasPrefix(name, "plots/") && !strings.HasSuffix(name, "_test.go") && drivers.Match(read(t, name)) != (name == "plots/report/elections.go") {
-			t.Error(name)
+			t.Errorf("%s: in plots, report/elections.go and no other file must import bench/run or internal/scenario", name)
 		}
 	}
 }
@@ -225,7 +225,7 @@ func TestNothingIsLeftUnfinished(t *testing.T) {
 	t.Chdir(root)
 	eachLine(t, func(where, line string) {
 		if m := unfinishedMarker.FindString(line); m != "" {
-			t.Errorf("%s: %q", where, m)
+			t.Errorf("%s: %q marks unfinished work; finish it or remove the mark", where, m)
 		}
 	})
 }
@@ -234,7 +234,7 @@ func TestFilesHaveNoPrivatePaths(t *testing.T) {
 	t.Chdir(root)
 	eachLine(t, func(where, line string) {
 		if m := privatePath.FindString(line); m != "" {
-			t.Errorf("%s: %q", where, m)
+			t.Errorf("%s: %q is part of a private path or address; remove it", where, m)
 		}
 	})
 }

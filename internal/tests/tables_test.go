@@ -203,7 +203,7 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 		for _, m := range queryAndTable.FindAllStringSubmatch(string(read(t, page)), -1) {
 			q, err := parseQuery(m[1])
 			if err != nil {
-				t.Fatalf("%s: %v", page, err)
+				t.Fatalf("%s: cannot parse the query of a table: %v", page, err)
 			}
 			_, table, _ := strings.Cut(m[0], "\n-->\n\n")
 			header, _, _ := strings.Cut(table, "\n")

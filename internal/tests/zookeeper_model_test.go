@@ -258,7 +258,7 @@ func simulateLike(t *testing.T, system string, live *results.Cell, s run.Setting
 		}
 	}})
 	if err != nil || len(sum.Breaches) > 0 {
-		t.Fatal(err, sum.Breaches)
+		t.Fatalf("the simulation of %s has error %v and violations %v, want neither", system, err, sum.Breaches)
 	}
 	return &cell
 }

@@ -175,7 +175,7 @@ func TestEachStatementHoldsInItsRange(t *testing.T) {
 				t.Parallel()
 				for i := range *settings {
 					if text := c.counterexample(t, answer, *first+i); text != "" {
-						t.Error(text)
+						t.Errorf("the statement has a counterexample: %s", text)
 					}
 				}
 			})

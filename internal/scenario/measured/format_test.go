@@ -75,7 +75,7 @@ func TestALogHasItsPeriod(t *testing.T) {
 	newYear := "Dec 31 23:59:30 db1 etcd[7]: sync duration of 2s\nJan  1 00:00:30 db1 etcd[7]: sync duration of 2s\n"
 	for _, text := range []string{jvmLog, java8Log, etcdLog, newYear} {
 		if s, err := Read(Reference{File: "x"}, text, Pause); err != nil || s.Period != time.Minute {
-			t.Errorf("%s: %+v, %v", text, s, err)
+			t.Errorf("Read(%q) = %+v (error %v), want a period of one minute", text, s, err)
 		}
 	}
 }

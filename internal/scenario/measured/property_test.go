@@ -149,7 +149,7 @@ func TestNoTimeAndNoCountIsDropped(t *testing.T) {
 			text, sums := generators[name](drawStyle(r), times, counts)
 			s, err := Read(Reference{File: "x_lat.1.log"}, text, Other)
 			if err != nil {
-				t.Fatalf("%s: %v\n%s", name, err, text)
+				t.Fatalf("%s: cannot read the generated text: %v\n%s", name, err, text)
 			}
 			total := sums[len(sums)-1]
 			for i, limit := range times {

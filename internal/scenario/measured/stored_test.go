@@ -24,7 +24,7 @@ func TestRefusedTablesOfStoredResultsAreReadLiterally(t *testing.T) {
 		}
 		s, err := ReadStored(r, c.text, Other)
 		if err != nil || time.Duration(s.Distribution.Mean()) != c.mean || len(s.Warnings) != 1 {
-			t.Errorf("%q: %v, %v", c.text, s, err)
+			t.Errorf("ReadStored(%q) = %v (error %v), want the mean %v and one warning", c.text, s, err, c.mean)
 		}
 	}
 	if _, err := ReadStored(Reference{File: "x"}, "delay_ms\nfast\n", Other); err == nil {

@@ -58,7 +58,7 @@ func TestLiveCellsAreComparedWithMatchingSimulatedCells(t *testing.T) {
 	}
 	const measures = " elect_ms,detect_ms,vote_ms,activate_ms,outage_ms"
 	if want := []string{"raft raft crash 3" + measures + " 94", "raft raft crash 5" + measures + " 104", "zookeeper zab crash 3" + measures + " 204", "zookeeper zookeeper crash 5" + measures + " 5"}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+		t.Errorf("comparisons = %q, want %q", got, want)
 	}
 }
 
@@ -73,10 +73,10 @@ func TestComparisonUsesMediansOfMeasuredTrials(t *testing.T) {
 	}{{"elect_ms", 337.5, 270}, {"detect_ms", 112.5, 90}, {"vote_ms", 112.5, 90}, {"activate_ms", 112.5, 90}, {"outage_ms", 675, 540}} {
 		m := c.Measures[i]
 		if m.Measure != want.name || m.Live != (results.Side{N: 6, Probed: true, Median: want.live}) || m.Simulated != (results.Side{N: 9, Probed: true, Median: want.sim}) {
-			t.Errorf("%+v", m)
+			t.Errorf("measure %d = %+v, want %+v from 6 live and 9 simulated trials with probes", i, m, want)
 		}
 		if m.Difference != want.live-want.sim || math.Abs(float64(m.Relative)-0.25) > 1e-12 || m.KS != nil {
-			t.Errorf("%+v", m)
+			t.Errorf("comparison = %+v, want the difference %v, relative 0.25, and no KS test", m, want.live-want.sim)
 		}
 		if m.Interval == nil || m.Interval[0] >= m.Difference || m.Interval[1] <= m.Difference || m.Interval[0] < m.Difference*0.7 || m.Interval[1] > m.Difference*1.3 {
 			t.Errorf("%s: %v around %v", m.Measure, m.Interval, m.Difference)
@@ -97,7 +97,7 @@ func TestSmallSamplesGetNoIntervalAndNoDistance(t *testing.T) {
 			t.Errorf("%d and %d trials: %+v", c.live, c.sim, m)
 		}
 		if c.ks && (math.Abs(m.KS.Distance-0.5) > 1e-9 || math.Abs(m.KS.Critical-0.19206) > 1e-4) {
-			t.Errorf("%+v", m.KS)
+			t.Errorf("KS test = %+v, want the distance 0.5 and the critical value 0.19206", m.KS)
 		}
 	}
 }
@@ -119,21 +119,22 @@ func TestComparisonCountsCensoredTrialsAsLongest(t *testing.T) {
 	m := LiveVsSimulated(table, 1)[0].Measures
 	elect, detect := m[0], m[1]
 	if elect.Live.N != 10 || elect.Live.Censored != 6 || !math.IsInf(float64(elect.Live.Median), 1) || Finite(elect.Difference) || Finite(elect.Relative) {
-		t.Errorf("%+v", elect)
+		t.Errorf("elect_ms = %+v, want 6 of 10 live trials censored, an infinite median and no finite difference", elect)
 	}
 	if elect.Interval == nil || !math.IsInf(float64(elect.Interval[1]), 1) {
-		t.Errorf("%v", elect.Interval)
+		t.Errorf("interval of elect_ms = %v, want an infinite upper end", elect.Interval)
 	}
 	if detect.Live.N != 10 || detect.Live.Censored != 0 || detect.Live.Median != 10 {
-		t.Errorf("%+v", detect)
+		t.Errorf("detect_ms = %+v, want 10 live trials, none censored, and the median 10", detect)
 	}
 	text, err := json.Marshal(elect)
 	if err != nil || !strings.Contains(string(text), `"live":{"n":10,"censored":6,"probed":true,"median_ms":null}`) || !strings.Contains(string(text), `"difference_ms":null,"interval_ms":[`) {
-		t.Errorf("%s, %v", text, err)
+		t.Errorf("JSON of elect_ms = %s (error %v), want null for the live median and the difference", text, err)
 	}
 	var back results.Compared
 	if err := json.Unmarshal(text, &back); err != nil || !math.IsNaN(float64(back.Difference)) || back.Simulated != elect.Simulated {
-		t.Errorf("%+v, %v", back, err)
+		t.Errorf("decoded comparison = %+v (error %v), want the difference NaN and the simulated side %+v",
+			back, err, elect.Simulated)
 	}
 	var both []*Cell
 	both = append(both, addCensored(newSampledCell("live", "raft", "", nil, 1, from(100)), 9))

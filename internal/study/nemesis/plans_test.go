@@ -35,7 +35,8 @@ func TestEachPlanIsAValidScenarioOfTheSameProgram(t *testing.T) {
 				text := target.scenario(p, seed, "")
 				s, err := scenario.LoadText("s.toml", text, scenario.Options{})
 				if err != nil || len(s.Warnings()) > 0 {
-					t.Fatalf("%v %v\n%s", err, cmp.Or(s, new(scenario.Scenario)).Warnings(), text)
+					t.Fatalf("the plan's scenario has error %v and warnings %v, want neither:\n%s",
+						err, cmp.Or(s, new(scenario.Scenario)).Warnings(), text)
 				}
 				if again := newTarget(&s.Cells[0], false); again.declaration("") != target.declaration("") {
 					t.Fatalf("the program or its timeouts have changed:\n%s", text)

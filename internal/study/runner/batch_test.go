@@ -19,6 +19,6 @@ func TestOnlyLiveCellsWithEqualTurnsShareABatch(t *testing.T) {
 		all = append(all, names)
 	}
 	if want := []string{"a", "bc", "d", "e", "fg"}; !slices.Equal(all, want) {
-		t.Errorf("%q", all)
+		t.Errorf("batches = %q, want %q", all, want)
 	}
 }

@@ -72,6 +72,6 @@ func TestALongTrialIsEstimatedFromItsBeginning(t *testing.T) {
 	}
 	times, err := Estimate(t.Context(), all[0])
 	if err != nil || len(times) != len(all[0].Cells) || slices.Max(slices.Collect(maps.Values(times))) < time.Second {
-		t.Errorf("%v, %v", times, err)
+		t.Errorf("estimates = %v (error %v), want one for each cell, the longest at least 1 s", times, err)
 	}
 }

@@ -27,7 +27,7 @@ func TestRunRecordsDisturbancesOfEachLiveCell(t *testing.T) {
 		}
 	}
 	if len(w.Cells) != 3 || w.Cells[0].Live != did || w.Cells[1].Live == nil || w.Cells[2].Live != nil {
-		t.Errorf("%+v", w.Cells)
+		t.Errorf("recorded cells = %+v, want three, with disturbances for the two live cells only", w.Cells)
 	}
 	if !m.Cells[0].Switch || m.Cells[1].Switch || m.Cells[2].Switch {
 		t.Errorf("the switch stands between the servers of %+v", m.Cells)

@@ -26,7 +26,7 @@ func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
 		sr := &scenarioRun{job: newJob(t.Context(), Config{}), s: &scenario.Scenario{Name: "x"}, runInfo: results.Run{ZooKeeper: c.version},
 			violations: []*run.Violation{{Cell: &run.Cell{Mode: run.Live, System: c.system}, What: c.what}}}
 		if err := sr.reportOutcome(); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-4785") != c.known {
-			t.Errorf("%+v: %v", c, err)
+			t.Errorf("%+v: error = %v, want a violation that names ZOOKEEPER-4785: %t", c, err, c.known)
 		}
 	}
 }

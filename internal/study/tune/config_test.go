@@ -28,7 +28,7 @@ func TestEtcdIsReadInEveryFormat(t *testing.T) {
 	for _, test := range etcdConfigs {
 		c := config{preVote: true}
 		if err := c.readEtcd("f", test.text); err != nil {
-			t.Errorf("%s: %v", test.name, err)
+			t.Errorf("%s: cannot read the configuration: %v", test.name, err)
 			continue
 		}
 		if c.timeout != 2500*ms || c.heartbeat != 250*ms || c.preVote || len(c.votes) != 3 || c.form.spelling != test.syntax || c.assumed != nil || fmt.Sprint(c.unused) != "[unsafe-no-fsync]" {
@@ -114,7 +114,8 @@ func FuzzConfig(f *testing.F) {
 			c := config{setting: products[i].defaultSetting()}
 			err := read(&c, "FILE", text)
 			if err != nil && !strings.HasPrefix(err.Error(), "FILE") || err == nil && (c.timeout <= 0 || c.heartbeat <= 0) {
-				t.Errorf("%s: %+v, %v", products[i].name, c, err)
+				t.Errorf("%s: configuration = %+v (error %v), want positive times or an error that starts with the file",
+					products[i].name, c, err)
 			}
 		}
 	})

@@ -75,7 +75,7 @@ func TestAShorterTimeoutNeedsACompleteRecord(t *testing.T) {
 	} {
 		r := advise(t, flags)
 		if r.shortens() || !r.asksFor("--pauses-complete") {
-			t.Errorf("%s: %s", flags, r.Reason)
+			t.Errorf("%s: advice = %q, want no shorter timeout, and a request for --pauses-complete", flags, r.Reason)
 		}
 		mustContain(t, r.Warnings, warning)
 	}
@@ -89,7 +89,8 @@ func TestExtrapolatedStallsAreNotMeasured(t *testing.T) {
 	mustContain(t, r.Inputs, "10000 times")
 	mustContain(t, r.Warnings, "no sync above 25 ms")
 	if disk := r.Diagnosis.Causes[byDisk]; disk.Measured != 0 || disk.Assumed == 0 || r.Diagnosis.Text != "" || !r.Recommended().Present {
-		t.Errorf("%s; %+v", r.Reason, r.Diagnosis)
+		t.Errorf("advice = %q with the diagnosis %+v, want the present setting, only assumed disk stalls, and no text",
+			r.Reason, r.Diagnosis)
 	}
 }
 
@@ -126,7 +127,7 @@ func TestObservedElectionsCheckTheInputs(t *testing.T) {
 		r := advise(t, slowEtcd+flags+oneMinute+declared)
 		mustContain(t, r.Diagnosis.Text, text)
 		if !r.Recommended().Present {
-			t.Errorf("%s: %s", flags, r.Reason)
+			t.Errorf("%s: advice = %q, want to keep the present setting", flags, r.Reason)
 		}
 	}
 }

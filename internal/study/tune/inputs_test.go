@@ -53,7 +53,7 @@ func mustRead(t *testing.T, flags ...string) *conditions {
 	t.Helper()
 	c, err := readInputs(options(flags...))
 	if err != nil {
-		t.Fatalf("%q: %v", flags, err)
+		t.Fatalf("cannot read the inputs %q: %v", flags, err)
 	}
 	return c
 }

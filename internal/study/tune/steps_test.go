@@ -36,7 +36,7 @@ func linesFor(c *conditions, timeout time.Duration) string {
 func TestALongerTimeoutKeepsTheTickOfSessions(t *testing.T) {
 	c := mustRead(t, "for", "zookeeper", "config", "testdata/short-sessions.cfg")
 	if got := linesFor(c, 7*time.Second); got != "tickTime=200\nsyncLimit=35\ninitLimit=100" {
-		t.Error(got)
+		t.Errorf("lines for a timeout of 7 s = %q, want tickTime 200, syncLimit 35 and initLimit 100", got)
 	}
 }
 

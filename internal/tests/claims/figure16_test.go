@@ -54,7 +54,7 @@ func paperSample(t *testing.T, cell *run.Cell) metric.Sample {
 		t.Fatal(err)
 	}
 	for _, b := range sum.Breaches {
-		t.Fatal(b)
+		t.Fatalf("the run found a violation: %v", b)
 	}
 	return metric.NewSample(values)
 }

@@ -49,7 +49,7 @@ func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, 
 			t.Fatal(err)
 		}
 		for _, b := range sum.Breaches {
-			t.Error(b)
+			t.Errorf("the run of %s found a violation: %v", file, b)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func TestUsualCharactersNeedNoFontOfTheMachine(t *testing.T) {
 func TestWarningsNameTheLettersAndTheRemedy(t *testing.T) {
 	got := Warnings("北京 and 北, שלום")
 	if len(got) != 2 || !strings.Contains(got[0], "has 北 京, so") || !strings.Contains(got[0], "apt-get install") || !strings.Contains(got[1], "ש ל ו ם") {
-		t.Error(got)
+		t.Errorf("warnings = %q, want one with the Chinese letters and a remedy, and one with the Hebrew letters", got)
 	}
 	if GlyphOf('北').Outline == nil {
 		t.Error("a missing character is blank")
@@ -45,7 +45,7 @@ func TestFontFilesAreFoundWithRegularOnesFirst(t *testing.T) {
 		}
 	}
 	if !slices.Equal(names, []string{"C-Sans.TTF", "A-Sans-Bold.ttf"}) {
-		t.Error(names)
+		t.Errorf("font files = %q, want C-Sans.TTF and then A-Sans-Bold.ttf", names)
 	}
 }
 

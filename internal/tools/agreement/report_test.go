@@ -117,7 +117,7 @@ func TestEachKindOfCellHasASimulatedValue(t *testing.T) {
 		}
 		p, err := c.simulate(t.Context(), 3)
 		if err != nil {
-			t.Fatalf("%s: %v", c.name, err)
+			t.Fatalf("cannot simulate %s: %v", c.name, err)
 		}
 		if p.Median != nil && *p.Median > 0 { // single cells can be censored
 			seen[c.quantity] = true

@@ -26,7 +26,7 @@ func TestTheRuleUsesLatenessWithTheSwitchAndPressureWithout(t *testing.T) {
 	} {
 		rule := RuleOf(&results.Cell{Settings: []byte(c.settings)})
 		if got := rule.Reason(&results.Trial{LateMS: c.late, Pressure: c.pressure}); (got != "") != c.want {
-			t.Errorf("%+v: %q", c, got)
+			t.Errorf("%+v: reason of the disturbance = %q, want a reason: %t", c, got, c.want)
 		}
 	}
 }

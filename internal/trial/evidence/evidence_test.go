@@ -21,7 +21,7 @@ func TestLargeEvidenceIsShortenedAndNoneIsReplaced(t *testing.T) {
 	dir := owned.Dir(t.TempDir())
 	for _, want := range []string{"a", "a-2"} {
 		if folder, err := Write(dir, "a", "title", r); err != nil || folder != want {
-			t.Fatal(folder, err)
+			t.Fatalf("folder of the evidence = %q (error %v), want %q", folder, err, want)
 		}
 	}
 	for _, name := range dir.Glob("a/*") {

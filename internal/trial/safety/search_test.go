@@ -181,7 +181,7 @@ func TestCorrectVersionsCauseNoViolation(t *testing.T) {
 		story, _ := drawStory(rng, 0, true)
 		for _, r := range play(New(), story) {
 			if r.Violation != nil {
-				t.Fatalf("%s\n%+v", story, r.Violation)
+				t.Fatalf("a correct history has the violation %+v, want none:\n%s", r.Violation, story)
 			}
 		}
 	}
