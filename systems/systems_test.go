@@ -114,6 +114,9 @@ func TestOtherProtocolIsMeasuredFromItsStatus(t *testing.T) {
 	dir := newFolder(t, "", failover)
 	command(t, dir, 0, "run s.toml --systems raft,unnamed")
 	_, trials := load(t, dir)
+	if n, unnamed := len(trials["raft"]), len(trials["unnamed"]); n == 0 || unnamed != n {
+		t.Fatalf("raft has %d trials and unnamed has %d, want some, and equally many", n, unnamed)
+	}
 	for i, want := range trials["raft"] {
 		got := trials["unnamed"][i]
 		if got.ElectMS != want.ElectMS || got.DetectMS != want.DetectMS || got.VoteMS != want.VoteMS || !math.IsNaN(float64(got.Rounds)) {

@@ -13,9 +13,12 @@ func TestEachConversationProducesOneRow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if len(system.Conversations()) == 0 {
+			t.Errorf("%s has no conversations", name)
+		}
 		for _, conversation := range system.Conversations() {
 			rows, _ := measure(t, &Cell{Scenario: "test", Mode: Conversation, System: name, Case: conversation, Trials: 1, Seed: 1}, 1)
-			if len(rows) != 1 || rows[0].Outcome != results.OK || rows[0].ElectMS == rows[0].ElectMS || rows[0].Rounds < 1 {
+			if len(rows) != 1 || rows[0].Outcome != results.OK || rows[0].ElectMS == rows[0].ElectMS || !(rows[0].Rounds >= 1) {
 				t.Errorf("%s %s: rows = %+v, want one ok row with a round and without elect_ms", name, conversation, rows)
 			}
 		}

@@ -72,7 +72,7 @@ func TestLaterWritesDoNotHideALoss(t *testing.T) {
 			}
 			_, w := bootWorker(t, cell)
 			w.handler.safety.versioned = c.versioned
-			if row, v := runUnwarmed(t, w); v != nil || row.Safety != results.Passed || row.CheckedOps < 10 {
+			if row, v := runUnwarmed(t, w); v != nil || row.Safety != results.Passed || !(row.CheckedOps >= 10) {
 				t.Fatalf("with disks: %s after %v operations: %v", row.Safety, row.CheckedOps, v)
 			}
 			w.servers = forgetfulCluster{w.servers.(*live.Ensemble)}

@@ -107,7 +107,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 		if s.Cell != cells[i] || s.Rows != 2 || s.Live == nil || s.Wall == 0 {
 			t.Errorf("%s: summary = %+v, want this cell with 2 rows, a live report and a wall time", cells[i], s)
 		}
-		if n := totals[i]; n.reads < 1 || n.writes < 1 || n.modes < 1 || n.failed > n.reads+n.writes {
+		if n := totals[i]; !(n.reads >= 1 && n.writes >= 1 && n.modes >= 1 && n.failed <= n.reads+n.writes) {
 			t.Errorf("%s: totals = %+v, want reads, writes, read rows, and no more failures than successes", cells[i], n)
 		}
 		if boots := strings.Count(strings.Join(s.Observed, "\n"), "fsync of"); boots != 1-i%2 {

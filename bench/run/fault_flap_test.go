@@ -145,7 +145,7 @@ func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
 		var changes results.Number
 		for _, r := range rows {
 			changes += r.LeaderChanges
-			if r.Outcome != results.OK || r.LeaderChanges < c.least || r.LeaderChanges > c.most || r.Settled != results.Stable {
+			if r.Outcome != results.OK || !(r.LeaderChanges >= c.least && r.LeaderChanges <= c.most) || r.Settled != results.Stable {
 				t.Errorf("%s down %v, asks before: %t, trial %d: %v, %v new leaders, %s", c.system, c.down, c.asks, r.Trial, r.Outcome, r.LeaderChanges, r.Settled)
 			}
 		}

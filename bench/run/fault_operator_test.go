@@ -19,9 +19,9 @@ func TestClientsAndTargetsFollowTheMembers(t *testing.T) {
 		rows := runFaults(t, system, 10, withSpares+"workload = {clients = 6, rate = 100, reads = 0.5}", change("add", "spare", ", ready = true"), change("add", "spare", ""),
 			change("remove", "node:1", ""), change("remove", "node:2", ""), change("remove", "node:3", ""), `{at = "4s", kind = "power-off", target = [1, 2, 3]}`)
 		for _, r := range rows {
-			if r.Members != 2 || r.ChangesRefused != 0 || !(r.ChangeMS < 2000) || r.Settled != results.Stable || r.Outside != 0 || !(r.TimeMost < 1000) || r.Writes < 150 {
+			if r.Members != 2 || r.ChangesRefused != 0 || !(r.ChangeMS < 2000) || r.Settled != results.Stable || r.Outside != 0 || !(r.TimeMost < 1000) || !(r.Writes >= 150) {
 				t.Errorf("%s: row = %+v\nwant a stable cluster of 2 members, none outside, no refused change, "+
-					"changes within 2 s, operations within 1 s, and at least 150 writes", system, r)
+					"changes within 2 s, no read older than 1 s, and at least 150 writes", system, r)
 			}
 		}
 	}
@@ -39,7 +39,7 @@ func TestOnlyZabRefusesAChangeWithoutItsQuorum(t *testing.T) {
 
 func TestZabDesignatesTheSuccessorOfARemovedLeader(t *testing.T) {
 	raft, zab := runFaults(t, "raft", 1, "", change("remove", "leader", ""))[0], runFaults(t, "zab", 1, "", change("remove", "leader", ""))[0]
-	if !(raft.ElectMS > 150) || raft.Rounds < 1 || !(zab.ElectMS < 60) || zab.Rounds != 0 || raft.ChangeMS != 20 || zab.ChangeMS != 20 {
+	if !(raft.ElectMS > 150) || !(raft.Rounds >= 1) || !(zab.ElectMS < 60) || zab.Rounds != 0 || raft.ChangeMS != 20 || zab.ChangeMS != 20 {
 		t.Errorf("raft: %+v\nzab: %+v", raft, zab)
 	}
 }

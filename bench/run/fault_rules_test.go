@@ -46,6 +46,9 @@ func runFaults(t *testing.T, system string, trials int, keys string, faults ...s
 	if err != nil || len(sum.Breaches) > 0 {
 		t.Fatalf("%s with the faults %s: error %v, violations %v, want neither", system, faults, err, sum.Breaches)
 	}
+	if len(rows) != trials {
+		t.Fatalf("%s with the faults %s: %d trials ended, want %d", system, faults, len(rows), trials)
+	}
 	return rows
 }
 
@@ -108,7 +111,7 @@ func TestTheFailoverCountsFromTheFaultThatEndedTheLeadership(t *testing.T) {
 func TestATrialInWhichTheLeaderStaysIsNotCensored(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		for _, r := range runFaults(t, system, 10, withProbes, `{at = "2s", kind = "pause", target = "leader", for = "50ms"}`) {
-			if r.Outcome != results.OK || r.LeaderStayed != 1 || r.ElectMS >= 0 || math.Abs(float64(r.OutageMS)-65) > 10 {
+			if r.Outcome != results.OK || r.LeaderStayed != 1 || r.ElectMS >= 0 || !(math.Abs(float64(r.OutageMS)-65) <= 10) {
 				t.Errorf("%s: %s, leader_stayed %v, elect_ms %v, outage_ms %v", system, r.Outcome, r.LeaderStayed, r.ElectMS, r.OutageMS)
 			}
 		}

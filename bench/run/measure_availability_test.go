@@ -163,7 +163,7 @@ func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
 		t.Fatalf("%d rows", len(rows))
 	}
 	for _, r := range rows {
-		if r.Outcome != results.OK || !r.Probed || r.LeaderChanges != 1 || r.Terms < 1 || r.Settled != results.Stable || !(r.DownMS > r.ElectMS) || r.DownMS > 2000 {
+		if r.Outcome != results.OK || !r.Probed || r.LeaderChanges != 1 || !(r.Terms >= 1) || r.Settled != results.Stable || !(r.DownMS > r.ElectMS) || r.DownMS > 2000 {
 			t.Errorf("trial %d: %v, %v leaders in %v terms, %s; down %v ms, elected after %v", r.Trial, r.Outcome, r.LeaderChanges, r.Terms, r.Settled, r.DownMS, r.ElectMS)
 		}
 	}

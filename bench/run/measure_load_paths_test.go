@@ -65,12 +65,12 @@ func TestOperationsNeedTheExpectedHopsAndMessages(t *testing.T) {
 		row := runTrials(t, oneClientCell(c.system, func(s *Settings) {
 			s.Workload.Attach, s.Workload.ReadMode, s.Workload.FindLeader = c.attach, c.mode, c.find
 		}))
-		if row.ReadHops != c.readHops || row.ReadMessages != c.readMessages || row.WriteHops != c.writeHops || row.WriteMessages != c.writeMessages || row.Reads < 10 || row.Writes < 10 {
+		if row.ReadHops != c.readHops || row.ReadMessages != c.readMessages || row.WriteHops != c.writeHops || row.WriteMessages != c.writeMessages || !(row.Reads >= 10 && row.Writes >= 10) {
 			t.Errorf("%+v: a read takes %v hops and %v messages, a write %v and %v", c, row.ReadHops, row.ReadMessages, row.WriteHops, row.WriteMessages)
 		}
 	}
 	row := runTrials(t, oneClientCell("raft", func(s *Settings) { s.Workload.ReadMode = "readindex" }))
-	if row.ReadHops != 4 || row.ReadMessages < 4 || row.ReadMessages > 6 {
+	if row.ReadHops != 4 || !(row.ReadMessages >= 4 && row.ReadMessages <= 6) {
 		t.Errorf("a ReadIndex takes %v hops and %v messages", row.ReadHops, row.ReadMessages)
 	}
 }
@@ -115,10 +115,10 @@ func TestABusyCoreSlowsWritesByTheNumberOfObservers(t *testing.T) {
 		})).Throughput
 	}
 	few, many := writes(0, ms/20), writes(8, ms/20)
-	if ratio := many / few; ratio < 0.3 || ratio > 0.65 {
+	if ratio := many / few; !(ratio >= 0.3 && ratio <= 0.65) {
 		t.Errorf("%v writes/s beside 8 observers, %v without: %v", many, few, ratio)
 	}
-	if few, many := writes(0, 0), writes(8, 0); many < 0.99*few {
+	if few, many := writes(0, 0), writes(8, 0); !(few > 0 && many >= 0.99*few) {
 		t.Errorf("where nothing takes time, %v writes/s beside 8 observers, %v without", many, few)
 	}
 }

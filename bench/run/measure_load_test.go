@@ -40,6 +40,9 @@ func collect(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if len(p.Rows) < cell.Trials {
+		t.Fatalf("%s: %d rows, want at least one for each of %d trials", cell, len(p.Rows), cell.Trials)
+	}
 	return p, sum
 }
 
@@ -176,7 +179,7 @@ func TestLoadIsReproducible(t *testing.T) {
 			t.Errorf("%s: checksums %x and %x", system, a.Checksum, b.Checksum)
 		}
 		for _, r := range p.Rows {
-			if !r.Probed || r.OutageMS != r.OutageMS || r.DownMS <= 0 {
+			if !r.Probed || r.OutageMS != r.OutageMS || !(r.DownMS > 0) {
 				t.Errorf("%s: probed %t, outage %v ms, down %v ms", system, r.Probed, r.OutageMS, r.DownMS)
 			}
 		}

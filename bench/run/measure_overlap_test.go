@@ -38,7 +38,7 @@ func TestAnIsolatedZabLeaderStepsDownWithinATick(t *testing.T) {
 				whole++
 			case math.Abs(stay-parts/2) < 12:
 				half++
-			case math.Abs(stay) > 12:
+			case !(math.Abs(stay) <= 12):
 				t.Errorf("tick %v, trial %d: it stayed for %.1f ms", tick, r.Trial, stay)
 			}
 		}
@@ -64,7 +64,7 @@ func TestAnIsolatedRaftLeaderStepsDownOnlyWithCheckQuorum(t *testing.T) {
 	for _, r := range rows {
 		// The last reply to the leader arrived at most one heartbeat interval before t0, or was in flight at
 		// t0.
-		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || left < 225-12 || left > 300+7 {
+		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || !(left >= 225-12 && left <= 300+7) {
 			t.Errorf("trial %d: %v, it left %v ms after the fault", r.Trial, r.Outcome, left)
 		}
 	}
@@ -76,7 +76,7 @@ func TestAnIsolatedRaftLeaderStepsDownAfterTheHeal(t *testing.T) {
 	cell.Settings.Faults[0].For = 2000 * ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || left < 2000 || left > 6000 {
+		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || !(left >= 2000 && left <= 6000) {
 			t.Errorf("trial %d: %v, it left %v ms after the fault", r.Trial, r.Outcome, left)
 		}
 	}

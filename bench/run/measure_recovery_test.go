@@ -46,7 +46,7 @@ func TestRecoveryCountsOnlyWritesAfterTheHeal(t *testing.T) {
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.Probed && (r.Outcome != results.OK || !(r.RecoverMS > 200) || r.OutageMS < r.RecoverMS+1000-20) {
+		if r.Probed && (r.Outcome != results.OK || !(r.RecoverMS > 200) || !(r.OutageMS >= r.RecoverMS+1000-20)) {
 			t.Errorf("trial %d: %v, recovered after %v ms, outage of %v ms", r.Trial, r.Outcome, r.RecoverMS, r.OutageMS)
 		}
 	}

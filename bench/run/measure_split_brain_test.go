@@ -44,13 +44,13 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 			if r.Outcome != results.OK || r.MinorityWrite != results.Unknown || r.MinorityKept != 0 || r.MinorityAcks != 0 || !(r.MinorityOpen > 0) || !(r.LevelMS > 0) {
 				t.Errorf("%s %t, trial %d: %v, %q, kept %v, %v acknowledged, %v unknown, level after %v ms", c.system, c.quorum, r.Trial, r.Outcome, r.MinorityWrite, r.MinorityKept, r.MinorityAcks, r.MinorityOpen, r.LevelMS)
 			}
-			if early := r.MinorityTook < 950; early != c.early {
+			if early := r.MinorityTook < 950; early != c.early || !isNumber(r.MinorityTook) {
 				t.Errorf("%s %t, trial %d: the client was told after %v ms", c.system, c.quorum, r.Trial, r.MinorityTook)
 			}
-			if r.MajorityTook < r.ElectMS || r.MajorityTook > r.ElectMS+60 { // a probe interval, plus round trips to the client and the followers
+			if !(r.MajorityTook >= r.ElectMS && r.MajorityTook <= r.ElectMS+60) { // a probe interval, plus round trips to the client and the followers
 				t.Errorf("%s, trial %d: active after %v ms, the majority's write acknowledged after %v ms", c.system, r.Trial, r.ElectMS, r.MajorityTook)
 			}
-			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; all < 99 || all > 101 { // the probes of two servers for one second
+			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; !(all >= 99 && all <= 101) { // the probes of two servers for one second
 				t.Errorf("%s, trial %d: %v writes to the minority", c.system, r.Trial, all)
 			}
 		}

@@ -84,6 +84,9 @@ func TestEventsAtABoundaryBelongToTheLaterWindow(t *testing.T) {
 				t.Errorf("timeline, fault at %v ms: from %v ms on there is %q", edge, m.At, m.Faults)
 			}
 		}
+		if !slices.ContainsFunc(result.Windows, func(w results.Window) bool { return w.At == edge }) {
+			t.Errorf("none of %d windows begins at the fault, at %v ms", len(result.Windows), edge)
+		}
 		for _, w := range result.Windows {
 			if (w.Faults == "crash") != (w.At == edge) {
 				t.Errorf("windows, fault at %v ms: from %v ms on there is %q", edge, w.At, w.Faults)

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"math"
 	"context"
 	"reflect"
 	"slices"
@@ -29,6 +30,7 @@ func failoverCell(system string, kind fault.Kind, trials int) *Cell {
 	}}
 }
 
+// measure runs a cell. Each trial must have a row, so a loop over the rows always checks something.
 func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Summary) {
 	t.Helper()
 	sum, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *TrialResult) { rows = append(rows, t.Rows...) }})
@@ -37,6 +39,12 @@ func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Sum
 	}
 	for _, b := range sum.Breaches {
 		t.Errorf("the run found a violation: %v", b)
+	}
+	if len(rows) < cell.Trials {
+		t.Fatalf("%s: %d rows, want at least one for each of %d trials", cell, len(rows), cell.Trials)
+	}
+	if cell.Settings.Probe.Interval > 0 && !slices.ContainsFunc(rows, func(r results.Trial) bool { return r.Probed }) {
+		t.Fatalf("%s: no row has probes, although the cell has a probe interval", cell)
 	}
 	return rows, sum
 }
@@ -51,7 +59,7 @@ func TestLeaderIsReplaced(t *testing.T) {
 				t.Errorf("%s %v: %d rows, %v", system, kind, len(rows), sum.Counts)
 			}
 			for _, r := range rows {
-				if d := float64(r.DetectMS + r.VoteMS + r.ActivateMS - r.ElectMS); d > 1e-6 || d < -1e-6 || r.ElectMS <= 0 {
+				if d := float64(r.DetectMS + r.VoteMS + r.ActivateMS - r.ElectMS); !(math.Abs(d) <= 1e-6 && r.ElectMS > 0) {
 					t.Fatalf("%s %v trial %d: %v + %v + %v is not %v ms", system, kind, r.Trial, r.DetectMS, r.VoteMS, r.ActivateMS, r.ElectMS)
 				}
 				if r.Probed && !(r.OutageMS > r.DetectMS) || !r.Probed && r.OutageMS == r.OutageMS {
@@ -71,6 +79,9 @@ func TestKeptTrialsAreCountedAndNotRunAgain(t *testing.T) {
 		whole, err := Run(t.Context(), cell, Options{Ended: func(i int, result *TrialResult) { all[i] = result }, Visible: func(rows []results.Visibility) { visible = rows }})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if len(visible) == 0 && system == "raft" {
+			t.Fatalf("%s: the whole run has no rows of visibility to compare with", system)
 		}
 		for _, kept := range [][]int{{0}, {1, 4, 5}, {0, 1, 2, 3, 4, 5}} {
 			o := Options{Kept: map[int]*TrialResult{}, Visible: func(rows []results.Visibility) { again = rows }}

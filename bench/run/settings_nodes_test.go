@@ -79,7 +79,7 @@ func TestAServerWithALowerTermCannotWinTheFirstRound(t *testing.T) {
 		}
 		again := 0
 		for _, r := range rows {
-			if r.Leader != 5 && r.Rounds == 1 || r.Rounds > 20 {
+			if (r.Leader != 5 && r.Rounds == 1) || !(r.Rounds <= 20) {
 				t.Errorf("%s, trial %d: %v leads after %v rounds", system, r.Trial, r.Leader, r.Rounds)
 			}
 			if r.Rounds > 1 {
@@ -100,7 +100,7 @@ func TestALeaderOfEtcdWithASlowDiskIsReplaced(t *testing.T) {
 	s.Observe, s.Faults[0].Fsync = 5000*ms, new(random.Always(3_000_000_000))
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.LeaderChanges != 1 || r.DownMS > 1000 {
+		if r.LeaderChanges != 1 || !(r.DownMS <= 1000) {
 			t.Errorf("trial %d: %v leader changes, %v ms without service", r.Trial, r.LeaderChanges, r.DownMS)
 		}
 	}

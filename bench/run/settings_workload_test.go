@@ -43,7 +43,8 @@ func TestWritersAndReadersHaveTheirOwnServersAndDelays(t *testing.T) {
 		if !near(r.CommitP50, c.write) || !near(r.ReadP50, 2*float64(c.toReaders/ms)) {
 			t.Errorf("%+v: a write takes %v ms, and a read %v ms", c, r.CommitP50, r.ReadP50)
 		}
-		if want := 1 - math.Exp(-c.ahead/20); math.Abs(float64(r.Stale)-want) > 0.2*want {
+		want := 1 - math.Exp(-c.ahead/20) // NaN: the case has no prediction
+		if !math.IsNaN(want) && !(math.Abs(float64(r.Stale)-want) <= 0.2*want) {
 			t.Errorf("%+v: %.3f of the reads are stale, and theory says %.3f", c, r.Stale, want)
 		}
 	}

@@ -21,7 +21,7 @@ func TestEtcdReadsWithReadIndex(t *testing.T) {
 			t.Fatalf("%s: outcomes %v: %v", mode, sum.Counts, sum.Breaches)
 		}
 		for _, row := range p.Rows {
-			if !isolate && row.ReadsFailed > 0 {
+			if !isolate && row.ReadsFailed != 0 {
 				t.Errorf("%s: %v reads failed without a fault", mode, row.ReadsFailed)
 			}
 			stale += row.Stale

@@ -18,6 +18,9 @@ func TestChecksSeeHashicorpApplyDifferentCommands(t *testing.T) {
 	if err != nil || sum.Counts[results.Violated] != 2 {
 		t.Fatalf("outcomes %v, error %v", sum.Counts, err)
 	}
+	if len(sum.Breaches) == 0 {
+		t.Error("two trials are violated, but the summary describes no violation")
+	}
 	for _, v := range sum.Breaches {
 		if !strings.HasPrefix(v.What, "StateMachineSafety") {
 			t.Errorf("violation = %v, want one of StateMachineSafety", v)

@@ -25,7 +25,7 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	NeedSystem(t, c)
 	rows, sum := measure(t, c, 1)
 	for _, r := range rows {
-		if r.Outcome != results.OK || r.Leader < 2 || !(r.ActivateMS > 0) || !(r.OutageMS > 0) {
+		if r.Outcome != results.OK || !(r.Leader >= 2) || !(r.ActivateMS > 0) || !(r.OutageMS > 0) {
 			t.Errorf("row = %+v, want ok, server 2 or 3 as the leader, activate_ms and outage_ms", r)
 		}
 	}
@@ -41,13 +41,23 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Probe.Interval, c.Settings.Observe, c.Settings.Limit = 50*ms, 9000*ms, 60_000*ms
 	_, w := bootWorker(t, c)
+	restart := func(id NodeID) (results.Trial, error) {
+		target := fault.Target{Who: fault.Fixed, Node: id}
+		c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: target, For: 500 * ms}}
+		return w.runOnce(0, true)
+	}
 	leader := fault.Leading(3, w.servers)
-	if leader == 1 {
-		t.Skip("the JVM leads")
+	for try := 0; leader == 1 && try < 3; try++ { // the JVM leads; our servers elect one of them while it restarts
+		if _, err := restart(1); err != nil {
+			t.Fatal(err)
+		}
+		leader = fault.Leading(3, w.servers)
+	}
+	if leader != 2 && leader != 3 {
+		t.Fatalf("leader = %d, want one of our servers, 2 or 3", leader)
 	}
 	for _, id := range []NodeID{1, 5 - leader} { // a real server and our follower
-		c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
-		if row, err := w.runOnce(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
+		if row, err := restart(id); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
 			t.Errorf("server %d: %v outside, %v new leaders (%v)", id, row.Outside, row.LeaderChanges, err)
 		}
 	}

@@ -108,7 +108,7 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 			t.Errorf("%s: outcomes = %v, want 40 ok", system, sum.Counts)
 		}
 		for _, r := range rows {
-			if r.Leader > 5 {
+			if !(r.Leader >= 1 && r.Leader <= 5) {
 				t.Errorf("%s, trial %d: %v leads, who has no vote", system, r.Trial, r.Leader)
 			}
 		}
@@ -128,7 +128,7 @@ func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 		t.Errorf("outcomes = %v, want 40 ok", sum.Counts)
 	}
 	for _, r := range rows {
-		if r.Leader > 5 {
+		if !(r.Leader >= 1 && r.Leader <= 5) {
 			t.Errorf("trial %d: %v leads, who has no vote", r.Trial, r.Leader)
 		}
 	}
@@ -153,6 +153,18 @@ func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 			if r.Outcome == results.OK && !(r.ElectMS < 140) { // faster than the shortest election timeout, 150 ms
 				t.Errorf("%s, trial %d: active after %v ms", system, r.Trial, r.ElectMS)
 			}
+		}
+		// The rows do not name a random target, so the winner is checked with a fixed one.
+		cell.Settings.Faults[0].Target = fault.Target{Who: fault.Fixed, Node: 3}
+		rows, _ = measure(t, cell, 1)
+		won := 0
+		for _, r := range rows {
+			if r.Leader == 3 {
+				won++
+			}
+		}
+		if won < least {
+			t.Errorf("%s: the target, server 3, won %d of %d trials, want at least %d", system, won, len(rows), least)
 		}
 	}
 }

@@ -199,6 +199,7 @@ func (s sources) updateTables(page string) (updated string, n int, errs []error)
 // A table with live numbers of a product must name the product with its version.
 func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 	t.Chdir(root)
+	named := 0
 	for _, page := range manualPages(t) {
 		for _, m := range queryAndTable.FindAllStringSubmatch(string(read(t, page)), -1) {
 			q, err := parseQuery(m[1])
@@ -215,12 +216,19 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 				}
 				for _, live := range figure.MeasuredIn(d, nil) {
 					want := live.Product + " " + live.Version
-					if live.Product != "" && strings.Contains(table, live.Product) && !strings.Contains(table, want) {
+					if live.Product == "" || !strings.Contains(table, live.Product) {
+						continue
+					}
+					named++
+					if !strings.Contains(table, want) {
 						t.Errorf("%s: this table lacks %q: %s", page, want, header)
 					}
 				}
 			}
 		}
+	}
+	if named == 0 {
+		t.Error("found no table that names a live product, so no version was checked")
 	}
 }
 

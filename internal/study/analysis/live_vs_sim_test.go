@@ -75,10 +75,10 @@ func TestComparisonUsesMediansOfMeasuredTrials(t *testing.T) {
 		if m.Measure != want.name || m.Live != (results.Side{N: 6, Probed: true, Median: want.live}) || m.Simulated != (results.Side{N: 9, Probed: true, Median: want.sim}) {
 			t.Errorf("measure %d = %+v, want %+v from 6 live and 9 simulated trials with probes", i, m, want)
 		}
-		if m.Difference != want.live-want.sim || math.Abs(float64(m.Relative)-0.25) > 1e-12 || m.KS != nil {
+		if m.Difference != want.live-want.sim || !(math.Abs(float64(m.Relative)-0.25) <= 1e-12) || m.KS != nil {
 			t.Errorf("comparison = %+v, want the difference %v, relative 0.25, and no KS test", m, want.live-want.sim)
 		}
-		if m.Interval == nil || m.Interval[0] >= m.Difference || m.Interval[1] <= m.Difference || m.Interval[0] < m.Difference*0.7 || m.Interval[1] > m.Difference*1.3 {
+		if in, d := m.Interval, m.Difference; in == nil || !(0.7*d <= in[0] && in[0] < d && d < in[1] && in[1] <= 1.3*d) {
 			t.Errorf("%s: %v around %v", m.Measure, m.Interval, m.Difference)
 		}
 	}
@@ -96,7 +96,7 @@ func TestSmallSamplesGetNoIntervalAndNoDistance(t *testing.T) {
 		if (m.Interval != nil) != c.interval || (m.KS != nil) != c.ks {
 			t.Errorf("%d and %d trials: %+v", c.live, c.sim, m)
 		}
-		if c.ks && (math.Abs(m.KS.Distance-0.5) > 1e-9 || math.Abs(m.KS.Critical-0.19206) > 1e-4) {
+		if c.ks && !(math.Abs(m.KS.Distance-0.5) <= 1e-9 && math.Abs(m.KS.Critical-0.19206) <= 1e-4) {
 			t.Errorf("KS test = %+v, want the distance 0.5 and the critical value 0.19206", m.KS)
 		}
 	}

@@ -31,7 +31,11 @@ func TestEachPlanIsAValidScenarioOfTheSameProgram(t *testing.T) {
 		for seed := range uint64(8) {
 			cell.Loopback = seed%4 == 3
 			target := newTarget(cell, seed%3 == 1)
-			for _, p := range target.plans() {
+			plans := target.plans()
+			if len(plans) == 0 {
+				t.Errorf("%s, seed %d: there is no plan", cell, seed)
+			}
+			for _, p := range plans {
 				text := target.scenario(p, seed, "")
 				s, err := scenario.LoadText("s.toml", text, scenario.Options{})
 				if err != nil || len(s.Warnings()) > 0 {

@@ -45,7 +45,7 @@ func TestSettingsPredictTheStoredTimeOfLiveTrialsWithinAQuarter(t *testing.T) {
 				took += c.Seconds
 			}
 		}
-		if got := expectedTotal(t, s, t.TempDir()).Seconds(); got < 0.75*took || got > 1.25*took {
+		if got := expectedTotal(t, s, t.TempDir()).Seconds(); took == 0 || got < 0.75*took || got > 1.25*took {
 			t.Errorf("%s: expected %.0f s, took %.0f s", name, got, took)
 		}
 	}
@@ -56,10 +56,10 @@ func TestEarlierTimesAreScaledAndNeedTheSameSettings(t *testing.T) {
 		return expectedTotal(t, loadLive(t, "stale-reads", o), referenceDir).Seconds()
 	}
 	full := total(scenario.Options{}) // 10 trials and 6 boots, each with a further trial
-	if part := total(scenario.Options{Trials: 3}) / full; part < 1.0/6 || part > 4.0/16 {
+	if part := total(scenario.Options{Trials: 3}) / full; !(part >= 1.0/6 && part <= 4.0/16) {
 		t.Errorf("3 trials on one boot take %.2f of the time", part)
 	}
-	if factor := total(scenario.Options{Set: []string{"observe=12s"}}) / full; factor < 4 {
+	if factor := total(scenario.Options{Set: []string{"observe=12s"}}) / full; !(factor >= 4) {
 		t.Errorf("trials of eight times the length take %.1f times as long", factor)
 	}
 }

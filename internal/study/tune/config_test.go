@@ -90,6 +90,9 @@ func TestEveryCandidateIsReadBack(t *testing.T) {
 		{"zookeeper", "tickTime=2000"}, {"zookeeper", zooCfg},
 	} {
 		c := mustRead(t, "for", start[0], "config", file(t, start[1]))
+		if n := len(c.settings()); n < 2 {
+			t.Errorf("%q: %d candidates, want one besides the present setting", start, n)
+		}
 		for _, s := range c.settings() {
 			_, lines := c.lines(s)
 			back := mustRead(t, "for", start[0], "config", file(t, strings.Join(lines, "\n"))).present

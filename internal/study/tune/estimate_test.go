@@ -68,7 +68,7 @@ func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
 		if product == "etcd" { // terms with long timers last longer, which tune does not rely on
 			most = 1.5 * want.Value
 		}
-		if got.Value < 0.95*want.Low || got.Value > most {
+		if !(want.Value > 0 && got.Value >= 0.95*want.Low && got.Value <= most) {
 			t.Errorf("%s: the rates differ", product)
 		}
 	}
@@ -88,7 +88,7 @@ func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
 		c := mustRead(t, flags...)
 		bound, seen := c.networkBound(c.present.setting, c.usual()), countElections(t, c, 2, oneRead)
 		t.Logf("%q: at most %.0f elections per day, and %.0f in the simulation", flags, bound, seen)
-		if seen.Value == 0 || seen.Low > bound {
+		if !(seen.Value > 0 && seen.Low <= bound) {
 			t.Errorf("%q: the simulation must have elections, and fewer than the limit", flags)
 		}
 	}
@@ -98,7 +98,7 @@ func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
 func TestDowntimeAddsUp(t *testing.T) {
 	near := func(what string, got, want float64) {
 		t.Helper()
-		if math.Abs(got-want) > 0.01*want+1e-6 {
+		if !(math.Abs(got-want) <= 0.01*want+1e-6) {
 			t.Errorf("%s: got %v, want %v", what, got, want)
 		}
 	}
@@ -130,7 +130,7 @@ func TestSurvivalAgreesWithDraws(t *testing.T) {
 					longer += 1e-4
 				}
 			}
-			if got := s.above(x); math.Abs(got-longer) > 0.02 {
+			if got := s.above(x); !(math.Abs(got-longer) <= 0.02) {
 				t.Errorf("%s: %v of the values are above %v, but %v of the draws", text, got, x, longer)
 			}
 		}
@@ -148,7 +148,7 @@ func TestFewMeasurementsLeaveATail(t *testing.T) {
 		}
 		return sum
 	}
-	if few, many := perDay("etcd", "99"), perDay("etcd", "9999"); math.Abs(few-0.864) > 0.001 || math.Abs(many-0.00864) > 0.00001 {
+	if few, many := perDay("etcd", "99"), perDay("etcd", "9999"); !(math.Abs(few-0.864) <= 0.001 && math.Abs(many-0.00864) <= 0.00001) {
 		t.Errorf("fsyncs above a second: %v per day after few measurements, and %v after many", few, many)
 	}
 	if got := perDay("zookeeper", "99"); got != 0 {

@@ -13,6 +13,9 @@ func TestEachStepSuitsTheServersOfTheStepBefore(t *testing.T) {
 		{"zookeeper", "tickTime=2000"}, {"zookeeper", "tickTime=100"}, {"zookeeper", "tickTime=3000\nsyncLimit=2"},
 	} {
 		c := mustRead(t, "for", start[0], "config", file(t, start[1]))
+		if n := len(c.settings()); n < 2 {
+			t.Errorf("%q: %d candidates, want one besides the present setting", start, n)
+		}
 		for _, target := range c.settings() {
 			from := c.present.setting
 			for _, to := range c.route(target) {

@@ -30,13 +30,18 @@ func trialsOf(t *testing.T, file string, o scenario.Options, name func(c *run.Ce
 	return all
 }
 
-// median returns the median of a column over the trials with or without probing clients.
-func median(trials []results.Trial, probed bool, of func(r *results.Trial) results.Number) float64 {
+// median returns the median of a column over the trials with or without probing clients. It ends the test if
+// the column has no values, because NaN would pass every comparison with a limit.
+func median(t *testing.T, trials []results.Trial, probed bool, of func(r *results.Trial) results.Number) float64 {
+	t.Helper()
 	var values []float64
 	for i := range trials {
 		if x := float64(of(&trials[i])); trials[i].Probed == probed && !math.IsNaN(x) {
 			values = append(values, x)
 		}
+	}
+	if len(values) == 0 {
+		t.Fatalf("none of %d trials has a value for the median (probed: %t)", len(trials), probed)
 	}
 	return metric.NewSample(values).Median()
 }
@@ -51,19 +56,19 @@ func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
 		maps.Copy(all, trialsOf(t, "message-complexity", scenario.Options{Trials: 200, Case: "delay-5-10ms"}, func(c *run.Cell) string { return c.System + " " + n }, n))
 		left := float64(n[0]-'0') - 1
 		for _, system := range []string{"raft", "etcd"} {
-			if got := median(all[system+" "+n], false, votes); got != left {
+			if got := median(t, all[system+" "+n], false, votes); got != left {
 				t.Errorf("%s, %s servers: %v votes, want one of each of the %v that are left", system, n, got, left)
 			}
 			// The winner sends RequestVote and AppendEntries to each other remaining server, and each server
 			// answers both. An etcd leader also announces the commit at once.
-			if got := median(all[system+" "+n], false, messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
+			if got := median(t, all[system+" "+n], false, messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
 				t.Errorf("%s, %s servers: %v messages", system, n, got)
 			}
 		}
 		zab := all["zab "+n]
 		// Each server sends each of its votes to all others. The remaining messages are for discovery and
 		// synchronisation.
-		v, m := median(zab, false, votes), median(zab, false, messages)
+		v, m := median(t, zab, false, votes), median(t, zab, false, messages)
 		if v <= left || m < v*(left-1) || m > v*(left-1)+8*left {
 			t.Errorf("zab, %s servers: %v votes, %v messages", n, v, m)
 		}
@@ -73,7 +78,7 @@ func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
 			}
 		}
 	}
-	per := func(system, n string) float64 { return median(all[system+" "+n], false, messages) }
+	per := func(system, n string) float64 { return median(t, all[system+" "+n], false, messages) }
 	if raft, zab := per("raft", "9")/per("raft", "3"), per("zab", "9")/per("zab", "3"); zab < 1.5*raft {
 		t.Errorf("from 3 to 9 servers Raft's messages grow %.1f times and Zab's %.1f times", raft, zab)
 	}
@@ -85,6 +90,9 @@ func TestEarlyVoteDelaysTheElectionButRarelyChangesTheWinner(t *testing.T) {
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms", Systems: []string{"zab"}}, func(c *run.Cell) string {
 		return c.Swept[0].Value
 	})
+	if len(all["3"]) == 0 {
+		t.Error("no cell has 3 servers")
+	}
 	for n, trials := range all {
 		best, unheard := 0, 0
 		for _, r := range trials {
@@ -133,6 +141,9 @@ func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 	all := trialsOf(t, "finalize-wait", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.Case + " " + c.Swept[0].Value })
 	vote := func(r *results.Trial) results.Number { return r.VoteMS }
 	count := func(name string, is func(r *results.Trial) bool) (k int) {
+		if len(all[name]) == 0 {
+			t.Fatalf("the cell %q has no trials", name)
+		}
 		for i := range all[name] {
 			if is(&all[name][i]) {
 				k++
@@ -144,13 +155,13 @@ func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 	again := func(r *results.Trial) bool { return r.Rounds > 1 }
 	waits := map[string]float64{"0s": 0, "20ms": 20, "50ms": 50, "100ms": 100, "200ms": 200, "400ms": 400}
 	for name, wait := range waits {
-		if got := median(all["no-jitter "+name], false, vote); math.Abs(got-wait-10) > 0.01 { // two delays and the wait
+		if got := median(t, all["no-jitter "+name], false, vote); math.Abs(got-wait-10) > 0.01 { // two delays and the wait
 			t.Errorf("finalizeWait %s: the vote took %v ms", name, got)
 		}
 		if w, a := count("no-jitter "+name, wrong), count("no-jitter "+name, again); w+a > 0 {
 			t.Errorf("finalizeWait %s, no jitter: another than the best won %d, %d took more than one round", name, w, a)
 		}
-		if got := median(all["jitter "+name], false, vote); got < wait || got > wait+25 {
+		if got := median(t, all["jitter "+name], false, vote); got < wait || got > wait+25 {
 			t.Errorf("finalizeWait %s, jitter: the vote took %v ms", name, got)
 		}
 	}
@@ -196,12 +207,15 @@ func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 	}
 	for tick, ms := range map[string]float64{"50ms": 50, "100ms": 100, "200ms": 200, "300ms": 300, "500ms": 500, "1s": 1000, "2s": 2000} {
 		two, five := all[tick+" 2"], all[tick+" 5"]
+		if len(two) == 0 || len(five) != len(two) {
+			t.Fatalf("tick %s: %d rows with syncLimit 2 and %d with 5, want some, and equally many", tick, len(two), len(five))
+		}
 		for i, r := range two {
 			stay := float64(r.OverlapMS + r.VoteMS + r.ActivateMS)
-			if r.Outcome != results.OK || stay > ms+12 || stay < -12 { // one round trip of tolerance
+			if r.Outcome != results.OK || !(stay >= -12 && stay <= ms+12) { // one round trip of tolerance
 				t.Errorf("tick %s, trial %d: %v, it stayed for %.1f ms", tick, r.Trial, r.Outcome, stay)
 			}
-			if !r.Probed && math.Abs(float64(r.OverlapMS-five[i].OverlapMS)) > 1e-6 {
+			if !r.Probed && !(math.Abs(float64(r.OverlapMS-five[i].OverlapMS)) <= 1e-6) {
 				t.Errorf("tick %s, trial %d: overlap %v ms with syncLimit 2, %v with 5", tick, r.Trial, r.OverlapMS, five[i].OverlapMS)
 			}
 		}
@@ -226,7 +240,7 @@ func TestRetriesAddFixedStepsToThePhasesOfZab(t *testing.T) {
 	all := trialsOf(t, "zab-phases", scenario.Options{Trials: 300, Systems: []string{"zab"}}, func(c *run.Cell) string { return c.System })
 	retried, unheard := 0, 0
 	for _, r := range all["zab"] {
-		if r.DetectMS > 0.1 || (r.VoteMS > 399) != (r.VotesUnheard > 0) || (r.ActivateMS > 100) != (r.ConnectRetries > 0) {
+		if !(r.DetectMS <= 0.1) || (r.VoteMS > 399) != (r.VotesUnheard > 0) || (r.ActivateMS > 100) != (r.ConnectRetries > 0) {
 			t.Errorf("trial %d: %v, %v, %v ms; %v unheard, %v retries", r.Trial, r.DetectMS, r.VoteMS, r.ActivateMS, r.VotesUnheard, r.ConnectRetries)
 		}
 		if r.VotesUnheard > 0 {

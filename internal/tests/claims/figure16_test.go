@@ -56,6 +56,9 @@ func paperSample(t *testing.T, cell *run.Cell) metric.Sample {
 	for _, b := range sum.Breaches {
 		t.Fatalf("the run found a violation: %v", b)
 	}
+	if len(values) == 0 {
+		t.Fatalf("%s has no rows", cell)
+	}
 	return metric.NewSample(values)
 }
 

@@ -18,8 +18,8 @@ func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 		t.Errorf("%d cells", len(all))
 	}
 	for name, trials := range all {
-		if got := median(trials, true, func(r *results.Trial) results.Number { return r.JoinMS }); len(trials) != 400 || math.IsNaN(got) {
-			t.Errorf("%s: %d rows, median %v ms", name, len(trials), got)
+		if len(trials) != 400 {
+			t.Errorf("%s: %d rows, want 400", name, len(trials))
 		}
 		for _, r := range trials {
 			if r.Outcome != results.OK || r.Probed != (r.JoinMS > 0) {
@@ -28,7 +28,7 @@ func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 		}
 	}
 	join := func(name string) float64 {
-		return median(all[name], true, func(r *results.Trial) results.Number { return r.JoinMS })
+		return median(t, all[name], true, func(r *results.Trial) results.Number { return r.JoinMS })
 	}
 	for _, which := range []string{"late", "crash", "power-off"} {
 		if zab := join("zab " + which); zab < 41 || zab > 46 { // 8 messages of 5 ms and a write of 1 ms

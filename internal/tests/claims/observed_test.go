@@ -56,7 +56,7 @@ func TestRejoiningServerCausesANewTermWithoutPreVote(t *testing.T) {
 			for _, r := range ran {
 				if asks := options == " prevote" || options == " check_quorum prevote"; asks && (r.Terms != 0 || r.LeaderChanges != 0 || r.DownMS != 0) {
 					t.Errorf("%s%s, trial %d: %v terms, %v new leaders, %v ms without service", system, options, r.Trial, r.Terms, r.LeaderChanges, r.DownMS)
-				} else if !asks && (r.Terms < 50 || r.LeaderChanges < 1 || r.DownMS <= 0) { // 30 s of failed elections
+				} else if !asks && !(r.Terms >= 50 && r.LeaderChanges >= 1 && r.DownMS > 0) { // 30 s of failed elections
 					t.Errorf("%s%s, trial %d: %v terms, %v new leaders, %v ms without service", system, options, r.Trial, r.Terms, r.LeaderChanges, r.DownMS)
 				}
 				if r.Settled != results.Stable {

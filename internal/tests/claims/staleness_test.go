@@ -33,11 +33,11 @@ func TestFollowersLagAsPredicted(t *testing.T) {
 	}, "constant(10ms)")
 	for text, h := range heartbeatMillis {
 		name := "raft heartbeat " + text + " constant(10ms) 0.5"
-		if m := metric.NewSample(lags[name]).Median(); math.Abs(m-(10+h/2)) > 0.25*h {
+		if m := metric.NewSample(lags[name]).Median(); !(math.Abs(m-(10+h/2)) <= 0.25*h) {
 			t.Errorf("%s: median lag %v ms, want about %v", name, m, 10+h/2)
 		}
 	}
-	if m := metric.NewSample(lags["raft heartbeat 200ms constant(10ms) 50"]).Median(); m > 40 {
+	if m := metric.NewSample(lags["raft heartbeat 200ms constant(10ms) 50"]).Median(); !(m <= 40) {
 		t.Errorf("%v ms, and the next of 50 writes a second tells after some 14", m)
 	}
 }

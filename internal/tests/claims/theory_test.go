@@ -33,6 +33,7 @@ func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, 
 	if err != nil {
 		t.Fatal(err)
 	}
+	rows := 0
 	for i := range scenarios[0].Cells {
 		cell := &scenarios[0].Cells[i]
 		if slices.ContainsFunc(swept, func(value string) bool {
@@ -43,6 +44,7 @@ func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, 
 		sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.TrialResult) {
 			for _, r := range t.Rows {
 				row(cell, r)
+				rows++
 			}
 		}})
 		if err != nil {
@@ -51,6 +53,9 @@ func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, 
 		for _, b := range sum.Breaches {
 			t.Errorf("the run of %s found a violation: %v", file, b)
 		}
+	}
+	if rows == 0 {
+		t.Fatalf("%s has no rows with the options %+v and the swept values %q", file, o, swept)
 	}
 }
 
@@ -153,7 +158,7 @@ func TestZabElectsTheBestInOneRound(t *testing.T) {
 			}
 		})
 		t.Logf("delay %s: %v elections, %v of one round, %v won by the best; %v restarts of finalizeWait, in %v elections", delay, n, once, won, restarts, restarted)
-		if won < least.best*n || once < least.once*n {
+		if !(won >= least.best*n && once >= least.once*n) {
 			t.Errorf("delay %s: of %v elections the best won %v, and %v had one round", delay, n, won, once)
 		}
 	}
@@ -168,6 +173,10 @@ func TestRaftAgreesWithEtcd(t *testing.T) {
 			Set: []string{"probe.interval=0s"}}, func(c *run.Cell, r results.Trial) {
 			mu.Lock()
 			defer mu.Unlock()
+			if !(r.ElectMS > 0) {
+				t.Errorf("%s, trial %d: elect_ms = %v, want a positive time", system, r.Trial, r.ElectMS)
+				return
+			}
 			elect[system] = append(elect[system], float64(r.ElectMS))
 		})
 	}
