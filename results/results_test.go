@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"raftzab/internal/files/owned"
+	"raftzab/internal/tests/alone"
 )
 
 var update = flag.Bool("update", false, "rewrite the data dictionary in docs/reference/columns.md")
@@ -155,12 +156,14 @@ func TestInterruptedRunKeepsFinishedTrialsInOrder(t *testing.T) {
 }
 
 func TestSteadyWritingAllocatesNothing(t *testing.T) {
-	writeTrialsFile(t, func(w *Writer[Trial]) {
-		row, i := exampleTrial(0), 0
-		rows := []Trial{row}
-		if n := testing.AllocsPerRun(2000, func() { put(t, w, i, rows...); i++ }); n > 0 {
-			t.Errorf("%v allocations a row", n)
-		}
+	alone.Run(t, func(t *testing.T) {
+		writeTrialsFile(t, func(w *Writer[Trial]) {
+			row, i := exampleTrial(0), 0
+			rows := []Trial{row}
+			if n := testing.AllocsPerRun(2000, func() { put(t, w, i, rows...); i++ }); n > 0 {
+				t.Errorf("%v allocations a row", n)
+			}
+		})
 	})
 }
 

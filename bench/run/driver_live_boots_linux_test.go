@@ -17,8 +17,9 @@ type bootedTrial struct {
 
 // recordBoots returns options that append each finished trial to the given slice.
 func recordBoots(t *testing.T, trials *[]bootedTrial) Options {
+	newPIDs := watchChildren(t)
 	return Options{Ended: func(trial int, result *TrialResult) {
-		*trials = append(*trials, bootedTrial{trial, result.Rows[0].Boot, fmt.Sprint(childPIDs(t))})
+		*trials = append(*trials, bootedTrial{trial, result.Rows[0].Boot, fmt.Sprint(newPIDs())})
 	}}
 }
 
@@ -102,6 +103,7 @@ func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
+	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 2, "raft", "zab")
 	cells = []*Cell{cells[0], cells[2]}
 	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
@@ -111,7 +113,7 @@ func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 		note := options[i].Ended
 		options[i].Ended = func(trial int, result *TrialResult) {
 			order = append(order, i)
-			if pids := childPIDs(t); len(pids) != c.Settings.Cluster.Voters {
+			if pids := newPIDs(); len(pids) != c.Settings.Cluster.Voters {
 				t.Errorf("%s: %d processes run", c, len(pids))
 			}
 			note(trial, result)
@@ -130,7 +132,7 @@ func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 			t.Errorf("summary of cell %d = %+v, want 2 rows, a live report and a wall time", i, sums[i])
 		}
 	}
-	if pids := childPIDs(t); pids != nil {
+	if pids := newPIDs(); len(pids) > 0 {
 		t.Errorf("processes %q are left", pids)
 	}
 }

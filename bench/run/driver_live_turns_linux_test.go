@@ -59,10 +59,21 @@ func childPIDs(t *testing.T) (pids []string) {
 	return pids
 }
 
+// watchChildren returns a function that lists the child processes that were started after this call. Processes
+// that earlier tests have left do not count.
+func watchChildren(t *testing.T) (newPIDs func() []string) {
+	t.Helper()
+	earlier := childPIDs(t)
+	return func() []string {
+		return slices.DeleteFunc(childPIDs(t), func(pid string) bool { return slices.Contains(earlier, pid) })
+	}
+}
+
 func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
+	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 2, "raft", "hashicorp", "zab", "zookeeper")
 	var order []string
 	options := make([]Options, len(cells))
@@ -114,7 +125,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 			t.Errorf("%s: %d boots", cells[i], boots)
 		}
 	}
-	if pids := childPIDs(t); pids != nil {
+	if pids := newPIDs(); len(pids) > 0 {
 		t.Errorf("processes %q are left", pids)
 	}
 }
@@ -147,6 +158,7 @@ func TestInterruptedTurnsKeepFinishedTrialsAndStopAllProcesses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
+	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 1000, "zab")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -164,7 +176,7 @@ func TestInterruptedTurnsKeepFinishedTrialsAndStopAllProcesses(t *testing.T) {
 	if !errors.Is(err, ErrInterrupted) || rows != 5 || len(sums) != len(cells) || sums[0].Rows < 2 {
 		t.Errorf("%d rows, %v", rows, err)
 	}
-	if pids := childPIDs(t); pids != nil {
+	if pids := newPIDs(); len(pids) > 0 {
 		t.Errorf("processes %q are left", pids)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/alone"
 )
 
 func (w *simWorker[M]) margins() *check.Margins { return &w.checks.Margins }
@@ -58,32 +59,35 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 // The test counts the bytes that are reachable after a trial. While a server is absent, a few bytes per
 // write must stay, to measure when the write becomes visible there.
 func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
-	const short, long = 5, 25 // seconds with 10,000 operations each
-	for _, system := range []string{"raft", "zab"} {
-		for _, c := range []struct {
-			kind       fault.Kind
-			down       Duration
-			bytesPerOp float64
-		}{{fault.Crash, 500 * ms, 8}, {fault.Isolate, 0, 15}} {
-			memory := func(seconds Duration) float64 {
-				before := reachable()
-				w := openSimWorker(t, faultyLoad(system, c.kind, seconds*1000*ms, c.down))
-				m := marginsOf(w)
-				m.Behind, m.Ahead = 1024, 8192 // both trials must be longer than the margins
-				if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
-					t.Fatalf("%s, %v: the trial has error %v, violation %v, want neither", system, c.kind, err, violation)
+	alone.Run(t, func(t *testing.T) {
+		const short, long = 5, 25 // seconds with 10,000 operations each
+		for _, system := range []string{"raft", "zab"} {
+			for _, c := range []struct {
+				kind       fault.Kind
+				down       Duration
+				bytesPerOp float64
+			}{{fault.Crash, 500 * ms, 8}, {fault.Isolate, 0, 15}} {
+				memory := func(seconds Duration) float64 {
+					before := reachable()
+					w := openSimWorker(t, faultyLoad(system, c.kind, seconds*1000*ms, c.down))
+					m := marginsOf(w)
+					m.Behind, m.Ahead = 1024, 8192 // both trials must be longer than the margins
+					if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+						t.Fatalf("%s, %v: the trial has error %v, violation %v, want neither", system, c.kind, err, violation)
+					}
+					defer runtime.KeepAlive(w)
+					return reachable() - before
 				}
-				defer runtime.KeepAlive(w)
-				return reachable() - before
-			}
-			a, b := memory(short), memory(long)
-			if each := (b - a) / ((long - short) * 10_000); each > c.bytesPerOp {
-				t.Errorf("%s, %v: %.0f bytes grow to %.0f, by %.1f per operation", system, c.kind, a, b, each)
+				a, b := memory(short), memory(long)
+				if each := (b - a) / ((long - short) * 10_000); each > c.bytesPerOp {
+					t.Errorf("%s, %v: %.0f bytes grow to %.0f, by %.1f per operation", system, c.kind, a, b, each)
+				}
 			}
 		}
-	}
+	})
 }
 
+// reachable returns the bytes in use in the whole process. A test that calls it must run alone.
 func reachable() float64 {
 	var m runtime.MemStats
 	runtime.GC()
@@ -92,19 +96,21 @@ func reachable() float64 {
 }
 
 func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
-	memory := func(seconds Duration) float64 {
-		cell := loadedCell("etcd", seconds*1000*ms)
-		cell.Settings.Workload.Keys = 20
-		before, w := reachable(), openSimWorker(t, cell)
-		if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
-			t.Fatalf("trial of %d s: error %v, violation %v, want neither", seconds, err, violation)
+	alone.Run(t, func(t *testing.T) {
+		memory := func(seconds Duration) float64 {
+			cell := loadedCell("etcd", seconds*1000*ms)
+			cell.Settings.Workload.Keys = 20
+			before, w := reachable(), openSimWorker(t, cell)
+			if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+				t.Fatalf("trial of %d s: error %v, violation %v, want neither", seconds, err, violation)
+			}
+			defer runtime.KeepAlive(w)
+			return reachable() - before
 		}
-		defer runtime.KeepAlive(w)
-		return reachable() - before
-	}
-	if each := (memory(14) - memory(4)) / 100_000; each > 20 {
-		t.Errorf("the memory grows by %.0f bytes per operation", each)
-	}
+		if each := (memory(14) - memory(4)) / 100_000; each > 20 {
+			t.Errorf("the memory grows by %.0f bytes per operation", each)
+		}
+	})
 }
 
 // Lost packets cause elections and repeated entries. With a fault in its settings, a worker keeps all entries.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/tests/alone"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -83,18 +84,20 @@ func TestARestartWithinATrialGetsNewMemory(t *testing.T) {
 // After the buffers have grown, a trial makes only one allocation, for the list of its fault's targets. The
 // number of allocations does not depend on the number of events.
 func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
-	for _, system := range []string{"raft", "zab"} {
-		for _, probed := range []bool{false, true} {
-			w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
-			const trials = 10
-			allocations := testing.AllocsPerRun(5, func() { // AllocsPerRun runs once before it counts
-				for trial := range trials {
-					w.runPass(trial, probed)
+	alone.Run(t, func(t *testing.T) {
+		for _, system := range []string{"raft", "zab"} {
+			for _, probed := range []bool{false, true} {
+				w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
+				const trials = 10
+				allocations := testing.AllocsPerRun(5, func() { // AllocsPerRun runs once before it counts
+					for trial := range trials {
+						w.runPass(trial, probed)
+					}
+				})
+				if allocations > trials {
+					t.Errorf("%s, probed %t: %v allocations in %d trials", system, probed, allocations, trials)
 				}
-			})
-			if allocations > trials {
-				t.Errorf("%s, probed %t: %v allocations in %d trials", system, probed, allocations, trials)
 			}
 		}
-	}
+	})
 }

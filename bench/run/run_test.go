@@ -1,8 +1,8 @@
 package run
 
 import (
-	"math"
 	"context"
+	"math"
 	"reflect"
 	"slices"
 	"testing"

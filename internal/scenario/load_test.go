@@ -2,12 +2,14 @@ package scenario
 
 import (
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
+	"raftzab/internal/tests/alone"
 )
 
 // minimalScenario is the smallest valid scenario. Tests add and remove lines.
@@ -133,17 +135,22 @@ other/x.toml: has the same name as x.toml, and so the same results folder; renam
 }
 
 func TestALargeFileIsNotRead(t *testing.T) {
-	writeScenario(t, "")
-	if err := os.Truncate("x.toml", 100<<20); err != nil {
-		t.Fatal(err)
-	}
-	if n := testing.AllocsPerRun(1, func() {
-		if _, err := readLimited("x.toml"); err != errLarge {
-			t.Fatalf("error for a file of 100 MiB = %v, want %v", err, errLarge)
+	alone.Run(t, func(t *testing.T) {
+		writeScenario(t, "")
+		if err := os.Truncate("x.toml", 100<<20); err != nil {
+			t.Fatal(err)
 		}
-	}); n > 50 {
-		t.Errorf("%v allocations", n)
-	}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := readLimited("x.toml")
+		runtime.ReadMemStats(&after)
+		if err != errLarge {
+			t.Errorf("error for a file of 100 MiB = %v, want %v", err, errLarge)
+		}
+		if got, most := after.TotalAlloc-before.TotalAlloc, uint64(64<<10); got > most {
+			t.Errorf("refusing the file allocated %d bytes, want at most %d", got, most)
+		}
+	})
 }
 
 func TestBadFlags(t *testing.T) {
