@@ -154,17 +154,22 @@ func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 				t.Errorf("%s, trial %d: active after %v ms", system, r.Trial, r.ElectMS)
 			}
 		}
-		// The rows do not name a random target, so the winner is checked with a fixed one.
-		cell.Settings.Faults[0].Target = fault.Target{Who: fault.Fixed, Node: 3}
-		rows, _ = measure(t, cell, 1)
-		won := 0
-		for _, r := range rows {
-			if r.Leader == 3 {
-				won++
+		// The rows do not name a random target, so the winner is checked with fixed targets.
+		won, missed := 0, 0
+		for _, target := range []NodeID{2, 3} {
+			cell.Settings.Faults[0].Target = fault.Target{Who: fault.Fixed, Node: target}
+			rows, _ = measure(t, cell, 1)
+			for _, r := range rows {
+				if r.Leader == results.Number(target) {
+					won++
+				} else if r.IdleFaults == "" { // the fault is idle if the target leads already
+					missed++
+				}
 			}
 		}
-		if won < least {
-			t.Errorf("%s: the target, server 3, won %d of %d trials, want at least %d", system, won, len(rows), least)
+		if most := 2 * (5 - least); won == 0 || missed > most {
+			t.Errorf("%s: the target won %d transfers and missed %d, want wins and at most %d misses",
+				system, won, missed, most)
 		}
 	}
 }
