@@ -76,7 +76,7 @@ func TestMissingShardsAreRanges(t *testing.T) {
 	t.Parallel()
 	out := receive(t, "--shard", "2/100000").open("merge @inbox/s --out @work")
 	if len(out) > 300 || !strings.Contains(out, "1/100000, 3/100000 to 100000/100000") {
-		t.Errorf("%.300s", out)
+		t.Errorf("merge printed %d bytes, want at most 300 with the missing shards as ranges:\n%.300s", len(out), out)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestJobsAreFollowedOnTheClusterThatSbatchNames(t *testing.T) {
 	calls := strings.Split(string(read(t, r.path("work/calls"))), "\n")
 	for _, call := range calls[2:5] { // the merge, the wait, and the first look of the second command
 		if !strings.Contains(call, "--clusters=other") {
-			t.Error(call)
+			t.Errorf("the call %q lacks --clusters=other", call)
 		}
 	}
 }
@@ -106,7 +106,7 @@ func TestAScriptFromWindowsIsRecognized(t *testing.T) {
 	r.write("work/start", "#!/bin/sh\r\nexit\r\n")
 	os.Chmod(r.path("work/start"), 0o777)
 	if out := r.open("run @work/m.toml --out @work --allow-commands"); !strings.Contains(out, "CR LF") {
-		t.Error(out)
+		t.Errorf("the output does not name the script's CR LF line ends:\n%s", out)
 	}
 }
 

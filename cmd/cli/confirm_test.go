@@ -89,7 +89,7 @@ func TestConfirmTakesScenariosAndFolders(t *testing.T) {
 	for argument, dir := range map[string]string{"small": runner.ReferenceResults, "small.toml": runner.ReferenceResults, runner.ReferenceResults: runner.ReferenceResults, "other": "other", filepath.Join("other", "small"): "other"} {
 		runJSON(t, &document, "confirm", argument)
 		if len(document.Scenarios) != 1 || document.Scenarios[0].Folder != filepath.Join(dir, "small") {
-			t.Errorf("%s: %+v", argument, document.Scenarios)
+			t.Errorf("confirm %s confirmed %+v, want only the scenario small in %s", argument, document.Scenarios, dir)
 		}
 	}
 	for argument, says := range map[string]string{"plain": "these results have no rules", "hops": "hops has no manifest.json", filepath.Join("no", "small"): "small has no manifest.json"} {

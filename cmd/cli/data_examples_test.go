@@ -49,7 +49,7 @@ func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
 			writeFile(t, "example", block[2])
 			out, err := exec.Command(interpreter(t, block[1]), "example").CombinedOutput()
 			if err != nil {
-				t.Fatalf("%v\n%s", err, out)
+				t.Fatalf("the example of docs/data.md failed: %v\n%s", err, out)
 			}
 			for _, median := range medians {
 				if !hasNumberNear(string(out), median) {

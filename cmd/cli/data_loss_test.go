@@ -174,7 +174,7 @@ func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
 		args := append([]string{"run", scenario, "--keep-live", "--out", results}, flags...)
 		mustRun(t, args...)
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zab.csv")); err != nil {
-			t.Fatalf("%q: %v", flags, err)
+			t.Fatalf("after a run with --keep-live and %q, the live trials of zab are missing: %v", flags, err)
 		}
 		checkValues(t, live, load(t, dir).Trials)
 		mustRun(t, "verify", "--all", dir)
@@ -196,10 +196,10 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 		cmd := newProcess(t, append([]string{"run", name, "--out", out}, flags...)...)
 		cmd.Env = append(cmd.Env, "ZOOKEEPER_HOME="+t.TempDir())
 		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%q: %v\n%s", flags, err, said)
+			t.Fatalf("the run with %q and without ZooKeeper failed: %v\n%s", flags, err, said)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zookeeper.csv")); err != nil {
-			t.Fatalf("%q: %v", flags, err)
+			t.Fatalf("after a run with %q, the live trials of ZooKeeper are missing: %v", flags, err)
 		}
 		checkValues(t, live, load(t, dir).Trials)
 	}

@@ -26,7 +26,7 @@ func runIn(t *testing.T, dir string, args ...string) (int, string) {
 	cmd.Dir = dir
 	text, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
-		t.Fatal(err)
+		t.Fatalf("raftzab %q did not start: %v", args, err)
 	}
 	return cmd.ProcessState.ExitCode(), string(text)
 }

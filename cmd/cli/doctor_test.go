@@ -20,7 +20,7 @@ func TestDoctorExplainsEachCheck(t *testing.T) {
 	for _, f := range facts {
 		names[f.Name] = true
 		if f.Name == "" || f.State == "" || f.Meaning == "" || strings.Contains(f.State+f.Meaning, "\n") {
-			t.Errorf("%+v", f)
+			t.Errorf("check = %+v, want a name, a state and a meaning, and no line break in the last two", f)
 		}
 	}
 	for _, want := range []string{"Java", "ZooKeeper", "cores", "CPU pressure", "loopback"} {

@@ -135,7 +135,7 @@ func TestRunJSONMatchesText(t *testing.T) {
 	}
 	s := document.Scenarios[0]
 	if s.Name != "small" || s.Folder != filepath.Join("results", "small") || !strings.Contains(text, "small: "+s.Question) || len(s.Figures) == 0 {
-		t.Errorf("%+v", s)
+		t.Errorf("scenario in JSON = %+v, want small in results/small, with figures and the printed question", s)
 	}
 	elections := 0
 	for _, c := range s.Cells {
@@ -175,7 +175,7 @@ func TestJSONHasFullyCensoredMeasures(t *testing.T) {
 		if c.Measure == "elect_ms" || c.Measure == "outage_ms" {
 			found++
 			if c.N != 3 || c.Censored != 3 || analysis.Finite(c.Median) {
-				t.Errorf("%+v", c)
+				t.Errorf("summary = %+v, want 3 trials, all censored, and no finite median", c)
 			}
 		}
 	}
@@ -195,7 +195,8 @@ func TestCheckJSONMatchesText(t *testing.T) {
 	s := document.Scenarios[0]
 	if len(document.Errors) > 0 || s.Seconds <= 0 || len(s.Cells) == 0 || len(s.Skipped) == 0 || len(s.Figures) == 0 ||
 		!strings.Contains(text, fmt.Sprintf("  %d cells, about ", len(s.Cells))) || strings.Count(text, fmt.Sprintf(" %d trials  about ", s.Cells[0].Trials)) != len(s.Cells) {
-		t.Errorf("%+v\n%s", document, text)
+		t.Errorf("check --json = %+v\nwant no errors, a duration, skipped cells, figures, and the cells of this text:\n%s",
+			document, text)
 	}
 	for _, k := range s.Skipped {
 		wantLines(t, text, k.Reason)

@@ -22,7 +22,7 @@ func TestTheLabIsSavedWhereAConfinedBrowserCanReadIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		if file, err := saveLab("", text.Bytes()); err != nil || file != want || !bytes.Contains(read(t, want), []byte(`"story":"`+story)) {
-			t.Errorf("%s: %q, %v", story, file, err)
+			t.Errorf("saveLab with the story %s = %q, %v; want the file %q with this story", story, file, err, want)
 		}
 	}
 	writeFile(t, want, "mine")

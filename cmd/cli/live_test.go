@@ -67,7 +67,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	dir := t.TempDir()
 	text, err := newProcess(t, writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
 	if err != nil {
-		t.Fatalf("%v\n%s", err, text)
+		t.Fatalf("the live run failed: %v\n%s", err, text)
 	}
 	data := load(t, filepath.Join(dir, "out", "live"))
 	rows := map[string]int{}

@@ -132,7 +132,8 @@ func TestManPagesHaveTheTextOfTheHelp(t *testing.T) {
 		groff.Stderr = os.Stderr
 		page, err := groff.Output()
 		if err != nil || !strings.Contains(oneLine(string(page)), oneLine(c.Long)) {
-			t.Errorf("%s: %v\n%s", c.CommandPath(), err, oneLine(string(page)))
+			t.Errorf("the man page of %s lacks the text of its help (error of groff: %v):\n%s",
+				c.CommandPath(), err, oneLine(string(page)))
 		}
 	}
 }

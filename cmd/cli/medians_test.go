@@ -68,12 +68,12 @@ func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
 	t.Parallel()
 	_, out, errs := raftzab("run", "failover", "--out", t.TempDir(), "--mode", "sim", "--systems", "zab", "--case", "crash", "--trials", "40", "--verbose")
 	if !strings.Contains(out, "mean(activate_ms)") || strings.Contains(out+errs, analysis.BetweenModes) {
-		t.Errorf("%s%s", errs, out)
+		t.Errorf("want mean(activate_ms) and no warning %q in the output:\n%s%s", analysis.BetweenModes, errs, out)
 	}
 	captions, _ := filepath.Glob(filepath.Join(root(t), "results/reference/*/figures/*.txt"))
 	for _, name := range captions {
 		if text, _ := os.ReadFile(name); strings.Contains(string(text), analysis.BetweenModes) {
-			t.Errorf("%s: %s", name, text)
+			t.Errorf("the reference caption %s warns of a median between two modes: %s", name, text)
 		}
 	}
 }

@@ -48,7 +48,7 @@ func TestHeapLimitGrowsWithZooKeeperClientBuffers(t *testing.T) {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), alone+"=1")
 		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, out)
+			t.Errorf("the test failed in its own process: %v\n%s", err, out)
 		}
 		return
 	}

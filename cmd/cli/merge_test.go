@@ -77,7 +77,7 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 	for _, line := range lines[1:5] {
 		f := strings.Split(line, ",")
 		if f[2] != "120" || f[6] != "120" || f[13] != "yes" {
-			t.Errorf("%s", line)
+			t.Errorf("row of the comparison = %s, want 120 paired trials on each side", line)
 		}
 		switch raft := strings.HasPrefix(f[0], "raft"); {
 		case raft && (f[10] < "1.8" || f[10] > "2.3" || f[11] < "1.7" || f[12] > "2.4" || !strings.Contains(f[15], "e-")):

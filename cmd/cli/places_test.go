@@ -64,7 +64,7 @@ fault = [{at = "3s", kind = "crash", target = "far", for = "500ms"}]
 figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 	d, err := results.Load(dir)
 	if err != nil {
-		t.Fatal(err, printed)
+		t.Fatalf("loading the results: %v; the run printed: %s", err, printed)
 	}
 	reads, stale := map[string]results.Number{}, map[string]results.Number{}
 	for _, r := range d.Regions {
@@ -76,7 +76,7 @@ figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 	}
 	caption, _ := os.ReadFile(filepath.Join(dir, "figures", "f.txt"))
 	if !regexp.MustCompile("Readers in far use the nearest observer.*2 observers").Match(caption) {
-		t.Errorf("%s", caption)
+		t.Errorf("caption = %s\nwant the readers' region and server, and then the 2 observers", caption)
 	}
 }
 
@@ -88,7 +88,7 @@ workload = {clients = 6, rate = 20, reads = 0.5, read_mode = "readindex", attach
 fault = [{at = "2s", kind = "isolate", target = "follower"}]`)
 	d, err := results.Load(dir)
 	if err != nil {
-		t.Fatal(err, printed)
+		t.Fatalf("loading the results: %v; the run printed: %s", err, printed)
 	}
 	refused, unanswered := 0, 0
 	for _, r := range d.Reads {

@@ -119,7 +119,7 @@ func samePixels(t *testing.T, a, b []byte) bool {
 func checkCommandLine(t *testing.T, where, line, folder string) {
 	t.Helper()
 	if err := validateCommandLine(line, folder); err != nil {
-		t.Errorf("%s: %s: %v", where, line, err)
+		t.Errorf("%s shows the invalid command `%s`: %v", where, line, err)
 	}
 }
 
@@ -205,7 +205,7 @@ func TestInvalidCommandLineIsDetected(t *testing.T) {
 		fmt.Sprintf("raftzab swarm -n many # %s is not looked at", "all"): false,
 	} {
 		if err := validateCommandLine(line, ""); (err == nil) != ok {
-			t.Errorf("%s: %v", line, err)
+			t.Errorf("validateCommandLine(%q) = %v, want valid: %t", line, err, ok)
 		}
 	}
 }

@@ -144,7 +144,7 @@ verdict = [{claim = "R3", says = "s", n = 1, holds = "max(raft.rounds) < 100"}]
 		mustRun(t, "run", "x.toml", step.flag)
 		mustRun(t, "report", "results")
 		if page := string(read(t, "results/CLAIMS.md")); !strings.Contains(page, step.want) {
-			t.Fatalf("%+v:\n%s", step, page)
+			t.Fatalf("after a run with the rule %q and %s, CLAIMS.md lacks %q:\n%s", step.new, step.flag, step.want, page)
 		}
 	}
 }

@@ -57,7 +57,7 @@ func hashesOfRun(t *testing.T, processors, jobs, trials, seed int) map[string][3
 		"--trials", fmt.Sprint(trials), "--jobs", fmt.Sprint(jobs), "--seed", fmt.Sprint(seed), "--out", out)
 	cmd.Env = append(slices.Clone(cmd.Env), fmt.Sprintf("GOMAXPROCS=%d", processors))
 	if said, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, said)
+		t.Fatalf("the run with GOMAXPROCS=%d and --jobs %d failed: %v\n%s", processors, jobs, err, said)
 	}
 	sums := map[string][32]byte{}
 	err := filepath.WalkDir(out, func(path string, d fs.DirEntry, err error) error {

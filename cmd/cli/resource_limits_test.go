@@ -44,7 +44,8 @@ func TestTheLimitOfAddressSpaceCountsAsMemory(t *testing.T) {
 	limited.Env, limited.Dir = check.Env, check.Dir
 	said, err := limited.CombinedOutput()
 	if limited.ProcessState.ExitCode() != exit.Environment || !strings.Contains(string(said), "of memory") {
-		t.Errorf("%v:\n%.2000s", err, said)
+		t.Errorf("check under ulimit -v ended with %v, want exit %d and a message about memory:\n%.2000s",
+			err, exit.Environment, said)
 	}
 }
 

@@ -106,7 +106,7 @@ func (c *slurmCluster) run(args ...string) string {
 	c.t.Helper()
 	out, err := c.command(args...).CombinedOutput()
 	if err != nil {
-		c.t.Fatalf("%q: %v\n%s", args, err, out)
+		c.t.Fatalf("the command %q failed: %v\n%s", args, err, out)
 	}
 	return string(out)
 }
@@ -173,19 +173,20 @@ func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
 	rest()
 	ids := regexp.MustCompile(`job (\d+) runs shard 1-8 of 8.*\n.*job (\d+) merges`).FindStringSubmatch(printed)
 	if ids == nil {
-		t.Fatal(printed)
+		t.Fatalf("the output lacks the job of the shards or the job that merges them:\n%s", printed)
 	}
 	second, _, rest := c.follow(`already submitted`, submit...)
 	c.run("scancel", ids[1]+"_3")
 	c.run("scontrol", "release", ids[1]+"_[1-2,4-8]", ids[2])
 	if text := rest(); second.ProcessState.ExitCode() != 3 || !strings.Contains(text, "shard 3 of 8 did not finish") {
-		t.Fatalf("%v:\n%s", second.ProcessState, text)
+		t.Fatalf("the second command ended with %v, want exit 3 and a message about shard 3:\n%s",
+			second.ProcessState, text)
 	}
 	if text := c.run(submit...); !strings.Contains(text, "runs shard 3 of 8") || !strings.Contains(text, "new leader (ms)") {
-		t.Fatal(text)
+		t.Fatalf("the third command should submit only shard 3 and print the results, but printed:\n%s", text)
 	}
 	if text := c.run(submit...); strings.Contains(text, "job") || !strings.Contains(text, "new leader (ms)") {
-		t.Fatal(text)
+		t.Fatalf("the fourth command should print the results and submit no job, but printed:\n%s", text)
 	}
 
 	writeFile(t, filepath.Join(c.work, "submit.sh"), c.run(slices.Concat(local, []string{"--out", "by script", "--slurm", "2", "--print-script"})...))

@@ -65,7 +65,7 @@ func load(t *testing.T, dir string) *results.Data {
 		t.Fatal(err)
 	}
 	if len(data.Warnings) > 0 {
-		t.Fatal(data.Warnings)
+		t.Fatalf("loading %s gave the warnings %q, want none", dir, data.Warnings)
 	}
 	return data
 }
@@ -76,7 +76,7 @@ func TestRunWritesTheDocumentedFiles(t *testing.T) {
 	dir := filepath.Join("out", "small")
 	for _, name := range []string{"manifest.json", "run.json", "trials-sim-raft.csv", "trials-sim-zab.csv", "trials-sim-etcd.csv"} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Size() == 0 {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s is missing or empty (error: %v)", name, err)
 		}
 	}
 	data := load(t, dir)

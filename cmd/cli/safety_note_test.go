@@ -77,7 +77,7 @@ func TestALiveRunCatchesAPlantedBug(t *testing.T) {
 	for _, flag := range []string{"--force", "--keep-live"} {
 		text, err := exec.Command(program, "run", file, "--out", dir, flag).CombinedOutput()
 		if e, ok := errors.AsType[*exec.ExitError](err); !ok || e.ExitCode() != exit.Violated {
-			t.Fatalf("%s: %v\n%s", flag, err, text)
+			t.Fatalf("the run with %s ended with the error %v, want exit %d:\n%s", flag, err, exit.Violated, text)
 		}
 		data := load(t, filepath.Join(dir, "isolated"))
 		stored := data.Run.Cells[0].Violations

@@ -90,7 +90,7 @@ func BenchmarkStudySize(b *testing.B) {
 						b.ReportAllocs()
 						for b.Loop() {
 							if code, _, errs := raftzab(args...); code != 0 {
-								b.Fatal(errs)
+								b.Fatalf("raftzab %s: exit %d, want 0:\n%s", args[0], code, errs)
 							}
 						}
 					})

@@ -48,7 +48,7 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 	log, err := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", "paper.tex").CombinedOutput()
 	m := regexp.MustCompile(`size ([0-9.]+)pt([0-9.]+)pt([0-9.]+)pt`).FindSubmatch(log)
 	if err != nil || m == nil || bytes.Contains(log, []byte("Overfull")) {
-		t.Fatalf("%v\n%s", err, log)
+		t.Fatalf("pdflatex ended with the error %v; want none, the figure's size, and no overfull box:\n%s", err, log)
 	}
 	for i, want := range []float64{229.5, 50 / 25.4 * 72.27, 229.5} {
 		if got, _ := strconv.ParseFloat(string(m[i+1]), 64); math.Abs(got-want) > 0.02 {
@@ -69,6 +69,6 @@ fault = [{ at = "1s", kind = "crash", target = "leader" }]
 figure = [{ name = "t", mark = "timeline" }]
 `)
 	if _, _, errs := raftzab("run", "early.toml"); !strings.Contains(errs, "figure t: is not drawn") {
-		t.Error(errs)
+		t.Errorf("the run does not warn that figure t is not drawn:\n%s", errs)
 	}
 }

@@ -122,7 +122,7 @@ func TestDefaultExpressionsCompile(t *testing.T) {
 		_, ended := verdict.CompileMeasure(text, scope)
 		scope.Watched = true
 		if _, err := verdict.CompileMeasure(text, scope); err != nil && ended != nil {
-			t.Error(err)
+			t.Errorf("the default expression %s does not compile: %v with observe, and %v without", text, err, ended)
 		}
 	}
 }
@@ -137,7 +137,7 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 		path := filepath.Join(dir, name+".toml")
 		writeFile(t, path, c.text)
 		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
-			t.Errorf("%s:\n%s", name, out)
+			t.Errorf("with %s timeouts, want a warning about different timeouts: %t; the output is\n%s", name, c.warns, out)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func TestAFaultWithoutEffectGetsAWarning(t *testing.T) {
 	var out bytes.Buffer
 	printIdleFaults(&out, &runner.Measurement{Cells: []runner.Cell{c}}, "warning")
 	if text := out.String(); !strings.HasPrefix(text, "warning: fault[1] had no effect in 1 of 2 trials") || strings.Contains(text, "fault[0]") {
-		t.Error(text)
+		t.Errorf("output = %q, want a warning only about fault[1], in 1 of 2 trials", text)
 	}
 }
 
@@ -241,11 +241,11 @@ func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
 		{Claim: "R1", Verdict: results.Holds}, {Claim: "R2", Verdict: results.Holds}, {Claim: "R1", Verdict: results.Refuted}, {Claim: "R3", Verdict: results.NotMeasured},
 	}}
 	if got := oneLine(formatOneLine(m)); got != "x Is it so? [holds: R2; parts have different verdicts: R1]" {
-		t.Error(got)
+		t.Errorf("line = %q, want the question, R2 as holding, and R1 with different verdicts", got)
 	}
 	m.Interrupted = true
 	if got := oneLine(formatOneLine(m)); got != "x Is it so? [interrupted]" {
-		t.Error(got)
+		t.Errorf("line of an interrupted run = %q, want the question and [interrupted]", got)
 	}
 }
 

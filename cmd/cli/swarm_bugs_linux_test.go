@@ -81,7 +81,7 @@ func TestSwarmFindsTheBugsOfANode(t *testing.T) {
 				}
 				t.Log(result)
 				if r.Outcome != "violated" && name != invisibleBug {
-					t.Error(r.Failures)
+					t.Errorf("outcome from seed %s = %s, want violated; the failures are %v", seed, r.Outcome, r.Failures)
 				}
 			}
 		})

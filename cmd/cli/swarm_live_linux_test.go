@@ -58,7 +58,7 @@ func TestSwarmNamesANodeThatExits(t *testing.T) {
 	dir := plantedNode(t, "        kind = body[\"type\"]\n", "        kind = body[\"type\"]\n        assert (kind, self.name) != (\"read\", \"n2\"), \"<last words>\"\n")
 	wantRun(t, dir, exit.Environment, "(node n2): the program has exited", "swarm", "my.toml", "--allow-commands")
 	if page := string(read(t, filepath.Join(dir, "swarm-my-node-1", "timeline.html"))); !strings.Contains(page, "AssertionError: &lt;last words&gt;") {
-		t.Error(page)
+		t.Errorf("timeline.html lacks the node's escaped AssertionError:\n%s", page)
 	}
 }
 

@@ -83,7 +83,7 @@ func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
 	said, err := exec.CommandContext(t.Context(), program, "swarm", "--system", "raft", "-n", "100").CombinedOutput()
 	m := regexp.MustCompile(`(?m)^shrunk from (\d+) faults, (\d+) nodes, .* to (\d+) faults, (\d+) nodes, (?s:.*VIOLATION.*)\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
 	if err == nil || m == nil {
-		t.Fatalf("%v\n%s", err, said)
+		t.Fatalf("swarm ended with the error %v, want a failure and a shrunk run with its violation:\n%s", err, said)
 	}
 	text, err := os.ReadFile(m[5])
 	if err != nil {

@@ -211,7 +211,7 @@ func (r textRun) checkImages(dir string) {
 			if err == io.EOF {
 				break
 			} else if err != nil {
-				r.Fatal(stem, err)
+				r.Fatalf("%s.svg is not valid XML: %v", stem, err)
 			}
 			if text, ok := token.(xml.CharData); ok {
 				seen += string(text)
@@ -219,7 +219,7 @@ func (r textRun) checkImages(dir string) {
 		}
 		r.shows(name+".svg", seen, want)
 		if _, err := png.Decode(bytes.NewReader(read(r.T, stem+".png"))); err != nil {
-			r.Error(stem, err)
+			r.Errorf("%s.png is not a valid PNG: %v", stem, err)
 		}
 		r.Run(name+".pdf", func(t *testing.T) {
 			seen := pdfText(t, stem+".pdf")
@@ -285,7 +285,7 @@ func toolOutput(t *testing.T, dir, program string, args ...string) string {
 	c.Dir = dir
 	out, err := c.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", program, err, out)
+		t.Fatalf("%s %q failed: %v\n%s", program, args, err, out)
 	}
 	return string(out)
 }
@@ -312,6 +312,6 @@ func TestARunWarnsAboutLettersThatNoFontHas(t *testing.T) {
 	const unassigned = "\U0003FFF0" // No font has this character.
 	writeSmallFile(t, smallScenario+"label = \"a"+unassigned+"\"\n")
 	if _, _, errs := raftzab("run", "small.toml", "--systems", "raft"); strings.Count(errs, "no font on this machine has U+3FFF0") != 1 {
-		t.Error(errs)
+		t.Errorf("want exactly one warning that no font has U+3FFF0, got:\n%s", errs)
 	}
 }

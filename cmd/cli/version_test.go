@@ -54,7 +54,7 @@ func mustExec(t *testing.T, dir, name string, args ...string) string {
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out, errs.String())
+		t.Fatalf("%s %s failed: %v\n%s%s", name, strings.Join(args, " "), err, out, errs.String())
 	}
 	return string(out)
 }
@@ -79,7 +79,7 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 		t.Helper()
 		out, err := exec.CommandContext(t.Context(), installed, "run", "hops", "--trials", "1", "--out", elsewhere).CombinedOutput()
 		if err != nil {
-			t.Fatalf("%v\n%s", err, out)
+			t.Fatalf("the installed program failed to run hops: %v\n%s", err, out)
 		}
 		d, err = results.Describe(filepath.Join(elsewhere, "hops"))
 		if err != nil {

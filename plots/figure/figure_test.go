@@ -59,11 +59,12 @@ func TestLineFigurePlotsMediansToScale(t *testing.T) {
 	)
 	p := panels(t, d, Figure{Name: "x", Mark: Line, X: "raft.election_timeout", Y: "median(elect_ms)", Where: `case == "crash"`})
 	if len(p) != 1 || len(p[0].Series) != 2 {
-		t.Fatalf("%+v", p)
+		t.Fatalf("panels = %+v, want one panel with two series", p)
 	}
 	raft, zab := p[0].Series[0], p[0].Series[1]
 	if raft.Label != "Raft" || raft.Points[0].X != 150 || raft.Points[0].Values[0].X != 170 || raft.Points[1].X != 300 || raft.Points[1].Values[0].X != 320 || raft.Points[1].Values[0].Censored != 1 {
-		t.Errorf("%+v", raft)
+		t.Errorf("first series = %+v, want Raft with the median 170 at 150 ms, and 320 with one censored trial at 300 ms",
+			raft)
 	}
 	if !zab.Constant || zab.Points[0].Values[0].X != 245 {
 		t.Errorf("the timeout does not govern Zab here, so its line is level: %+v", zab)
@@ -141,7 +142,7 @@ func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 	d.Trials = append(d.Trials, busy)
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "system", Y: "median(elect_ms)"})
 	if s := p[0].Series; len(s) != 2 || s[0].Mode != "sim" || s[0].Points[0].Values[0].X != 110 || s[1].Points[0].Values[0].X != 130 || s[0].Label != "simulated" || s[1].Label != "real" {
-		t.Errorf("%+v", s)
+		t.Errorf("series = %+v, want simulated at 110 ms (the probed trial) and real at 130 ms", s)
 	}
 }
 
@@ -153,7 +154,8 @@ func TestPhasesAddUpToTheMeanOfFinishedElections(t *testing.T) {
 		got = append(got, v.X)
 	}
 	if !slices.Equal(got, []float64{100, 50, 50, 200}) || p[0].Series[0].Points[0].Values[3].Censored != 1 {
-		t.Errorf("%v, %+v", got, p[0].Series[0].Points[0].Values[3])
+		t.Errorf("phases and total = %v, with the total %+v; want [100 50 50 200] and one censored trial",
+			got, p[0].Series[0].Points[0].Values[3])
 	}
 }
 
@@ -162,7 +164,7 @@ func TestTrialsCanBeGroupedByLeader(t *testing.T) {
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "leader", Y: "median(elect_ms)", Names: []string{"Oslo"}})
 	points := p[0].Series[0].Points
 	if !slices.Equal(p[0].Rows, []string{"Oslo", "server 2"}) || points[0].Values[0].X != 105 || points[1].Values[0].X != 305 {
-		t.Errorf("%v %+v", p[0].Rows, points)
+		t.Errorf("rows = %q with the points %+v, want Oslo at 105 ms and server 2 at 305 ms", p[0].Rows, points)
 	}
 }
 
@@ -204,7 +206,8 @@ func TestDefaultFiguresDependOnVaryingSettings(t *testing.T) {
 	} {
 		f := Default(c.scope, Facts{})[0]
 		if f.Name != "election-latency" || f.Mark != c.mark || f.X != c.x || f.Panel != c.panel || f.Y != c.y {
-			t.Errorf("%s: %+v", name, f)
+			t.Errorf("default figure of %s = %+v, want election-latency with mark %q, x %q, panel %q and y %q",
+				name, f, c.mark, c.x, c.panel, c.y)
 		}
 	}
 }
@@ -239,7 +242,8 @@ func TestCanonicalFormOmitsFiguresAndTexts(t *testing.T) {
 	worded := "# why\ntitle = \"T\"\nquestion = \"Q?\"\n" + strings.NewReplacer("name = \"a\"\n", "name = \"a\"\nlabel = \"A\"\n",
 		"holds = \"x\"\n", "holds = \"x\"\nsays = \"X.\"\nlimit = \"at night\"\n[[figure]]\nname = \"x\"\n").Replace(plain)
 	if Without(plain) != Without(worded) {
-		t.Errorf("%s\n%s", Without(plain), Without(worded))
+		t.Errorf("canonical form with texts and a figure:\n%s\nwant the form without them:\n%s",
+			Without(worded), Without(plain))
 	}
 	for _, change := range [][2]string{{"seed = 1", "seed = 2"}, {"1s", "2s"}, {`"x"`, `"y"`}} {
 		if Without(plain) == Without(strings.Replace(plain, change[0], change[1], 1)) {
@@ -257,6 +261,6 @@ func TestALegendDoesNotGiveZabTheTimeoutOfRaft(t *testing.T) {
 	}
 	series := panels(t, testData(cells...), Figure{Name: "x", Mark: CDF, Y: "elect_ms"})[0].Series
 	if raft, zab := series[0].Label, series[2].Label; raft != "Raft, timeout 1-2 s" || zab != "Zab, matched to timeout 1-2 s" {
-		t.Errorf("%q, %q", raft, zab)
+		t.Errorf("labels = %q and %q, want Raft with the timeout 1-2 s and Zab matched to it", raft, zab)
 	}
 }

@@ -36,7 +36,7 @@ func TestFiguresShowTheVersionsAndDaysOfTheirLiveCells(t *testing.T) {
 			f.Where = "(" + f.Where + ") && (" + where + ")"
 		})
 		if _, notes, _ := strings.Cut(caption, "Measured: "); strings.TrimSuffix(notes, ".\n") != strings.Join(want, "; ") {
-			t.Errorf("%s: %s", where, caption)
+			t.Errorf("where %s: caption = %q, want %q after \"Measured: \"", where, caption, want)
 		}
 		s := &recordingCanvas{width: d.width, height: d.height}
 		d.draw(draw.New(s))
@@ -58,7 +58,8 @@ func TestEtcdIsPlottedAtItsEffectiveTimeout(t *testing.T) {
 		at[s.System] = s.Points[0].X
 	}
 	if at["etcd-server"] != 140 || at["raft"] != 150 || !strings.Contains(caption, "The etcd server rounds its timeout to 140-260 ms or 1-1.98 s.") {
-		t.Errorf("%v: %s", at, caption)
+		t.Errorf("first timeouts = %v, want etcd-server at 140 and raft at 150, and the rounding in the caption: %s",
+			at, caption)
 	}
 }
 

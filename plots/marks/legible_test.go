@@ -32,7 +32,7 @@ func TestAShareOfZeroIsAnUpperBoundWithoutEmptyDecades(t *testing.T) {
 	p := newChart(&figure.Figure{Mark: figure.Line, YScale: "log"}, []figure.Panel{{Series: []figure.Series{s}}})
 	texts := styledFigure{drawing: drawLines(p, nil)}.texts()
 	if !slices.Contains(texts, "none seen: upper bound") || slices.Contains(texts, "0") || slices.Contains(texts, "0.0001") || !slices.Contains(texts, "0.001") {
-		t.Errorf("%q", texts)
+		t.Errorf("texts = %q, want the upper bound in the legend and a tick at 0.001, but none at 0 or 0.0001", texts)
 	}
 }
 
@@ -40,7 +40,7 @@ func TestOnlyMarksThatOverlapAreMoved(t *testing.T) {
 	all := []figure.Series{seriesWith("raft", 10, 50), seriesWith("etcd", 90, 70), seriesWith("zab", 10, 100)}
 	l := newLineChart(newChart(&figure.Figure{Mark: figure.Line}, []figure.Panel{{Series: all}}))
 	if len(l.lanes) != 2 || l.lanes[&all[0].Points[0]] != -0.5 || l.lanes[&all[2].Points[0]] != 0.5 {
-		t.Error(l.lanes)
+		t.Errorf("moved marks = %v, want only the first marks of raft and zab, by -0.5 and 0.5", l.lanes)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestSeriesThatLookTheSameGiveAWarning(t *testing.T) {
 func TestACaptionNamesASingleSystem(t *testing.T) {
 	for keys, want := range map[string]bool{"": false, `where = 'system == "zab"'`: true} {
 		if f := mustDrawStyled(t, figure.Dots, keys); strings.Contains(f.caption, "System: Zab.") != want {
-			t.Error(f.caption)
+			t.Errorf("with the keys %q: caption = %q, want \"System: Zab.\" in it: %t", keys, f.caption, want)
 		}
 	}
 }
@@ -150,7 +150,7 @@ func TestOnlyALogarithmicAxisWithZeroHasABreak(t *testing.T) {
 		c := &recordingCanvas{width: 100, height: 100}
 		axisBreaks(s, scale{})(draw.New(c), nil)
 		if len(c.strokes) != want {
-			t.Errorf("%+v: %q", s, c.strokes)
+			t.Errorf("break of the scale %+v has the strokes %q, want %d strokes", s, c.strokes, want)
 		}
 	}
 }

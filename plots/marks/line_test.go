@@ -126,7 +126,7 @@ func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
 func TestSplitVotesColumnAndFunctionCanBeCombined(t *testing.T) {
 	panels, _, _ := drawBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
 	if len(panels) != 1 || slices.ContainsFunc(panels[0].Series, func(s figure.Series) bool { return s.System != "raft" }) {
-		t.Errorf("%+v", panels)
+		t.Errorf("panels = %+v, want one panel with only series of raft", panels)
 	}
 }
 
@@ -140,12 +140,12 @@ func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
 		}
 	}
 	if !strings.Contains(caption, "Raft and hashicorp/raft do not forward writes") {
-		t.Error(caption)
+		t.Errorf("the caption does not say that Raft and hashicorp/raft do not forward writes: %s", caption)
 	}
 	for y, want := range map[string]bool{"mean(stale)": true, "median(read_p50_ms)": false} { // a scenario without [writers]
 		_, _, caption := drawBuiltIn(t, "follower-reads", 10, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = figure.Dots, y })
 		if strings.Contains(caption, "Raft does not forward writes") != want {
-			t.Errorf("%s: %s", y, caption)
+			t.Errorf("caption of %s = %q, want a note that Raft does not forward writes: %t", y, caption, want)
 		}
 	}
 }
@@ -156,6 +156,6 @@ func TestACaptionNamesASystemThatCouldNotRun(t *testing.T) {
 		d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
 	})
 	if !strings.Contains(caption, "Not run here: real processes of ZooKeeper.") {
-		t.Error(caption)
+		t.Errorf("the caption does not say that ZooKeeper was not run: %s", caption)
 	}
 }

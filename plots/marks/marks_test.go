@@ -55,7 +55,7 @@ func TestTextsDoNotOverlapOrOverflow(t *testing.T) {
 		s := &recordingCanvas{width: f.drawing.width, height: f.drawing.height}
 		f.drawing.draw(draw.New(s))
 		for _, wrong := range s.overlappingTexts() {
-			t.Errorf("%s: %s", f.name, wrong)
+			t.Errorf("figure %s has a misplaced text: %s", f.name, wrong)
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestTextsDoNotOverlapOrOverflow(t *testing.T) {
 func TestLegendEntriesDifferInGreyscale(t *testing.T) {
 	for _, f := range everyFigure(t) {
 		for _, wrong := range similarEntries(f.drawing.legend) {
-			t.Errorf("%s: %s", f.name, wrong)
+			t.Errorf("the legend of %s is ambiguous in greyscale: %s", f.name, wrong)
 		}
 	}
 }
@@ -98,7 +98,7 @@ func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	for _, path := range written {
 		before[path], err = os.ReadFile(path)
 		if err != nil || len(before[path]) == 0 {
-			t.Errorf("%s: %v", path, err)
+			t.Errorf("the drawn file %s is missing or empty (error: %v)", path, err)
 		}
 		for _, date := range []string{"/CreationDate", "/ModDate", "tIME"} { // date keywords of PDF and PNG
 			if bytes.Contains(before[path], []byte(date)) {
@@ -221,7 +221,7 @@ func TestAScaleIsLogarithmicWhereValuesSpanDecades(t *testing.T) {
 	} {
 		s := scaleOf(c.values, c.kind)
 		if s.log != c.log {
-			t.Errorf("%v %s: %+v", c.values, c.kind, s)
+			t.Errorf("scaleOf(%v, %q) = %+v, want logarithmic: %t", c.values, c.kind, s, c.log)
 		}
 		for _, v := range c.values { // Every value must fit on the axis.
 			if at := s.position(v); at < s.position(s.low) || at > s.position(s.high) {

@@ -124,7 +124,7 @@ func TestOverlapsAndSimilarEntriesAreDetected(t *testing.T) {
 		t.Error("two blues are told apart in grey")
 	}
 	if wrong := similarEntries([]legendEntry{line(catalog.Blue), line(catalog.Blue, 2, 2), line(catalog.Orange)}); len(wrong) > 0 {
-		t.Error(wrong)
+		t.Errorf("entries with other dashes or another lightness count as similar: %q", wrong)
 	}
 	s := &recordingCanvas{width: 100, height: 20}
 	c := draw.New(s)
@@ -132,6 +132,6 @@ func TestOverlapsAndSimilarEntriesAreDetected(t *testing.T) {
 	c.FillText(rowStyle, vg.Point{X: 10, Y: 12}, "two")
 	c.FillText(rowStyle, vg.Point{X: 60, Y: 10}, "out of the picture")
 	if wrong := s.overlappingTexts(); len(wrong) != 2 {
-		t.Error(wrong)
+		t.Errorf("misplaced texts = %q, want one overlap and one text over the edge", wrong)
 	}
 }

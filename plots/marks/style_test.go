@@ -84,7 +84,7 @@ func mustDrawStyled(t *testing.T, mark, keys string, change ...func(*results.Dat
 	t.Helper()
 	f, err := drawStyled(t, mark, keys, change...)
 	if err != nil {
-		t.Fatalf("%s: %v", mark, err)
+		t.Fatalf("the mark %s with the keys %q is refused: %v", mark, keys, err)
 	}
 	return f
 }
@@ -140,7 +140,7 @@ func TestEachStyleKeyChangesEachMarkOrIsRefusedWithItsLine(t *testing.T) {
 			f, err := drawStyled(t, mark, key+" = "+value, makeLive(0))
 			if err != nil {
 				if !regexp.MustCompile(fmt.Sprintf(`^\S+:%d: figure\[0\]\.%s\S*: .*; .`, line, key)).MatchString(err.Error()) {
-					t.Errorf("%s: %v", mark, err)
+					t.Errorf("%s refuses %s with %q, want line %d, the key and a remedy", mark, key, err, line)
 				}
 				continue
 			}
@@ -165,7 +165,7 @@ func TestAFigureHasExactlyItsSizeAndFontSize(t *testing.T) {
 			f := mustDrawStyled(t, mark, fmt.Sprintf("legend = %q\n[style]\nwidth = \"column\"\nheight = \"9in\"\nfont_size = 9", legend), makeLive(0))
 			s := f.record()
 			if i := slices.IndexFunc(s.texts, func(x recordedText) bool { return x.size != 9 }); i >= 0 {
-				t.Errorf("%s: %+v", mark, s.texts[i])
+				t.Errorf("%s has the text %+v, want the font size 9", mark, s.texts[i])
 			}
 			for _, wrong := range s.overlappingTexts() {
 				t.Errorf("%s, legend %s: %s", mark, legend, wrong)
@@ -190,7 +190,8 @@ func TestAFigureHasExactlyItsSizeAndFontSize(t *testing.T) {
 func TestTooLowAFigureIsRaisedWithAWarning(t *testing.T) {
 	f := mustDrawStyled(t, figure.Rate, "width = \"column\"\nheight = \"1in\"")
 	if len(f.warnings) != 1 || !strings.Contains(f.warnings[0], "write at least") || f.record().overlappingTexts() != nil {
-		t.Fatal(f.warnings, f.record().overlappingTexts())
+		t.Fatalf("warnings = %q, misplaced texts = %q; want one warning with the least height, and no misplaced text",
+			f.warnings, f.record().overlappingTexts())
 	}
 	advice := regexp.MustCompile(`"\d+mm"`).FindString(f.warnings[0])
 	if again := mustDrawStyled(t, figure.Rate, "width = \"column\"\nheight = "+advice); again.warnings != nil {
@@ -243,7 +244,8 @@ func TestBandHasThePercentilesOfTheTrials(t *testing.T) {
 		}
 	})
 	if !strings.Contains(f.table, `p25",125,`) || !strings.Contains(f.table, `p100",500,`) || !slices.Contains(f.texts(), "percentiles 25 to 100") {
-		t.Error(f.table, f.texts())
+		t.Errorf("want p25 = 125 and p100 = 500 in the table, and the band in the legend; the texts are %q, the table:\n%s",
+			f.texts(), f.table)
 	}
 }
 
@@ -260,24 +262,25 @@ func TestTicksHaveTheUnitOfTheirLabel(t *testing.T) {
 		`labels = ["how long?"]`: {"how long?", "20,000"},
 	} {
 		if texts := mustDrawStyled(t, figure.Line, keys, long).texts(); !slices.Contains(texts, want[0]) || !slices.Contains(texts, want[1]) {
-			t.Errorf("%s: %q", keys, texts)
+			t.Errorf("with the keys %q: texts = %q, want the label %q and the tick %q", keys, texts, want[0], want[1])
 		}
 	}
 }
 
 func TestAFigureWithoutATitleHasThatOfTheScenario(t *testing.T) {
 	if f := mustDrawStyled(t, figure.Line, ""); !strings.HasPrefix(f.caption, "Test. ") {
-		t.Error(f.caption)
+		t.Errorf("caption = %q, want it to begin with the scenario's title, Test", f.caption)
 	}
 }
 
 func TestAMatchedZabIsLabelledWithItsOwnTimeout(t *testing.T) {
 	if texts := mustDrawStyled(t, figure.CDF, "").texts(); !slices.Contains(texts, "Zab, timeout 225 ms") || !slices.Contains(texts, "Raft, timeout 150-300 ms") {
-		t.Errorf("%q", texts)
+		t.Errorf("texts = %q, want Zab with the timeout 225 ms and Raft with 150-300 ms", texts)
 	}
 	f := mustDrawStyled(t, figure.Line, "")
 	if !slices.Contains(f.texts(), "Raft's election timeout, minimum (ms)") || !strings.Contains(f.caption, "The timeout of Zab is the mean of Raft's range") {
-		t.Error(f.texts(), f.caption)
+		t.Errorf("texts = %q, caption = %q; want Raft's timeout on the axis, and Zab's explained in the caption",
+			f.texts(), f.caption)
 	}
 }
 

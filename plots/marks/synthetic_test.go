@@ -22,7 +22,7 @@ func testScenarios(t *testing.T) []*scenario.Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../experiments/*.toml")
 	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
+		t.Fatalf("found no scenario in the folder experiments (error: %v)", err)
 	}
 	all, err := scenario.Load(files, scenario.Options{})
 	if err != nil {

@@ -29,7 +29,7 @@ func TestSimplifyPathKeepsOnlyCorners(t *testing.T) {
 	p := lineOf(vg.Point{X: 0, Y: 0}, vg.Point{X: 5, Y: 0.05}, vg.Point{X: 10, Y: 0}, vg.Point{X: 10, Y: 3}, vg.Point{X: 10, Y: 7})
 	want := lineOf(vg.Point{X: 0, Y: 0}, vg.Point{X: 10, Y: 0}, vg.Point{X: 10, Y: 7})
 	if got := simplifyPath(p, 0.1); !slices.EqualFunc(got, want, func(a, b vg.PathComp) bool { return a.Pos == b.Pos && a.Type == b.Type }) {
-		t.Errorf("%v", got)
+		t.Errorf("simplified path = %v, want only the corners %v", got, want)
 	}
 	back := lineOf(vg.Point{}, vg.Point{X: 4}, vg.Point{}) // The line returns to its start.
 	if got := simplifyPath(back, 0.1); len(got) != 3 {
@@ -95,7 +95,7 @@ func TestCoordinatesHaveNoExponent(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i := bytes.Index(text, []byte("e-")); i >= 0 && strings.ContainsRune("0123456789", rune(text[i-1])) {
-			t.Errorf("%s: %s", format, text[max(0, i-40):i+10])
+			t.Errorf("the %s file has a number with an exponent: %s", format, text[max(0, i-40):i+10])
 		}
 	}
 }

@@ -146,7 +146,7 @@ func contains(t *testing.T, text string, parts ...string) {
 func TestNumbersMatchTheTrials(t *testing.T) {
 	dir, out := writeResults(t, "some"), t.TempDir()
 	if omitted, err := Write([]string{dir}, out); err != nil || len(omitted) > 0 {
-		t.Fatal(omitted, err)
+		t.Fatalf("Write omitted %q with the error %v, want neither", omitted, err)
 	}
 	const cell = `\raftzabset{some/crash - burn, raft.check_quorum=true/raft/`
 	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`, cell+`elect_ms/mean}{censored}`,
@@ -208,7 +208,7 @@ func TestMacrosHaveTheSameValuesWithoutDataFiles(t *testing.T) {
 		}
 		omitted, err := Write([]string{dir}, without)
 		if err != nil || len(omitted) != 1 || !strings.Contains(omitted[0], "the numbers of some") {
-			t.Fatal(omitted, err)
+			t.Fatalf("without data, Write omitted %q with the error %v; want only the numbers of some omitted", omitted, err)
 		}
 		fewer := read(t, without, "numbers", "some.tex")
 		contains(t, read(t, with, "numbers", "some.tex"), strings.Split(fewer, "\n")...)
@@ -249,7 +249,7 @@ func TestLongTablesContinueOnFurtherPages(t *testing.T) {
 	rows := append([][]string{{"", "votes"}}, slices.Repeat([][]string{{"row", "1"}}, 100)...)
 	pages := tableOf(rows).pages()
 	if all := strings.Join(pages, ""); len(pages) != 3 || strings.Count(all, "row & 1") != 100 || strings.Count(all, "& votes") != 3 {
-		t.Error(pages)
+		t.Errorf("want 100 rows on 3 pages, each with the header; got %d pages: %q", len(pages), pages)
 	}
 }
 
@@ -283,7 +283,8 @@ func TestAMissingNumberIsAnError(t *testing.T) {
 	for statistic, exists := range map[string]bool{"median": true, "medium": false} {
 		output, err := typesetWith(t, out, `\section{\raftzab{some}{crash - burn, raft.check_quorum=true}{raft}{elect_ms}{`+statistic+`} ms}`)
 		if (err == nil) != exists || !exists && !strings.Contains(output, "There is no number") {
-			t.Errorf("%s: %v\n%s", statistic, err, output)
+			t.Errorf("LaTeX with the statistic %s ended with the error %v, want \"There is no number\": %t\n%s",
+				statistic, err, !exists, output)
 		}
 	}
 }
@@ -323,7 +324,8 @@ func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
 	}
 	output, err := typesetWith(t, out, checks.String())
 	if err != nil || !regexp.MustCompile(`raftzab.pdf \([1-8] pages`).MatchString(output) {
-		t.Errorf("%v: %s", err, output[max(0, len(output)-1500):])
+		t.Errorf("LaTeX ended with the error %v, want none and at most 8 pages:\n%s",
+			err, output[max(0, len(output)-1500):])
 	}
 	t.Logf("%d macros", strings.Count(checks.String(), "\n")-1)
 }

@@ -70,7 +70,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 			return head.getAttribute("aria-sort") !== "`+c.order+`" ? "sorted " + head.getAttribute("aria-sort") :
 				seconds.length < 2 || String(seconds) !== String(sorted) ? "the order is " + seconds : ""`)
 		if wrong != "" {
-			t.Errorf("%s: %s", c.name, wrong)
+			t.Errorf("after a click on the heading, want the seconds in %s order, but: %s", c.order, wrong)
 		}
 		b.Screenshot(c.name)
 	}

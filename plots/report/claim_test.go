@@ -107,7 +107,7 @@ func TestEveryClaimHasACurrentVerdict(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, wrong := range checkVerdictsExist(r, notYet) {
-		t.Error(wrong)
+		t.Errorf("in results/reference, the claim %s", wrong)
 	}
 	for _, s := range r.Ran() {
 		if s.Stale && len(s.Verdicts()) > 0 {

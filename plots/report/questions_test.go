@@ -102,7 +102,7 @@ func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
 	changed, data := *s, *s.Data
 	changed.Data, data.Manifest.Flags = &data, []string{"--set cluster.voters=5"}
 	if q := questionsOf(&Report{Scenarios: []*Scenario{&changed}}); len(q) != 1 || q[0].Result != "" || q[0].Range != "" {
-		t.Errorf("%+v", q)
+		t.Errorf("questions after --set = %+v, want one without a result and a range", q)
 	}
 }
 

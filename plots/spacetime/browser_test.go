@@ -29,7 +29,7 @@ func electionTraces(t *testing.T) (titles []string, traces []*trace.Trace) {
 		}
 		x, broken, err := run.Record(&scenarios[0].Cells[0], 12, false)
 		if err != nil || broken != nil {
-			t.Fatal(err, broken)
+			t.Fatalf("recording a trial of %s gave the error %v and the violation %v, want neither", system, err, broken)
 		}
 		titles, traces = append(titles, system), append(traces, x)
 	}

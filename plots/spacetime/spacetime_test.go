@@ -35,12 +35,12 @@ func TestTraceTextIsEscaped(t *testing.T) {
 		t.Fatal(err)
 	}
 	if strings.Contains(out.String(), "<b>") || strings.Contains(out.String(), "<i>") || strings.Count(out.String(), "</script>") != 2 {
-		t.Error(out.String()[:400])
+		t.Errorf("want no <b>, no <i> and two ends of scripts in the diagram, which begins:\n%.400s", out.String())
 	}
 }
 
 func TestEachTraceNeedsATitle(t *testing.T) {
 	if err := spacetime.Fragment(&bytes.Buffer{}, []string{"raft", "zab"}, []*trace.Trace{{}}); err == nil || !strings.Contains(err.Error(), "2 titles for 1 traces") {
-		t.Error(err)
+		t.Errorf("error = %v, want one about 2 titles for 1 traces", err)
 	}
 }
