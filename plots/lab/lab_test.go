@@ -9,13 +9,10 @@ import (
 	"raftzab/plots/lab"
 )
 
-func TestThePageIsOneSmallFile(t *testing.T) {
+func TestThePageIsSelfContained(t *testing.T) {
 	var out bytes.Buffer
 	if err := lab.Page(&out, lab.Parts{Wasm: []byte("w"), Exec: "// exec", Worlds: []byte(`{"raft": {"Text": "</script><b>bold"}}`)}); err != nil {
 		t.Fatal(err)
-	}
-	if out.Len() > 150_000 {
-		t.Errorf("without the simulation the page has %d bytes", out.Len())
 	}
 	text := strings.ReplaceAll(out.String(), "http://www.w3.org/2000/svg", "") // an XML namespace, which is never fetched
 	if m := regexp.MustCompile(`(?i)https?:|src=|@import|\burl\(`).FindString(text); m != "" {

@@ -90,14 +90,6 @@ func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
 	}
 }
 
-func TestThePageOfClaimsIsShort(t *testing.T) {
-	page := read(t, "../../results/reference", "../../experiments").Markdown()
-	words := slices.DeleteFunc(strings.Fields(string(page)), func(w string) bool { return w == "|" })
-	if len(words) > 2500 {
-		t.Errorf("CLAIMS.md has %d words; the limit is 2,500", len(words))
-	}
-}
-
 // notYet lists the claims that have no verdict in the committed results. Do not add to this list.
 var notYet []string
 

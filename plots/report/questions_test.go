@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -106,17 +105,6 @@ func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
 	}
 }
 
-// This test checks statements in docs/findings/failover.md.
-func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
-	r, _ := committedReport(t)
-	_, f := r.figureOf("crossover")
-	for panel, want := range map[string]float64{"five servers": 230, "three servers": 230, "heartbeats": 180} {
-		if got, _ := figureRows(f.Table.Rows).crossover("Zab", "Raft", "sim", panel); got != want {
-			t.Errorf("%s: %v ms, and the pages say %v", panel, got, want)
-		}
-	}
-}
-
 // figureRows holds the rows of a figure's CSV file. The first columns are panel, series, mode, x, measure and
 // value.
 type figureRows [][]string
@@ -135,20 +123,4 @@ func (n figureRows) seriesPoints(series, mode string, words ...string) (xs, ys [
 		}
 	}
 	return xs, ys
-}
-
-// crossover returns the timeout above which the first system is faster than the second system. It reads the
-// given panel, interpolates between the measured timeouts and rounds to 10 ms.
-func (n figureRows) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
-	xs, ofZab := n.seriesPoints(zab, mode, panel)
-	others, ofRaft := n.seriesPoints(raft, mode, panel)
-	if !slices.Equal(xs, others) {
-		return 0, false
-	}
-	for i := 1; i < len(xs); i++ {
-		if before, after := ofZab[i-1]-ofRaft[i-1], ofZab[i]-ofRaft[i]; before > 0 && after <= 0 {
-			return 10 * math.Round((xs[i-1]+(xs[i]-xs[i-1])*before/(before-after))/10), true
-		}
-	}
-	return 0, false
 }

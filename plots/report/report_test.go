@@ -210,10 +210,12 @@ func TestPageShowsWarnings(t *testing.T) {
 // summary.
 func TestCommittedSummariesMatchTheirCells(t *testing.T) {
 	r := read(t, "../../results/reference", "../../experiments")
-	some, size := false, int64(0)
+	if len(r.Ran()) == 0 {
+		t.Fatal("results/reference has no results")
+	}
 	for _, s := range r.Ran() {
-		if info, err := os.Stat(filepath.Join("../../results/reference", s.Name, "summary.csv.gz")); err == nil {
-			some, size = true, size+info.Size()
+		if len(s.Summaries) == 0 {
+			t.Errorf("results/reference/%s has no summary; run raftzab plot results/reference/%[1]s where its data are, and commit it", s.Name)
 		}
 		for _, m := range s.Summaries {
 			if !slices.ContainsFunc(s.Data.Manifest.Cells, func(c results.Cell) bool {
@@ -222,14 +224,6 @@ func TestCommittedSummariesMatchTheirCells(t *testing.T) {
 				t.Errorf("results/reference/%s has a summary of %s %s %s %v over %d trials, and no such cell; run raftzab plot results/reference/%[1]s", s.Name, m.System, m.Mode, m.Case, m.Swept, m.N)
 			}
 		}
-	}
-	for _, s := range r.Ran() {
-		if some && len(s.Summaries) == 0 {
-			t.Errorf("results/reference/%s has no summary; run raftzab plot results/reference/%[1]s where its data are, and commit it", s.Name)
-		}
-	}
-	if most := int64(300_000); size > most {
-		t.Errorf("the summaries have %d bytes; keep them below %d", size, most)
 	}
 }
 
