@@ -78,6 +78,15 @@ func pressServerButton(b *browser.Page, stage, server, button string) {
 
 func TestViewDependsOnlyOnTheAddress(t *testing.T) {
 	b := openLab(t, 1440, 900)
+	openAddress(b, "system=zab&delay=1000&at=1500")
+	withMessages := currentView(b)
+	openAddress(b, "system=raft&at=400")
+	lines := slices.Concat(withMessages.Lines, currentView(b).Lines)
+	for _, kind := range []string{"timer ", "message "} {
+		if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, kind) }) {
+			t.Fatalf("no line of two views begins with %q, so a selector of currentView is outdated", kind)
+		}
+	}
 	for _, c := range []struct {
 		name, from string
 		way        func() []view

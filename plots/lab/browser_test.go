@@ -32,6 +32,9 @@ func TestEachStoryMatchesItsText(t *testing.T) {
 		"stale-read":    {".client", `Read → 1: "bob" (stale)Read → 1: "tom"`, "unknown"},
 		"observer":      {".server text", "4\nobserver", "4\nleader"},
 	}
+	if stories := lab.Stories(); len(stories) != len(ends) {
+		t.Fatalf("the lab has the stories %q, want the %d of this test", stories, len(ends))
+	}
 	for _, story := range lab.Stories() {
 		openAddress(b, "story="+story)
 		playUntilPause(b)

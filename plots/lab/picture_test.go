@@ -57,6 +57,11 @@ func TestNoLinkCrossesALabel(t *testing.T) {
 	b := openLab(t, 1440, 900)
 	for servers := 2; servers <= 9; servers++ {
 		openAddress(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait
+		for _, selector := range []string{".links line", ".server text:not(.number, :empty)"} {
+			if !evaluate[bool](b, fmt.Sprintf(`return !!document.querySelector(%q)`, selector)) {
+				t.Fatalf("with %d servers, no element matches %s", servers, selector)
+			}
+		}
 		crossed := evaluate[[]string](b, `const points = [...document.querySelectorAll(".links line")].flatMap(l =>
 				Array.from({ length: 50 }, (_, i) => l.getPointAtLength(l.getTotalLength() * i / 50).matrixTransform(l.getScreenCTM())));
 			return [...document.querySelectorAll(".server text:not(.number, :empty)")].filter(e => {

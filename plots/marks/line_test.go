@@ -125,7 +125,8 @@ func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
 
 func TestSplitVotesColumnAndFunctionCanBeCombined(t *testing.T) {
 	panels, _, _ := drawBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
-	if len(panels) != 1 || slices.ContainsFunc(panels[0].Series, func(s figure.Series) bool { return s.System != "raft" }) {
+	isOther := func(s figure.Series) bool { return s.System != "raft" }
+	if len(panels) != 1 || len(panels[0].Series) == 0 || slices.ContainsFunc(panels[0].Series, isOther) {
 		t.Errorf("panels = %+v, want one panel with only series of raft", panels)
 	}
 }

@@ -94,6 +94,9 @@ func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if len(written) == 0 {
+		t.Fatal("Draw reports no written file")
+	}
 	before := map[string][]byte{}
 	for _, path := range written {
 		before[path], err = os.ReadFile(path)
@@ -223,9 +226,10 @@ func TestAScaleIsLogarithmicWhereValuesSpanDecades(t *testing.T) {
 		if s.log != c.log {
 			t.Errorf("scaleOf(%v, %q) = %+v, want logarithmic: %t", c.values, c.kind, s, c.log)
 		}
-		for _, v := range c.values { // Every value must fit on the axis.
-			if at := s.position(v); at < s.position(s.low) || at > s.position(s.high) {
-				t.Errorf("%v %s: %v stands at %v", c.values, c.kind, v, at)
+		for _, v := range c.values {
+			atBreak := v == 0 && s.zero // A logarithmic axis shows 0 below its break.
+			if !atBreak && !(s.low <= v && v <= s.high) {
+				t.Errorf("scaleOf(%v, %q) is from %v to %v, want an axis that has %v", c.values, c.kind, s.low, s.high, v)
 			}
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"image/color"
 	"image/png"
 	"math"
+	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"gonum.org/v1/plot/vg"
@@ -89,13 +89,14 @@ func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
 
 func TestCoordinatesHaveNoExponent(t *testing.T) {
 	picture := drawFigure(t, "election-latency", 1)
+	exponent := regexp.MustCompile(`[0-9]e[-+][0-9]+`)
 	for _, format := range []string{"svg", "pgf"} {
 		text, err := picture.render(format)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i := bytes.Index(text, []byte("e-")); i >= 0 && strings.ContainsRune("0123456789", rune(text[i-1])) {
-			t.Errorf("the %s file has a number with an exponent: %s", format, text[max(0, i-40):i+10])
+		if at := exponent.FindIndex(text); at != nil {
+			t.Errorf("the %s file has a number with an exponent: %s", format, text[max(0, at[0]-40):at[1]])
 		}
 	}
 }

@@ -300,12 +300,17 @@ func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
 	for _, manifest := range glob.In("../../results/reference", "*/manifest.json") {
 		dirs = append(dirs, filepath.Dir(manifest))
 	}
+	if len(dirs) == 0 {
+		t.Fatal("results/reference has no results")
+	}
 	out := t.TempDir()
 	if _, err := Write(dirs, out); err != nil {
 		t.Fatal(err)
 	}
+	var calls []string
 	var checks strings.Builder
-	checks.WriteString("\\def\\same#1#2{\\setbox0\\hbox{#1}\\setbox2\\hbox{#2}\\ifdim\\wd0=\\wd2\\else\\errmessage{wrong number}\\fi}\n")
+	// LaTeX prints the text of each box that is too narrow. Comparing widths is not enough: all digits have one width.
+	checks.WriteString(`\def\tell#1{\setbox0\hbox to 0pt{BEGIN#1END}}` + "\n")
 	for _, dir := range dirs {
 		cell, call, n := "", "", 0
 		for _, m := range macroLine.FindAllStringSubmatch(read(t, out, "numbers", filepath.Base(dir)+".tex"), -1) {
@@ -314,7 +319,9 @@ func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
 				continue
 			}
 			if n%500 == 0 || os.Getenv("ALL_MACROS") != "" {
-				fmt.Fprintf(&checks, "\\same{%s{%s}{%s}}{%s}\n", call, strings.TrimPrefix(m[3], cell+"/"), m[4], m[5])
+				macro := fmt.Sprintf("%s{%s}{%s}", call, strings.TrimPrefix(m[3], cell+"/"), m[4])
+				calls = append(calls, macro)
+				fmt.Fprintf(&checks, "\\tell{%s}\\tell{%s}\n", macro, m[5])
 			}
 			n++
 		}
@@ -327,5 +334,13 @@ func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
 		t.Errorf("LaTeX ended with the error %v, want none and at most 8 pages:\n%s",
 			err, output[max(0, len(output)-1500):])
 	}
-	t.Logf("%d macros", strings.Count(checks.String(), "\n")-1)
+	boxes := regexp.MustCompile(`BEGIN(.*?)END`).FindAllStringSubmatch(strings.ReplaceAll(output, "\n", ""), -1)
+	if len(boxes) != 2*len(calls) {
+		t.Fatalf("LaTeX printed %d boxes, want two for each of %d macros", len(boxes), len(calls))
+	}
+	for i, call := range calls {
+		if got, want := boxes[2*i][1], boxes[2*i+1][1]; got != want {
+			t.Errorf("%s gives %s, want %s", call, got, want)
+		}
+	}
 }

@@ -68,7 +68,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 			const seconds = [...table.tBodies[0].rows].map(row => parseFloat(row.cells[column].textContent));
 			const sorted = seconds.toSorted((a, b) => "`+c.order+`" === "ascending" ? a - b : b - a);
 			return head.getAttribute("aria-sort") !== "`+c.order+`" ? "sorted " + head.getAttribute("aria-sort") :
-				seconds.length < 2 || String(seconds) !== String(sorted) ? "the order is " + seconds : ""`)
+				seconds.length < 2 || seconds.some(isNaN) || String(seconds) !== String(sorted) ? "the order is " + seconds : ""`)
 		if wrong != "" {
 			t.Errorf("after a click on the heading, want the seconds in %s order, but: %s", c.order, wrong)
 		}
