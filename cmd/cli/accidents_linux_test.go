@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 func TestEveryCommandStopsAtCtrlC(t *testing.T) {
@@ -34,7 +36,7 @@ func TestAClosedTerminalLeavesNoTemporaryFolder(t *testing.T) {
 	cmd := newProcess(t, "verify", "--all", r.path("inbox/s"))
 	cmd.Env = append(cmd.Env, "TMPDIR="+tmp)
 	if signal.Ignored(syscall.SIGHUP) {
-		t.Skip("runs under nohup")
+		need.Feature(t, "SIGHUP", errors.New("the signal is ignored, as under nohup"))
 	}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -42,6 +44,9 @@ func TestAClosedTerminalLeavesNoTemporaryFolder(t *testing.T) {
 	isEmpty := func() bool { entries, _ := os.ReadDir(tmp); return len(entries) == 0 }
 	for end := time.Now().Add(time.Minute); isEmpty() && time.Now().Before(end); {
 		time.Sleep(10 * time.Millisecond)
+	}
+	if isEmpty() {
+		t.Error("verify has made no temporary folder in TMPDIR within a minute")
 	}
 	cmd.Process.Signal(syscall.SIGHUP)
 	if err := cmd.Wait(); !isEmpty() || cmd.ProcessState.ExitCode() != exit.Interrupted {

@@ -90,6 +90,9 @@ func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
 			checks := []func(string){writeUserFiles(t, plainDir, lookalikeNames...), writeUserFiles(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
 			mustRun(t, "run", "small.toml")
 			s.check("the first run")
+			if n := len(s.finished); n != 18 {
+				t.Fatalf("trialRow matches %d rows of the first run, want 16 simulated and 2 live ones", n)
+			}
 			for range 16 {
 				step := s.runStep()
 				for _, check := range append(checks, s.check) {

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 )
 
 // plainScenario is a scenario of two simulated cells and one figure.
@@ -235,8 +236,18 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 
 func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 	writeSmallFile(t, plainScenario)
+	earlier := map[string][]byte{}
+	checkReplaced := func(t *testing.T, name, by string) {
+		t.Helper()
+		text := read(t, name)
+		if bytes.Equal(text, earlier[name]) {
+			t.Errorf("%s was not replaced by the output of %s", name, by)
+		}
+		earlier[name] = text
+	}
 	for _, format := range []string{"text", "json", "html", "perfetto", "shiviz", "text"} {
 		mustRun(t, "replay", "small.toml", "--trace", format, "--out", "trace")
+		checkReplaced(t, "trace", "--trace "+format)
 		if isTrace(append(read(t, "trace"), mine...)) {
 			t.Errorf("%s with a note of the user counts as a trace", format)
 		}
@@ -248,6 +259,12 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 		mustRun(t, "run", "small.toml", "--seed", seed)
 		mustRun(t, "report")
 		mustRun(t, "paper")
+		checkReplaced(t, "results/report.html", "seed "+seed)
+		checkReplaced(t, "results/paper/numbers/small.tex", "seed "+seed)
+		t.Run("PDF of seed "+seed, func(t *testing.T) {
+			need.Program(t, "pdflatex")
+			checkReplaced(t, "results/paper/raftzab.pdf", "seed "+seed)
+		})
 		if seed != "2" {
 			continue
 		}

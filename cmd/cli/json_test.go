@@ -128,10 +128,9 @@ func TestRunJSONMatchesText(t *testing.T) {
 	text := regexp.MustCompile(` {2,}`).ReplaceAllString(mustRun(t, "run", "small.toml"), "  ")
 	var document struct{ Scenarios []scenarioResult }
 	runJSON(t, &document, "run", "small.toml") // the results exist already, so no trial runs
-	again := document
-	runJSON(t, &again, "run", "small.toml", "--force")
-	if fmt.Sprint(again) != fmt.Sprint(document) {
-		t.Errorf("a new run says\n%+v, and without a new run it is\n%+v", again, document)
+	stored := mustRun(t, "run", "small.toml", "--json")
+	if again := mustRun(t, "run", "small.toml", "--json", "--force"); again != stored {
+		t.Errorf("a new run prints\n%s\nwant the same as from the stored results:\n%s", again, stored)
 	}
 	s := document.Scenarios[0]
 	if s.Name != "small" || s.Folder != filepath.Join("results", "small") || !strings.Contains(text, "small: "+s.Question) || len(s.Figures) == 0 {

@@ -71,6 +71,9 @@ func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
 		t.Errorf("want mean(activate_ms) and no warning %q in the output:\n%s%s", analysis.BetweenModes, errs, out)
 	}
 	captions, _ := filepath.Glob(filepath.Join(root(t), "results/reference/*/figures/*.txt"))
+	if len(captions) == 0 {
+		t.Error("found no caption in results/reference")
+	}
 	for _, name := range captions {
 		if text, _ := os.ReadFile(name); strings.Contains(string(text), analysis.BetweenModes) {
 			t.Errorf("the reference caption %s warns of a median between two modes: %s", name, text)

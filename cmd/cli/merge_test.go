@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -79,8 +80,13 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 		if f[2] != "120" || f[6] != "120" || f[13] != "yes" {
 			t.Errorf("row of the comparison = %s, want 120 paired trials on each side", line)
 		}
+		within := func(field int, low, high float64) bool {
+			x, err := strconv.ParseFloat(f[field], 64)
+			return err == nil && low <= x && x <= high
+		}
+		doubled := within(10, 1.8, 2.3) && within(11, 1.7, 2.4) && within(12, 1.7, 2.4) // the ratio and its interval
 		switch raft := strings.HasPrefix(f[0], "raft"); {
-		case raft && (f[10] < "1.8" || f[10] > "2.3" || f[11] < "1.7" || f[12] > "2.4" || !strings.Contains(f[15], "e-")):
+		case raft && (!doubled || !strings.Contains(f[15], "e-")):
 			t.Errorf("twice the timeout: %s", line)
 		case !raft && (f[10] != "1" || f[11] != "1" || f[12] != "1" || f[14] != "0" || f[15] != "1"):
 			t.Errorf("nothing has changed: %s", line)

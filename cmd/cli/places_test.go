@@ -71,8 +71,11 @@ figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 		reads[r.Region] += r.Reads
 		stale[r.Region] += r.Stale / 10
 	}
-	if reads["home"] > 0 || reads["near"] == 0 || reads["far"] < 2*reads["near"] || stale["far"] < 0.15 || stale["near"] > 0.01 {
-		t.Errorf("reads %v, stale %v", reads, stale)
+	if !(reads["home"] == 0 && reads["near"] > 0 && reads["far"] >= 2*reads["near"]) {
+		t.Errorf("reads by region = %v, want none at home, some in near, and at least twice as many in far", reads)
+	}
+	if !(stale["far"] >= 0.15 && stale["near"] <= 0.01) { // also true for NaN
+		t.Errorf("share of stale reads = %v, want at least 0.15 in far and at most 0.01 in near", stale)
 	}
 	caption, _ := os.ReadFile(filepath.Join(dir, "figures", "f.txt"))
 	if !regexp.MustCompile("Readers in far use the nearest observer.*2 observers").Match(caption) {

@@ -44,7 +44,7 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 		t.Error("docs has no page")
 	}
 	pages = append(pages, below...)
-	total := 0
+	found := map[*regexp.Regexp]int{}
 	for _, page := range append(pages, "README.md", "ARCHITECTURE.md", "experiments/README.md", "results/README.md") {
 		text := read(t, filepath.FromSlash(page))
 		folder := t.TempDir()
@@ -53,12 +53,12 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 		}
 		for _, block := range fence.FindAllSubmatch(text, -1) {
 			for _, m := range fenced.FindAllSubmatch(block[1], -1) {
-				total++
+				found[fenced]++
 				checkCommandLine(t, page, string(m[1]), folder)
 			}
 		}
 		for _, m := range quoted.FindAllSubmatch(text, -1) {
-			total++
+			found[quoted]++
 			if words := strings.Fields(string(m[1])); len(words) == 2 { // only the name of a command, without arguments
 				all := rootCommand()
 				all.InitDefaultHelpCmd()
@@ -73,16 +73,21 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 	for _, c := range append(rootCommand().Commands(), rootCommand()) {
 		folder := t.TempDir()
 		for _, m := range inHelp.FindAllStringSubmatch(c.Long, -1) {
-			total++
+			found[inHelp]++
 			checkCommandLine(t, c.CommandPath()+" --help", m[1], folder)
 		}
 	}
 	for _, m := range inMakefile.FindAllSubmatch(read(t, "Makefile"), -1) {
-		total++
+		found[inMakefile]++
 		checkCommandLine(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(TIER)", "quick", "$(OUT)", "results").Replace(string(m[1])), "")
 	}
-	if total < 10 {
-		t.Errorf("found %d commands only: the patterns are wrong", total)
+	for _, pattern := range []*regexp.Regexp{fenced, quoted, inHelp, inMakefile} {
+		if found[pattern] == 0 {
+			t.Errorf("the pattern %s finds no command", pattern)
+		}
+	}
+	if n := found[fenced] + found[quoted]; n < 10 {
+		t.Errorf("the pages have only %d commands, want at least 10", n)
 	}
 }
 
@@ -123,11 +128,15 @@ func checkCommandLine(t *testing.T, where, line, folder string) {
 	}
 }
 
+// placeholders gives valid values to words that stand for something else. The reader of docs/extend.md adds the
+// column "candidates".
+var placeholders = strings.NewReplacer("$RANDOM", "1", "run NAME", "run FILE", `["candidates"]`, "[]")
+
 // validateCommandLine checks a command line without running it. It checks the name, the flags and the number
 // of arguments, and loads the scenarios with the flags. FILE stands for a scenario and DIR for a folder. The
 // argument folder holds the files that a page asks the reader to save.
 func validateCommandLine(line, folder string) error {
-	line = strings.ReplaceAll(afterCommand.ReplaceAllString(line, ""), "$RANDOM", "1")
+	line = placeholders.Replace(afterCommand.ReplaceAllString(line, ""))
 	var words []string
 	for _, word := range argument.FindAllString(line, -1)[1:] {
 		words = append(words, strings.Trim(word, `'"`))
@@ -154,8 +163,18 @@ func validateCommandLine(line, folder string) error {
 		}
 		return os.WriteFile(filepath.Join(folder, args[0]), starterScenario, 0o666)
 	}
-	files := slices.DeleteFunc(slices.Clone(args), func(name string) bool { return path.Ext(name) != ".toml" })
-	if slices.Contains(args, "FILE") || c.Name() != "run" && c.Name() != "check" && c.Name() != "replay" {
+	takesScenarios := c.Name() == "run" || c.Name() == "check" || c.Name() == "replay"
+	if dash := c.ArgsLenAtDash(); dash >= 0 { // the rest is for sbatch
+		args = args[:dash]
+	}
+	hasVariables := strings.Contains(line, "$") // the words of such a line are not the final arguments
+	var files []string                          // paths, and names of built-in scenarios
+	for _, name := range args {
+		if path.Ext(name) == ".toml" || (takesScenarios && name != "FILE" && !hasVariables) {
+			files = append(files, name)
+		}
+	}
+	if slices.Contains(args, "FILE") || !takesScenarios {
 		files = append(files, "experiments/election-latency.toml")
 	}
 	if len(files) == 0 {
@@ -165,7 +184,7 @@ func validateCommandLine(line, folder string) error {
 		files = all
 	}
 	for i, name := range files {
-		if there := filepath.Join(folder, name); folder != "" && path.Dir(name) == "." {
+		if there := filepath.Join(folder, name); folder != "" && path.Dir(name) == "." && path.Ext(name) == ".toml" {
 			files[i] = there
 		}
 	}
@@ -193,16 +212,19 @@ func TestInvalidCommandLineIsDetected(t *testing.T) {
 		"raftzab run " + scenario + " --set 'network.delay=uniform(1ms, 2ms)'   # slow": true,
 		"raftzab check FILE && echo right":                                              true,
 		"raftzab replay --swarm 4711 --system raft":                                     true,
-		"raftzab help run":                                                true,
-		"raftzab rum " + scenario:                                         false,
-		"raftzab run":                                                     false,
-		"raftzab run " + scenario + " --jobz 2":                           false,
-		"raftzab run experiments/elections.toml":                          false,
-		"raftzab run " + scenario + " --case x":                           false,
-		"raftzab run " + scenario + " --set network.los=0.05":             false,
-		"raftzab replay " + scenario + " --system rafft":                  false,
-		fmt.Sprintf("raftzab check %s --set 'network.loss=2'", scenario):  false,
-		fmt.Sprintf("raftzab swarm -n many # %s is not looked at", "all"): false,
+		"raftzab run failover --case crash":                                             true,
+		"raftzab run failover --case x":                                                 false,
+		"raftzab run failure":                                                           false,
+		"raftzab help run":                                                              true,
+		"raftzab rum " + scenario:                                                       false,
+		"raftzab run":                                                                   false,
+		"raftzab run " + scenario + " --jobz 2":                                         false,
+		"raftzab run experiments/elections.toml":                                        false,
+		"raftzab run " + scenario + " --case x":                                         false,
+		"raftzab run " + scenario + " --set network.los=0.05":                           false,
+		"raftzab replay " + scenario + " --system rafft":                                false,
+		fmt.Sprintf("raftzab check %s --set 'network.loss=2'", scenario):                false,
+		fmt.Sprintf("raftzab swarm -n many # %s is not looked at", "all"):               false,
 	} {
 		if err := validateCommandLine(line, ""); (err == nil) != ok {
 			t.Errorf("validateCommandLine(%q) = %v, want valid: %t", line, err, ok)

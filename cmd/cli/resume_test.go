@@ -146,7 +146,7 @@ func onJournalGrowth(ctx context.Context, journal string, by int64, what func())
 }
 
 // Real processes get Ctrl-C twice and then kill -9, at random moments.
-func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
+func TestAKilledRunResumesAndGivesTheSameFiles(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -218,9 +218,21 @@ func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
 	execute(ctx, []string{"run", "small.toml", "--out", "out", "--verbose", "--trials", "40"}, &bytes.Buffer{}, s)
 	journal := filepath.Join("out", "small", "journal.jsonl")
 	text := read(t, journal)
-	for _, torn := range [][]byte{text[:len(text)/2], append(slices.Clone(text[:len(text)/3]), make([]byte, 4096)...), text[:10], nil} {
-		writeFile(t, journal, string(torn))
-		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "40")
+	for _, torn := range []struct {
+		text      []byte
+		hasTrials bool
+	}{
+		{text[:len(text)/2], true},
+		{append(slices.Clone(text[:len(text)/3]), make([]byte, 4096)...), true},
+		{text[:10], false},
+		{nil, false},
+	} {
+		writeFile(t, journal, string(torn.text))
+		code, _, errs := raftzab("run", "small.toml", "--out", "out", "--trials", "40")
+		if code != exit.OK || strings.Contains(errs, "continuing an interrupted run") != torn.hasTrials {
+			t.Fatalf("with a journal of %d bytes: exit %d, want exit 0 and a continued run: %t\n%s",
+				len(torn.text), code, torn.hasTrials, errs)
+		}
 		checkSameFiles(t, filesIn(t, "out"), want)
 		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "1")
 	}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -70,7 +71,7 @@ func load(t *testing.T, dir string) *results.Data {
 	return data
 }
 
-func TestRunWritesTheDocumentedFiles(t *testing.T) {
+func TestRunWritesItsManifestAndTrials(t *testing.T) {
 	writeSmallFile(t, sweptScenario)
 	summary := mustRun(t, "run", "small.toml", "--out", "out")
 	dir := filepath.Join("out", "small")
@@ -85,6 +86,9 @@ func TestRunWritesTheDocumentedFiles(t *testing.T) {
 	}
 	if data.Manifest.Text != sweptScenario || data.Manifest.Seed != 7 || data.Manifest.Interrupted {
 		t.Errorf("the manifest says %+v", data.Manifest)
+	}
+	if n := len(data.Manifest.Cells); n != 12 {
+		t.Errorf("the manifest has %d cells, want 12", n)
 	}
 	for _, c := range data.Manifest.Cells {
 		if *c.Rows != 6 || c.Trials != 3 || len(c.Checksum) != 16 || !bytes.Contains(c.Settings, []byte("{")) {
@@ -132,23 +136,48 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
-	code, out, errs := raftzab("paper", "--out", "paper")
-	if _, err := exec.LookPath("pdflatex"); code != exit.OK || err == nil && out != filepath.Join("paper", "raftzab.pdf")+"\n" ||
-		err != nil && (out != filepath.Join("paper", "raftzab.tex")+"\n" || !strings.Contains(errs, "apt-get install")) {
-		t.Errorf("exit %d, %q and\n%s", code, out, errs)
-	}
-	for name, want := range map[string]string{"raftzab.tex": `\input{numbers}`, filepath.Join("numbers", "small.tex"): `\raftzabset{small/`, "figures.tex": "election-latency.pgf"} {
-		if !bytes.Contains(read(t, filepath.Join("paper", name)), []byte(want)) {
-			t.Errorf("%s lacks %s", name, want)
+	// checkPaper writes the paper into a folder. It returns what the command prints on standard error.
+	checkPaper := func(t *testing.T, dir, document string) string {
+		t.Helper()
+		path := filepath.Join(dir, document)
+		code, out, errs := raftzab("paper", "--out", dir)
+		if code != exit.OK || out != path+"\n" {
+			t.Fatalf("paper: exit %d and the output %q, want exit 0 and %s\n%s", code, out, path, errs)
 		}
+		for name, want := range map[string]string{
+			"raftzab.tex":       `\input{numbers}`,
+			"numbers/small.tex": `\raftzabset{small/`,
+			"figures.tex":       "election-latency.pgf",
+		} {
+			if !bytes.Contains(read(t, filepath.Join(dir, name)), []byte(want)) {
+				t.Errorf("%s lacks %s", name, want)
+			}
+		}
+		return errs
 	}
+	t.Run("without LaTeX", func(t *testing.T) {
+		withoutLaTeX(t)
+		if errs := checkPaper(t, "source", "raftzab.tex"); !strings.Contains(errs, "apt-get install") {
+			t.Errorf("paper does not say how to install LaTeX:\n%s", errs)
+		}
+	})
+	t.Run("with LaTeX", func(t *testing.T) {
+		need.Program(t, "pdflatex")
+		checkPaper(t, "typeset", "raftzab.pdf")
+		if pdf := read(t, filepath.Join("typeset", "raftzab.pdf")); !bytes.HasPrefix(pdf, []byte("%PDF-")) {
+			t.Errorf("raftzab.pdf begins with %.20q, want %%PDF-", pdf)
+		}
+	})
 }
 
 func TestFiguresWithoutDataFilesStayUnchanged(t *testing.T) {
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	dir := filepath.Join("results", "small")
-	before, _ := os.ReadDir(filepath.Join(dir, "figures"))
+	before := filesIn(t, filepath.Join(dir, "figures"))
+	if len(before) == 0 {
+		t.Fatal("the run has drawn no figure")
+	}
 	if err := os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft"))); err != nil {
 		t.Fatal(err)
 	}
@@ -162,9 +191,7 @@ func TestFiguresWithoutDataFilesStayUnchanged(t *testing.T) {
 			t.Errorf("%q: exit %d, %q and\n%s", c.args, code, out, errs)
 		}
 	}
-	if after, _ := os.ReadDir(filepath.Join(dir, "figures")); len(before) == 0 || len(after) != len(before) {
-		t.Errorf("%d files were there, and %d are", len(before), len(after))
-	}
+	checkSameFiles(t, filesIn(t, filepath.Join(dir, "figures")), before)
 }
 
 func read(t *testing.T, name string) []byte {

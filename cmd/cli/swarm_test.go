@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -81,22 +82,28 @@ func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
 	program := buildWithBug(t)
 	t.Chdir(t.TempDir())
 	said, err := exec.CommandContext(t.Context(), program, "swarm", "--system", "raft", "-n", "100").CombinedOutput()
-	m := regexp.MustCompile(`(?m)^shrunk from (\d+) faults, (\d+) nodes, .* to (\d+) faults, (\d+) nodes, (?s:.*VIOLATION.*)\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
+	m := regexp.MustCompile(`(?m)^shrunk from \d+ faults, \d+ nodes, .* (\d+) events .* to \d+ faults, \d+ nodes, .* (\d+) events ` +
+		`(?s:.*VIOLATION.*)\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
 	if err == nil || m == nil {
 		t.Fatalf("swarm ended with the error %v, want a failure and a shrunk run with its violation:\n%s", err, said)
 	}
-	text, err := os.ReadFile(m[5])
+	before, _ := strconv.Atoi(m[1])
+	after, _ := strconv.Atoi(m[2])
+	if after >= before {
+		t.Errorf("the shrunk run has %d events, want fewer than the %d of the original run", after, before)
+	}
+	text, err := os.ReadFile(m[3])
 	if err != nil {
 		t.Fatal(err)
 	}
 	broken, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n")
-	again, err := exec.CommandContext(t.Context(), program, "replay", m[5]).CombinedOutput()
+	again, err := exec.CommandContext(t.Context(), program, "replay", m[3]).CombinedOutput()
 	if err == nil || !strings.Contains(string(again), strings.TrimPrefix(broken, "panic: ")) { // a panic ends with its stack
 		t.Errorf("%v: the replay of %q ends with\n%s", err, broken, again[max(0, len(again)-500):])
 	}
-	mustRun(t, "replay", m[5])
+	mustRun(t, "replay", m[3])
 	for _, args := range [][]string{{"swarm", "--shrink=false"}, {"swarm", "--out", "other"}} {
-		os.Remove(m[5])
+		os.Remove(m[3])
 		exec.CommandContext(t.Context(), program, append(args, "--system", "raft", "-n", "100")...).Run()
 		here, _ := filepath.Glob("swarm-*.toml")
 		there, _ := filepath.Glob("other/swarm-*.toml")

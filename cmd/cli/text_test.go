@@ -198,6 +198,10 @@ func (r textRun) checkTables(dir string) {
 			r.Errorf("%s: %v; a formula is in field %d", path, err, i)
 		}
 		r.shows(path, fmt.Sprint(rows), want[filepath.Base(path)])
+		delete(want, filepath.Base(path))
+	}
+	for name := range want {
+		r.Errorf("the table %s is missing", name)
 	}
 	r.shows("compare --format md", renderMarkdown(r.T, mustRun(r.T, "compare", dir, dir, "--format", "md")), "region1 region2")
 }
