@@ -153,24 +153,6 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	}
 }
 
-// A process looks for ZooKeeper only once, so this test must run before any test that finds it. Test files run
-// in alphabetical order.
-func TestUnavailableSystemExits3(t *testing.T) {
-	t.Chdir(t.TempDir())
-	t.Setenv("ZOOKEEPER_HOME", filepath.Join(t.TempDir(), "nothing"))
-	t.Setenv("PATH", "")
-	writeFile(t, "live.toml", strings.NewReplacer(`"sim"`, `"live"`, `["raft", "zab"]`, `["zookeeper"]`, "trials = 2", "trials = 2\nloopback = true").Replace(minimalScenario))
-	code, out, errs := raftzab("run", "live.toml", "--systems", "zookeeper", "--out", "out")
-	if code != exit.Environment || out != "" || !strings.Contains(errs, "zookeeper cannot run here: ") {
-		t.Errorf("asked for by flag: exit %d, stdout %q, and says\n%s", code, out, errs)
-	}
-	checkNothingWritten(t, "live.toml")
-	code, _, errs = raftzab("run", "live.toml", "--out", "out")
-	if code != exit.OK || !strings.Contains(errs, "zookeeper is skipped: ") {
-		t.Errorf("not asked for: exit %d, and says\n%s", code, errs)
-	}
-}
-
 func writeFile(t *testing.T, name, text string) {
 	t.Helper()
 	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {

@@ -148,7 +148,7 @@ func (r release) checkFields(t *testing.T, what string, before, now fieldTypes) 
 func treeOfJSON(t *testing.T, text []byte) (tree any) {
 	t.Helper()
 	if err := json.Unmarshal(text, &tree); err != nil {
-		t.Fatalf("%v: %s", err, text)
+		t.Fatalf("the text is not valid JSON: %v\n%s", err, text)
 	}
 	return tree
 }

@@ -196,8 +196,12 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--force"}, {"--seed", "99"}} {
 		cmd := newProcess(t, append([]string{"run", name, "--out", out}, flags...)...)
 		cmd.Env = append(cmd.Env, "ZOOKEEPER_HOME="+t.TempDir())
-		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("the run with %q and without ZooKeeper failed: %v\n%s", flags, err, said)
+		want := exit.OK
+		if flags != nil { // the flags ask for new trials
+			want = exit.Environment
+		}
+		if said, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want {
+			t.Fatalf("the run with %q and without ZooKeeper ends with %v, want exit code %d:\n%s", flags, cmd.ProcessState, want, said)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zookeeper.csv")); err != nil {
 			t.Fatalf("after a run with %q, the live trials of ZooKeeper are missing: %v", flags, err)

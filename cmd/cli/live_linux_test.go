@@ -372,7 +372,7 @@ func (r *liveRun) skipWithoutUser(user bool) {
 	r.Helper()
 	for begun := time.Now(); user && time.Since(begun) < processTimeout; time.Sleep(50 * time.Millisecond) {
 		begins := len(r.resources().servers) > 0 || hasExited(r.cmd.Process.Pid)
-		if said := r.stderr(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "is skipped") {
+		if said := r.stderr(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "none of the trials can run here") {
 			need.Feature(r, "live runs as an ordinary user", errors.New(strings.TrimSpace(said)))
 		}
 		if begins {

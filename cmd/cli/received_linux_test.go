@@ -212,7 +212,7 @@ func TestOrdinaryLinksKeepWorking(t *testing.T) {
 	before := figure("work/linked-figures")
 	for _, command := range []string{"run @work/s.toml --seed 2 --out @inbox", "plot @inbox"} {
 		if out := r.open(command); !strings.Contains(out, "written to "+r.path("work/linked-figures")) || strings.Contains(out, "not replaced") {
-			t.Errorf("%s: %s", command, out)
+			t.Errorf("%s must replace the figures in the linked folder and name it, but prints:\n%s", command, out)
 		}
 	}
 	if figure("work/linked-figures") == before || figure("inbox/s/earlier/s-1/figures") != before {
@@ -241,7 +241,7 @@ func TestStoredTextsAreNotCode(t *testing.T) {
 	const name = "work/a\nEND_OF_JOB\nid #.toml"
 	r.write(name, sentScenario)
 	if _, script, _ := raftzab("run", r.path(name), "--out", r.path("work"), "--slurm", "2", "--print-script"); strings.Contains(script, "\nid") {
-		t.Error(script)
+		t.Errorf("a line of the file's name is a command of the script:\n%s", script)
 	}
 }
 
@@ -255,7 +255,7 @@ func TestTheSettingsOfAReceivedRepositoryRunNoCommand(t *testing.T) {
 			touch -d tomorrow results/reference/s/*.csv; git config "$0" "touch ../private/ran; cat #"`, setting)
 		git.Dir = r.path("inbox")
 		if out, err := git.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
+			t.Fatalf("making the received repository failed: %v\n%s", err, out)
 		}
 		r.open("run @work/s.toml --seed 2 --out @inbox/results/reference")
 	}
@@ -284,7 +284,7 @@ func TestAJVMFlagThatWritesNeedsPermission(t *testing.T) {
 	r.write("work/t.toml", text+fmt.Sprintf("zab.jvm = ['-Xmx64m', '-Xlog:gc:file=%s::filecount=0']\n", r.path("private/notes.txt")))
 	for _, command := range []string{"run @work/t.toml --out @work", "check @work/t.toml"} {
 		if out := r.open(command); !strings.Contains(out, "--allow-commands") || !strings.Contains(out, `["-Xlog:gc:file=`) {
-			t.Errorf("%s: %s", command, out)
+			t.Errorf("%s must name the option of the JVM and --allow-commands, but prints:\n%s", command, out)
 		}
 	}
 }
