@@ -32,10 +32,14 @@ uninstall: ## remove what make install has installed; takes the same PREFIX
 dist: $(BIN) ## build archives for Linux, macOS and Windows, and Debian packages, in dist
 	@packaging/dist.sh "$$($(BIN) version | sed -n 's/^raftzab //p')"
 
-SERVERS := etcd consul dragonboat # products with a module of their own each
+# Each of these products has a module of its own.
+SERVERS := etcd consul dragonboat
 
-servers: ## build the etcd, Consul and Dragonboat servers into bin, for live runs and make bench: 4 minutes
-	@mkdir -p bin && for s in $(SERVERS); do echo "building the $$s server" && (cd bench/baseline/$${s}server && $(GO) build -o ../../../bin/raftzab-$$s-server .) || exit 1; done
+servers: $(SERVERS:%=bin/raftzab-%-server) ## build the etcd, Consul and Dragonboat servers into bin, for live runs and make bench: 4 minutes
+
+bin/raftzab-%-server: FORCE
+	@echo 'building the $* server'
+	@$(SHARED) $(GO) -C bench/baseline/$*server build -o '$(CURDIR)/$@' .
 
 FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
 
@@ -66,7 +70,9 @@ agreement: ## for maintainers: the simulator against real servers, in drawn scen
 # Tests, the programs that they build, and the linters have the same build settings, so they share the build cache.
 # Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
 SHARED := CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) -trimpath'
-TEST    = $(SHARED) $(GO) test -vet=off -timeout 25m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+TEST    = $(SHARED) RAFTZAB_SERVERS="$${RAFTZAB_SERVERS:-$$PWD/bin}" $(GO) run ./internal/tools/testrun \
+	-vet=off -timeout 25m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+RACE    = $(subst CGO_ENABLED=0,CGO_ENABLED=1,$(TEST)) -race
 
 # Most tests of these packages need real processes or a browser.
 LIVE := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
@@ -144,7 +150,7 @@ answers: ## check each sentence of the README's answers with 200 drawn settings 
 	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(or $(SEED),1)
 
 advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
-	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -first $(or $(SEED),1) -quick=false -real
+	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -first $(or $(SEED),1) -quick=false -real
 
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
 	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m
@@ -154,8 +160,21 @@ live: setup ## the live systems in full: kills, measurements of the switch
 	$(GO) test ./bench/live/lan -run Measure -measure -v -timeout 10m
 	$(GO) test ./bench/run -run NothingIsLostToKills -kills 200 -v -timeout 30m
 
+# These packages coordinate goroutines, and have short tests. The named tests of the command cover the other such code:
+# the parallel trials, the swarms, and a live failover of each system.
+CONCURRENT := ./bench/live ./bench/live/clock ./bench/live/guest ./bench/live/host ./bench/live/lan ./bench/load \
+	./bench/baseline/hashicorpnode ./internal/study/nemesis ./internal/system/adapter ./internal/trial/limit
+CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader
+
+test-race:
+	@$(RACE) -short $(CONCURRENT)
+	@$(RACE) -run '^Test($(CONCURRENT_TESTS))$$' ./cmd/cli
+
 race: ## tests of all that has goroutines, with the race detector
-	$(GO) test -race ./bench/live/... ./bench/run ./bench/baseline/... ./results ./cmd/cli -timeout 30m
+	@$(RACE) -timeout 90m -skip "$(SKIPPED)" ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
+
+slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages
+	@$(MAKE) --no-print-directory -k -j1 race bugs swarm fuzz dist
 
 fuzz: ## every fuzz target for FUZZTIME=20s
 	@$(GO) list -f '{{.Dir}}' ./... | xargs grep -Hso '^func Fuzz[A-Za-z0-9_]*' --include='*_test.go' -r | sort -u | \
@@ -182,17 +201,20 @@ lint-python: $(PYTHON_BIN)/mypy
 # go vet compiles all imported packages. Code that no test runs needs no optimization.
 VET_ONLY := $(SHARED) $(GO) vet -gcflags='all=-N -l -dwarf=false'
 
-lint: lint-python ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff and mypy
+lint-ci:
+	@for linter in 'shellcheck .ci/install' actionlint; do \
+		if [ "$$CI" = true ] || command -v $${linter%% *} >/dev/null; then $$linter || exit 1; else echo "skipped, because it is not installed: $$linter"; fi; done
+
+lint: lint-python lint-ci ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff, mypy, shellcheck and actionlint
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
 	@$(SHARED) GOOS=linux $(GO) vet ./...
 	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
 	@$(SHARED) $(GO) tool staticcheck ./...
-	@for s in etcd dragonboat; do (cd bench/baseline/$${s}server && $(VET_ONLY) ./...) || exit 1; done
+	@for s in $(SERVERS); do (cd bench/baseline/$${s}server && export $(SHARED) && $(GO) vet ./... && $$($(GO) -C ../../.. tool -n staticcheck) ./...) || exit 1; done
 	@cd examples/priorities && export $(SHARED) && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
-	@cd bench/baseline/consulserver && $(GO) list -deps . >/dev/null # to build it takes minutes
 
-ci: lint test-all ## what .ci/run calls
-	@$(MAKE) --no-print-directory smoke
+ci: lint bin/raftzab-etcd-server bin/raftzab-consul-server test-all ## what .ci/run calls
+	@$(MAKE) --no-print-directory test-race smoke
 
 # smoke runs the experiments with a few trials, as a newcomer would, elsewhere.
 smoke: $(BIN)
@@ -215,4 +237,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE

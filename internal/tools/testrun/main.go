@@ -7,6 +7,7 @@ package main
 
 import (
 	"crypto/rand"
+	"io"
 	"log"
 	"os"
 	"os/exec"
@@ -16,25 +17,29 @@ import (
 )
 
 func main() {
-	log.SetFlags(0)
-	test := exec.Command("go", append([]string{"test", "-json"}, os.Args[1:]...)...)
+	if err := goTest(os.Stdout, os.Args[1:]); err != nil {
+		log.SetFlags(0)
+		log.Fatal("go test: ", err)
+	}
+}
+
+// goTest runs go test, and writes its report. It returns an error if a test has failed.
+func goTest(out io.Writer, args []string) error {
+	test := exec.Command("go", append([]string{"test", "-json"}, args...)...)
 	test.Env = append(os.Environ(), need.RunVariable+"="+rand.Text())
 	test.Stderr = os.Stderr
 	events, err := test.StdoutPipe()
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
 	if err := test.Start(); err != nil {
-		log.Fatal(err)
+		return err
 	}
-	r := report{out: os.Stdout, verbose: slices.Contains(os.Args, "-v")}
+	r := report{out: out, verbose: slices.Contains(args, "-v")}
 	r.read(events)
-	failure := test.Wait()
 	if need.InCI() {
 		r.listSkips()
 	}
 	r.summarize()
-	if failure != nil {
-		os.Exit(1)
-	}
+	return test.Wait()
 }
