@@ -14,10 +14,7 @@ import (
 
 // A new run must add a folder to "earlier", and leave the stored folders there unchanged.
 func TestReleasedEarlierRunsOpenAndStay(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
-		if r.earlier == 0 {
-			return
-		}
+	eachReleaseWith(t, func(r release) bool { return r.earlier > 0 }, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
 		folder := filepath.Join(dir, "styled")
 		earlier := foldersWith(t, filepath.Join(folder, "earlier"), "manifest.json")
@@ -39,10 +36,7 @@ func TestReleasedEarlierRunsOpenAndStay(t *testing.T) {
 
 // The program must recognize the files that a release has listed as its own, and notice edits to them.
 func TestReleasedListsOfOwnFilesAreRead(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
-		if r.lists == 0 {
-			return
-		}
+	eachReleaseWith(t, func(r release) bool { return r.lists > 0 }, func(t *testing.T, r release) {
 		const listName = ".raftzab-files"
 		dir := r.copyFolder(t, "results")
 		folders := foldersWith(t, dir, listName)

@@ -38,28 +38,39 @@ var jsonOf25e9ba1 = []jsonCommand{
 	{"run-live", 0, "run scenarios/live.toml --keep-live --force"},
 }
 
+// TestReleasedEvidenceStaysAndIsReplayed checks the JSON of the commands that start a failing program.
+var jsonOfC936e2ac = []jsonCommand{
+	{"check", 0, "check scenarios/programs.toml"},
+	{"compare", 0, "compare results/modes results/modes --measures elect_ms"},
+	{"run", 0, "run scenarios/members.toml --force"},
+	{"swarm", 0, "swarm -n 2"},
+}
+
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	eachRelease(t, func(t *testing.T, r release) {
-		if len(r.commands) == 0 {
-			return
-		}
+	eachReleaseWith(t, func(r release) bool { return len(r.commands) > 0 }, func(t *testing.T, r release) {
 		t.Chdir(r.copyFolder(t, "."))
 		hideConsul(t)
 		for _, c := range r.commands {
-			code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
-			if code != c.exit || !json.Valid([]byte(out)) {
-				r.reportBreak(t, "raftzab %s --json: exit %d, was %d\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
-				continue
-			}
-			before := documentFields(t, read(t, filepath.Join("json", c.name+".json")))
-			r.checkFields(t, "raftzab "+c.args+" --json", before, documentFields(t, []byte(out)))
+			r.checkJSON(t, c)
 		}
 	})
+}
+
+// checkJSON runs a command in a copy of the release's folder, and compares its exit code and its fields.
+func (r release) checkJSON(t *testing.T, c jsonCommand) {
+	t.Helper()
+	code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
+	if code != c.exit || !json.Valid([]byte(out)) {
+		r.reportBreak(t, "raftzab %s --json: exit %d, want %d and valid JSON\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
+		return
+	}
+	before := documentFields(t, read(t, filepath.Join("json", c.name+".json")))
+	r.checkFields(t, "raftzab "+c.args+" --json", before, documentFields(t, []byte(out)))
 }
 
 // hideConsul makes sure that one system is missing on every machine.
@@ -119,6 +130,9 @@ func (f fieldTypes) add(path string, value any) {
 	case map[string]any:
 		f[path] = "object"
 		for name, field := range value {
+			if path == ".systems[].faults" { // the swarm counts by kind of fault, and the kinds are random
+				name = "KIND"
+			}
 			f.add(path+"."+name, field)
 		}
 	case []any:

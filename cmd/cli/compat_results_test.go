@@ -38,7 +38,11 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 				}
 				r.checkConfirmation(t, folder)
 				r.checkRedraw(t, folder, r.matchingFiles(t, "results/"+name+"/figures/*"))
-				r.checkRatios(t, r.mustStillRun(t, "compare", folder, folder, "--format", "csv"))
+				compare := []string{"compare", folder, folder, "--format", "csv"}
+				if r.measures[name] != "" {
+					compare = append(compare, "--measures", r.measures[name])
+				}
+				r.checkRatios(t, r.mustStillRun(t, compare...))
 				r.mustStillRun(t, "verdicts", folder)
 			})
 		}
@@ -62,11 +66,15 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 	rows := 0
 	for _, f := range d.Files() {
 		rows += f.Rows
-		if strings.HasPrefix(f.Name, "trials-") {
-			checkValues(t, read(t, filepath.Join(folder, f.Name)), d.Trials)
+		path := filepath.Join(folder, f.Name)
+		switch {
+		case strings.HasPrefix(f.Name, "trials-"):
+			checkValues(t, read(t, path), d.Trials)
+		case strings.HasPrefix(f.Name, "regions-"):
+			checkRows(t, f.Name, read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
-	got := len(d.Trials) + len(d.Reads) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
+	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}
@@ -141,23 +149,32 @@ func (r release) checkRedraw(t *testing.T, folder string, figures []string) {
 // checkValues compares each field in a trials file of a release with the value in the loaded row.
 func checkValues(t *testing.T, text []byte, trials []results.Trial) {
 	t.Helper()
-	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	column := func(name string) int { return slices.Index(lines[0], name) }
-	i := slices.IndexFunc(trials, func(r results.Trial) bool { // files are read one after the other
-		return r.Mode == lines[1][column("mode")] && r.System == lines[1][column("system")]
+	checkRows(t, "the file of trials", text, trials, (*results.Trial).Value)
+}
+
+// checkRows compares each field in the text of a CSV file with the value in the loaded row.
+func checkRows[Row any](t *testing.T, file string, text []byte, rows []Row, value func(*Row, string) any) {
+	t.Helper()
+	lines := parseTable(t, file, text)
+	header, stored := lines[0], lines[1:]
+	mode, system := stored[0][slices.Index(header, "mode")], stored[0][slices.Index(header, "system")]
+	first := slices.IndexFunc(rows, func(row Row) bool { // files are read one after the other
+		return value(&row, "mode") == mode && value(&row, "system") == system
 	})
-	for n, line := range lines[1:] {
-		for j, name := range lines[0] {
-			got := fmt.Sprint(trials[i+n].Value(name))
+	if first < 0 || len(rows)-first < len(stored) {
+		t.Errorf("%s: the %d loaded rows lack rows of %s %s, want %d of them", file, len(rows), mode, system, len(stored))
+		return
+	}
+	for n, line := range stored {
+		for j, name := range header {
+			loaded := value(&rows[first+n], name)
+			got := fmt.Sprint(loaded)
 			var x results.Number
-			number, ok := trials[i+n].Value(name).(results.Number)
+			number, ok := loaded.(results.Number)
 			if ok && json.Unmarshal([]byte(line[j]), &x) == nil && x == number || got == line[j] || got == "NaN" && line[j] == "" {
 				continue
 			}
-			t.Errorf("line %d: %s was %q and is %s", n+2, name, line[j], got)
+			t.Errorf("%s, line %d: %s is loaded as %q, want %q", file, n+2, name, got, line[j])
 			return
 		}
 	}
@@ -261,10 +278,7 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 
 // Merging runs no trial, so the merged folder has exactly the stored rows.
 func TestReleasedShardsAreMerged(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
-		if !r.shards {
-			return
-		}
+	eachReleaseWith(t, func(r release) bool { return r.shards }, func(t *testing.T, r release) {
 		dir, out := r.copyFolder(t, "shards"), t.TempDir()
 		shards := []string{filepath.Join(dir, "1"), filepath.Join(dir, "2")}
 		var want []string
@@ -273,21 +287,78 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 			if d == nil {
 				return
 			}
-			want = append(want, describeTrials(d.Trials)...)
+			want = append(want, describeRows(d)...)
 		}
 		r.mustStillRun(t, "merge", shards[0], shards[1], "--out", out)
-		got := describeTrials(load(t, filepath.Join(out, "shards")).Trials)
+		got := describeRows(load(t, filepath.Join(out, "shards")))
 		slices.Sort(want)
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
-			r.reportBreak(t, "the %d merged trials are not the %d trials of the shards", len(got), len(want))
+			r.reportBreak(t, "the merge has %d trials and rows by region, want the same %d rows as the shards", len(got), len(want))
 		}
 	})
 }
 
-func describeTrials(trials []results.Trial) (rows []string) {
-	for _, trial := range trials {
+// describeRows returns a text for each trial and each row by region.
+func describeRows(d *results.Data) (rows []string) {
+	for _, trial := range d.Trials {
 		rows = append(rows, fmt.Sprintf("%+v", trial))
 	}
+	for _, region := range d.Regions {
+		rows = append(rows, fmt.Sprintf("%+v", region))
+	}
 	return rows
+}
+
+// The times of a new run may differ, but the scenario must lead to the same number of voters.
+func TestReleasedScenarioChangesTheMembers(t *testing.T) {
+	eachReleaseWith(t, func(r release) bool { return r.members }, func(t *testing.T, r release) {
+		describe := func(folder string) (trials []string) {
+			for _, trial := range load(t, folder).Trials {
+				trials = append(trials, fmt.Sprintf("%s: %s with %v voters", trial.System, trial.Outcome, trial.Value("members")))
+			}
+			return trials
+		}
+		out := t.TempDir()
+		r.mustStillRun(t, "run", r.path(t, "scenarios/members.toml"), "--out", out)
+		got, want := describe(filepath.Join(out, "members")), describe(r.path(t, "results/members"))
+		if len(want) == 0 || !slices.Equal(got, want) {
+			r.reportBreak(t, "the trials of members.toml end as %q, want %q", got, want)
+		}
+	})
+}
+
+// A new run must write the file of rows by region with the same name and columns.
+func TestReleasedRowsByRegionAreWritten(t *testing.T) {
+	eachReleaseWith(t, func(r release) bool { return r.regions > 0 }, func(t *testing.T, r release) {
+		const file = "regions/regions-sim-zab.csv"
+		stored, out := r.path(t, "results/"+file), t.TempDir()
+		rows := len(parseTable(t, stored, read(t, stored))) - 1
+		if rows != r.regions {
+			t.Fatalf("%s has %d rows, want %d", stored, rows, r.regions)
+		}
+		r.mustStillRun(t, "run", r.path(t, "scenarios/regions.toml"), "--out", out)
+		r.checkColumns(t, stored, filepath.Join(out, file))
+	})
+}
+
+// checkColumns checks that a new CSV file has all columns of a stored one.
+func (r release) checkColumns(t *testing.T, stored, written string) {
+	t.Helper()
+	now := parseTable(t, written, read(t, written))[0]
+	for _, name := range parseTable(t, stored, read(t, stored))[0] {
+		if !slices.Contains(now, name) {
+			r.reportBreak(t, "%s has the columns %q, want also %q", filepath.Base(written), now, name)
+		}
+	}
+}
+
+// parseTable returns the lines of a CSV file, which must have a header and a row.
+func parseTable(t *testing.T, file string, text []byte) [][]string {
+	t.Helper()
+	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	if err != nil || len(lines) < 2 {
+		t.Fatalf("%s has %d lines and the error %v, want a header and at least 1 row", file, len(lines), err)
+	}
+	return lines
 }

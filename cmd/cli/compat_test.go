@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -27,8 +28,10 @@ import (
 // so that a test fails if a file or a line is lost.
 type release struct {
 	commit   string
-	lines    map[string]int // number of lines in each stored list
-	folders  int            // number of folders in results
+	files    int               // number of files in the folder and its subfolders
+	lines    map[string]int    // number of lines in each stored list
+	folders  int               // number of folders in results
+	measures map[string]string // the measures to compare, by folder of results, if the folder has no default measure
 	stories  int
 	traced   []string // the scenario and the flags of the stored traces
 	shards   bool     // the folder has shards/1 and shards/2
@@ -38,11 +41,17 @@ type release struct {
 	earlier  int            // number of folders in results/styled/earlier
 	lists    int            // number of lists of own files in results and its subfolders
 	tunings  []tuning
+	advice   []string // outputs of tune in the folder json, whose runs take too long for a test
+	members  bool     // results/members has changes of the members
+	regions  int      // number of rows by region in results/regions
+	evidence int      // number of folders with evidence, in found and results/failing
+	logs     bool     // the folder has logs.zip
 }
 
 var releases = []release{
 	{
 		commit:  "506c419",
+		files:   61,
 		lines:   map[string]int{"commands.txt": 61, "keys.txt": 139, "columns.txt": 149},
 		folders: 5,
 		stories: 1,
@@ -50,6 +59,7 @@ var releases = []release{
 	},
 	{
 		commit:   "34056ce",
+		files:    95,
 		lines:    map[string]int{"commands.txt": 20, "keys.txt": 93, "columns.txt": 2, "scenarios.txt": 53},
 		folders:  5,
 		stories:  7,
@@ -60,6 +70,7 @@ var releases = []release{
 	},
 	{
 		commit:   "25e9ba1",
+		files:    125,
 		lines:    map[string]int{"commands.txt": 33, "keys.txt": 67, "columns.txt": 12, "scenarios.txt": 14},
 		folders:  5,
 		stories:  2,
@@ -85,6 +96,43 @@ var releases = []release{
 		earlier: 2,
 		lists:   8,
 		tunings: tuningsOf25e9ba1,
+		advice:  []string{"tune-live.json"},
+	},
+	{
+		commit:   "c936e2ac",
+		files:    191,
+		lines:    map[string]int{"commands.txt": 12, "keys.txt": 19, "columns.txt": 21, "scenarios.txt": 12},
+		folders:  8,
+		measures: map[string]string{"interrupted": "change_ms"},
+		stories:  3,
+		traced:   []string{"members.toml", "--from", "1s"},
+		shards:   true,
+		commands: jsonOfC936e2ac,
+		exits: map[string]int{
+			"manual own-system":                           0,
+			"keys cluster.spare":                          0,
+			"columns change_ms":                           0,
+			"faults add":                                  0,
+			"faults remove":                               0,
+			"faults stop":                                 0,
+			"run forward.toml --report":                   0,
+			"run rolling.toml":                            0,
+			"swarm --membership -n 1":                     0,
+			"swarm --connected --system zab -n 1":         0,
+			"replay --swarm 4 --membership --system raft": 0,
+			"replay --swarm 6 --connected --system zab":   0,
+			"tune --elections often":                      2,
+			"swarm failing.toml":                          2, // --allow-commands is missing
+			"run programs.toml":                           2, // --allow-commands is missing
+		},
+		earlier:  1,
+		lists:    10,
+		tunings:  tuningsOfC936e2ac,
+		advice:   []string{"tune-steps.json"},
+		members:  true,
+		regions:  8,
+		evidence: 4,
+		logs:     true,
 	},
 }
 
@@ -95,6 +143,19 @@ var oldest = releases[0]
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	for _, r := range releases {
 		t.Run(r.commit, func(t *testing.T) { test(t, r) })
+	}
+}
+
+// eachReleaseWith runs a test once for each release that has the files for it. There must be such a release.
+func eachReleaseWith(t *testing.T, hasFiles func(release) bool, test func(*testing.T, release)) {
+	t.Helper()
+	if !slices.ContainsFunc(releases, hasFiles) {
+		t.Fatal("0 releases have the files for this test, want at least 1")
+	}
+	for _, r := range releases {
+		if hasFiles(r) {
+			t.Run(r.commit, func(t *testing.T) { test(t, r) })
+		}
 	}
 }
 
@@ -163,6 +224,24 @@ func (r release) checkListed(t *testing.T, name string, today []string) {
 	}
 }
 
+func TestReleasedFilesAreAllStored(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		dir, files := r.path(t, "."), 0
+		err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() {
+				files++
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if files != r.files {
+			t.Errorf("%s has %d files, want %d", dir, files, r.files)
+		}
+	})
+}
+
 func TestReleasedCommandsAndFlagsExist(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "commands.txt", commandsOf(rootCommand())) })
 }
@@ -219,7 +298,7 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 }
 
 func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
+	eachReleaseWith(t, func(r release) bool { return len(r.exits) > 0 }, func(t *testing.T, r release) {
 		t.Chdir(r.copyFolder(t, "scenarios"))
 		for args, want := range r.exits {
 			if code, _, errs := raftzab(strings.Fields(args)...); code != want {

@@ -28,13 +28,18 @@ var tuningsOf25e9ba1 = []tuning{
 	{"zookeeper", "--config zoo.cfg --rtt regions.csv --regions west,west,east --fsync fio.json", []string{`^tickTime=\d+$`, `^syncLimit=\d+$`}},
 }
 
+var tuningsOfC936e2ac = []tuning{
+	{"etcd", "--config etcd.yml --ping ping.txt --pauses 20ms --pauses-complete --elections 6/day --max-elections 2/month",
+		[]string{`^election-timeout: \d+$`, `^heartbeat-interval: \d+$`}},
+}
+
 // The advice of tune may change, so this test compares only fields, formats and stored results. All checks
 // share one run, because a run is expensive.
 func TestReleasedTuneRunsAgain(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	eachRelease(t, func(t *testing.T, r release) {
+	eachReleaseWith(t, func(r release) bool { return len(r.tunings) > 0 }, func(t *testing.T, r release) {
 		for _, c := range r.tunings {
 			t.Run(c.product, func(t *testing.T) {
 				name := "tune-" + c.product
@@ -58,18 +63,18 @@ func TestReleasedTuneRunsAgain(t *testing.T) {
 	})
 }
 
-// A run with --live takes too long for a test. So the stored output must survive reading and writing.
-func TestReleasedLiveTuningHasTheSameFields(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
-		if len(r.tunings) == 0 {
-			return
+// A run with --live takes too long for a test, and so does a run whose advice has steps. So the stored output must
+// survive reading and writing.
+func TestReleasedSlowTuningsHaveTheSameFields(t *testing.T) {
+	eachReleaseWith(t, func(r release) bool { return len(r.advice) > 0 }, func(t *testing.T, r release) {
+		for _, name := range r.advice {
+			path := r.path(t, "json/"+name)
+			var report tune.Report
+			if err := json.Unmarshal(read(t, path), &report); err != nil {
+				r.reportBreak(t, "%s: %v", path, err)
+			}
+			r.checkLoadedFields(t, path, &report)
 		}
-		path := r.path(t, "json/tune-live.json")
-		var report tune.Report
-		if err := json.Unmarshal(read(t, path), &report); err != nil {
-			r.reportBreak(t, "%s: %v", path, err)
-		}
-		r.checkLoadedFields(t, path, &report)
 	})
 }
 

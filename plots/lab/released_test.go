@@ -38,7 +38,7 @@ func describeAddress(b *browser.Page, address string) []string {
 		for (const stage of document.querySelectorAll(".stage")) {
 			const name = stage.querySelector("h2").textContent;
 			add(name + " servers", [texts(stage, ".server .number").join(" ")]);
-			add(name + " observers", [texts(stage, ".server:has(rect) .number").join(" ")]);
+			add(name + " observers", [texts(stage, ".server:has(rect[rx='5']) .number").join(" ")]); // round: a voter
 			add(name + " down", [texts(stage, ".down .number").join(" ")]);
 			add(name + " paused", [texts(stage, ".paused .number").join(" ")]);
 			for (const kind of ["cut", "slow"]) add(name + " " + kind + " links", [stage.querySelectorAll(".links ." + kind).length]);
@@ -53,11 +53,15 @@ func describeAddress(b *browser.Page, address string) []string {
 
 func TestReleasedAddressesShowTheSameRun(t *testing.T) {
 	b := openLab(t, 1440, 900)
-	for _, commit := range []string{"34056ce", "25e9ba1"} {
-		for _, r := range releasedViews(t, commit) {
+	for _, release := range []struct {
+		commit    string
+		addresses int
+	}{{"34056ce", 24}, {"25e9ba1", 2}, {"c936e2ac", 3}} {
+		for _, r := range releasedViews(t, release.commit, release.addresses) {
 			got := describeAddress(b, r.Address)
 			if !slices.Equal(got, r.Shows) {
-				t.Errorf("%s, %s: %s\nshows: %q\nand not: %q", commit, r.Name, r.Address, differingLines(got, r.Shows), differingLines(r.Shows, got))
+				t.Errorf("release %s, %s: the address %s\nshows %q\nwant  %q",
+					release.commit, r.Name, r.Address, differingLines(got, r.Shows), differingLines(r.Shows, got))
 			}
 		}
 	}
@@ -65,15 +69,15 @@ func TestReleasedAddressesShowTheSameRun(t *testing.T) {
 }
 
 // releasedViews reads the stored addresses of a release.
-func releasedViews(t *testing.T, commit string) (all []releasedView) {
+func releasedViews(t *testing.T, commit string, want int) (all []releasedView) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", commit, "addresses.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	err = json.Unmarshal(text, &all)
-	if err != nil || len(all) == 0 {
-		t.Fatalf("%s has %d addresses: %v", commit, len(all), err)
+	if err != nil || len(all) != want {
+		t.Fatalf("release %s has %d addresses and the error %v, want %d addresses", commit, len(all), err, want)
 	}
 	return all
 }

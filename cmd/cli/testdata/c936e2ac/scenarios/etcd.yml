@@ -1,0 +1,2 @@
+heartbeat-interval: 500
+election-timeout: 5000
