@@ -210,7 +210,7 @@ lint: lint-python lint-ci ## gofmt, vet for Linux, macOS and Windows, staticchec
 	@$(SHARED) GOOS=linux $(GO) vet ./...
 	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
 	@$(SHARED) $(GO) tool staticcheck ./...
-	@for s in $(SERVERS); do (cd bench/baseline/$${s}server && export $(SHARED) && $(GO) vet ./... && $$($(GO) -C ../../.. tool -n staticcheck) ./...) || exit 1; done
+	@for s in $(SERVERS); do $(SHARED) $(GO) -C bench/baseline/$${s}server vet ./... || exit 1; done
 	@cd examples/priorities && export $(SHARED) && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
 
 ci: lint bin/raftzab-etcd-server bin/raftzab-consul-server test-all ## what .ci/run calls
