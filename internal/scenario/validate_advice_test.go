@@ -1,0 +1,90 @@
+package scenario
+
+import (
+	"strings"
+	"testing"
+)
+
+// checkRemarks checks that both values of each border are accepted, and that only the second gets the advice or warning.
+func checkRemarks(t *testing.T, borders []border) {
+	t.Helper()
+	for _, b := range borders {
+		for value, want := range map[string]bool{b.quiet: false, b.noted: true} {
+			all, err := loadKeys(t, b.with(value))
+			if err != nil {
+				t.Errorf("%s\nerror = %v, want none", b.with(value), err)
+				continue
+			}
+			remarks := all[0].Advice().Error() + all[0].Warnings().Error()
+			if strings.Contains(remarks, b.message) != want {
+				t.Errorf("%s\nremarks = %q, want %q in them: %t", b.with(value), remarks, b.message, want)
+			}
+		}
+	}
+}
+
+// Raft's shortest timeout is 150 ms, its heartbeat interval is 75 ms, and a round trip takes 10 ms by default.
+func TestAdviceOnATimeoutBeginsWhereTheTimeoutIsTooShort(t *testing.T) {
+	const (
+		trip, late, lost = "a round trip to a majority takes", "can be late by", "a lost packet delays"
+		lossy            = "network.loss = 0.01; "
+	)
+	zab := runOf("sim", "zab") + "; zab.tick = '100ms'; zab.sync_limit = 2; "
+	checkRemarks(t, []border{
+		{"network.delay = '§'", "75ms", "76ms", trip},
+		{"cluster.voters = §; network.delay = '76ms'", "1", "2", trip},
+		{zab + "network.delay = '§'", "100ms", "101ms", trip},
+		// Server 1 needs two of the four others for a majority.
+		{"link = [{from = [1], to = [§], both = true, delay = '76ms'}]", "2, 3", "2, 3, 4", trip},
+		{"link = [{from = [1], to = [2, 3, 4], both = §, delay = '76ms'}]", "false", "true", trip},
+		{"link = [{from = [1], to = [2, 3, 4], delay = '§'}]", "145ms", "146ms", trip},
+		{"network.delay = 'uniform(10ms, §)'", "85ms", "87ms", late},
+		{zab + "network.delay = 'uniform(10ms, §)'", "160ms", "162ms", late},
+		// The next heartbeat reveals the loss, and the repair takes a round trip.
+		{lossy + "raft.heartbeat = '§'", "70ms", "71ms", lost},
+		{lossy + "network.rto_min = '§'", "65ms", "66ms", lost},
+		{"link = [{from = [1], to = [2], loss = §}]", "0", "0.01", lost},
+		{runOf("live", "etcd-server") + "; raft.election_timeout = '1s-2s'; raft.heartbeat = '§'", "100ms", "90ms", "counts in heartbeats"},
+	})
+}
+
+func TestAdviceOnSeveralFailoversCountsOnlyFaultsThatCanEndALeadership(t *testing.T) {
+	const several = "can each end a leadership"
+	after := func(second string) string {
+		return "cluster.observers = 1; " + faultsOf(crashOfLeader, "at = '3s', "+second)
+	}
+	checkRemarks(t, []border{
+		{after("kind = 'pause', target = '§'"), "follower", "leader", several},
+		{after("kind = 'pause', target = '§'"), "observer", "random", several},
+		{after("kind = 'pause', target = 'node:§'"), "6", "5", several},
+		{after("kind = 'pause', target = 'follower'") + "; cluster.voters = §", "3", "2", several},
+		{after("kind = 'clock', skew = '1s', target = '§'"), "observer", "follower", several},
+		{after("kind = 'clock', skew = '1s', target = 'node:§'"), "6", "5", several},
+		{after("kind = 'cut', from = 'follower', to = '§'"), "node:1", "leader", several},
+		{after("kind = 'cut', from = '§', to = 'follower'"), "node:1", "leader", several},
+		{after("kind = 'add', role = 'observer', target = '§'"), "follower", "leader", several},
+		{after("kind = 'pause', target = 'leader', measure = §"), "true", "false", several},
+		{after("kind = 'pause', target = 'leader'") + "§", "; observe = '5s'", "", several},
+	})
+}
+
+func TestRemarksOnTheModelAndTheClientsNeedAllTheirConditions(t *testing.T) {
+	const fast, acknowledgements, leaving = "need no time to compute", "Linux delays acknowledgements", "a leaving leader"
+	temporary := faultsOf("at = '2s', kind = '§', target = 'leader', for = '1s'")
+	stop := faultsOf("at = '2s', kind = 'stop', target = 'leader'")
+	checkRemarks(t, []border{
+		{withClients + "network.delay = '§'", "1ms", "999us", fast},
+		{withClients + "network.delay = '100us'; workload.reads = §", "1", "0.999", fast},
+		{withClients + "network.delay = '100us'§", "; cpu.message = '1us'", "", fast},
+		{withClients + "network.delay = '100us'; network.channel = '§'", "datagram", "stream", fast},
+		{withClients + "network.delay = '100us'; cluster.voters = §", "1", "2", fast},
+		{"columns = ['follow_ms']; " + temporary, "pause", "isolate", acknowledgements},
+		{withProbes + "columns = ['recover_ms']; " + temporary, "crash", "cut", acknowledgements},
+		{withProbes + faultsOf("at = '2s', kind = '§', target = 'leader'"), "crash", "remove", leaving},
+		{stop + "; probe.interval = '§'", "0s", "20ms", leaving},
+		{withProbes + stop + "§", "; observe = '5s'", "", leaving},
+		{withClients + "readers.attach = 'followers'; workload.reads = §", "0.001", "0", "has no effect without reads"},
+		{withClients + "writers.attach = '§'", "leader", "followers", "does not forward writes"},
+		{withClients + "workload.reads = 0.5; readers.attach = '§'", "any", "nearest", "the readers have no place"},
+	})
+}
