@@ -88,3 +88,20 @@ func TestRemarksOnTheModelAndTheClientsNeedAllTheirConditions(t *testing.T) {
 		{withClients + "workload.reads = 0.5; readers.attach = '§'", "any", "nearest", "the readers have no place"},
 	})
 }
+
+// Server 4 is far from the others. The clients are in its region.
+func TestClientsThatPassANearerServerGetAWarning(t *testing.T) {
+	const (
+		passes  = "some readers pass a nearer server"
+		regions = withClients + "workload.reads = 0.5; cluster.voters = 4; cluster.regions = ['a', 'a', 'a', 'b']; "
+		far     = regions + "link = [{from = [4], to = [1, 2, 3], both = true, delay = '40ms'}]; "
+	)
+	checkRemarks(t, []border{
+		{far + "readers.region = 'b'; readers.attach = '§'", "nearest", "any", passes},
+		{far + "readers.region = 'b'; workload.attach = '§'", "leader", "followers", passes},
+		{far + "readers.region = 'b'; workload.read_mode = '§'", "readindex", "local", passes},
+		{far + "readers.region = 'b'; workload.stay = §", "true", "false", passes},
+		{far + "clients.region = 'b'§", "; readers.delay = '1ms'", "", passes},
+		{far + "readers.attach = 'any'§", "", "; readers.region = 'b'", passes},
+	})
+}

@@ -28,7 +28,12 @@ func pictureOf(d drawing) *picture {
 	return p
 }
 
-func (p *picture) Stroke(path vg.Path) { p.Fill(path) }
+// Stroke ignores a line without width, as the output formats do.
+func (p *picture) Stroke(path vg.Path) {
+	if p.now.width > 0 {
+		p.Fill(path)
+	}
+}
 
 func (p *picture) Fill(path vg.Path) {
 	var xs, ys []vg.Length
@@ -113,6 +118,47 @@ func TestPointsOfALineStandAtTheirValues(t *testing.T) {
 	for cell, value := range knownLatencies {
 		want := vg.Point{X: columns[cell[1]], Y: p.along(t, 0, 100, value).Y}
 		p.checkMarker(t, strings.Join(cell[:], " with "), want, vg.Point{X: 1, Y: 2})
+	}
+}
+
+// Half of the trials of each cell take 20 ms and the others 80 ms. So the interval of the median spans both values.
+func TestAnErrorBarSpansItsInterval(t *testing.T) {
+	twoValues := func(d *results.Data) {
+		for i := range d.Trials {
+			d.Trials[i].CommitP50 = results.Number(20 + 60*(d.Trials[i].Trial%2))
+		}
+		first := slices.Clone(d.Trials)
+		for _, row := range first { // with fewer than ten trials, single trials would be drawn
+			row.Trial += 6
+			d.Trials = append(d.Trials, row)
+		}
+	}
+	for mark, axis := range map[string]string{figure.Dots: "x", figure.Line: "y"} {
+		p := pictureOf(mustDrawStyled(t, mark, axis+"_min = 0\n"+axis+"_max = 100", twoValues).drawing)
+		low, high := p.along(t, 0, 100, 20), p.along(t, 0, 100, 80)
+		bars := 0
+		for _, b := range p.boxes {
+			across := b.Size().Y == 0 && isWithin(b.Min.X, low.X, 1) && isWithin(b.Max.X, high.X, 1)
+			upwards := b.Size().X == 0 && isWithin(b.Min.Y, low.Y, 2) && isWithin(b.Max.Y, high.Y, 2)
+			if axis == "x" && across || axis == "y" && upwards {
+				bars++
+			}
+		}
+		if bars != 4 {
+			t.Errorf("%s: bars from 20 to 80 ms = %d, want one for each of four cells", mark, bars)
+		}
+	}
+}
+
+// A figure with its own font size is drawn on such a canvas.
+func TestAMagnifiedCircleKeepsItsShape(t *testing.T) {
+	p := &picture{}
+	var circle vg.Path
+	circle.Arc(vg.Point{X: 10, Y: 20}, 4, 0, 2*math.Pi)
+	magnifyingCanvas{p, 1.5}.Fill(circle)
+	want := []vg.Rectangle{{Min: vg.Point{X: 9, Y: 24}, Max: vg.Point{X: 21, Y: 36}}}
+	if !slices.Equal(p.boxes, want) {
+		t.Errorf("box around a circle at 1.5 times its size = %v, want %v", p.boxes, want)
 	}
 }
 

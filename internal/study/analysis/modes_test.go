@@ -3,6 +3,7 @@ package analysis
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"raftzab/bench/metric"
@@ -50,6 +51,20 @@ func TestOnlyAMedianBetweenTwoModesHasAWarning(t *testing.T) {
 			if wrong > 6 {
 				t.Errorf("%s, n = %d: wrong in %d of 200 samples", c.name, n, wrong)
 			}
+		}
+	}
+}
+
+// docs/measurement.md gives the limits: at least ten trials, and a gap of 5 % of the median.
+func TestAWarningNeedsTenTrialsAndAGapOfFivePercent(t *testing.T) {
+	for _, c := range []struct {
+		n             int
+		first, second float64
+		want          string
+	}{{9, 100, 200, ""}, {10, 100, 200, BetweenModes}, {10, 976, 1024, ""}, {10, 974, 1026, BetweenModes}} {
+		values := slices.Concat(slices.Repeat([]float64{c.first}, 5), slices.Repeat([]float64{c.second}, c.n-5))
+		if got := MedianWarning(values); got != c.want {
+			t.Errorf("warning about %v = %q, want %q", values, got, c.want)
 		}
 	}
 }

@@ -143,3 +143,15 @@ func TestClassesKeepTheNumberAndLengthOfStalls(t *testing.T) {
 		checkNear(t, fmt.Sprint("stalls of ", length, " above the client's timeout"), tooLong, d.above(time.Second), exact)
 	}
 }
+
+func TestAFileWithoutACountStandsForAThousandTimes(t *testing.T) {
+	for count, want := range map[int64]float64{0: 1000, 1: 1} {
+		c, s := &conditions{}, newSource(random.NewMeasured("", []protocols.Time{toTime(ms)}, nil))
+		s.samples = &measured.Samples{Count: count, Distribution: s.Distribution}
+		r := c.addRecord(byDisk, s, nil)
+		checkNear(t, fmt.Sprint("times in a file with the count ", count), r.count(), want, exact)
+		if warned := len(c.warnings) > 0; warned != (count == 0) {
+			t.Errorf("warnings about a file with the count %d = %q, want one only for 0", count, c.warnings)
+		}
+	}
+}
