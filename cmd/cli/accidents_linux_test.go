@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
-	"raftzab/internal/tests/need"
 )
 
 func TestEveryCommandStopsAtCtrlC(t *testing.T) {
@@ -29,15 +27,21 @@ func TestEveryCommandStopsAtCtrlC(t *testing.T) {
 	}
 }
 
+// allowHangUp lets SIGHUP end the child processes of a test, even under nohup. A child inherits an ignored signal, but
+// not a handled one.
+func allowHangUp() {
+	if signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
+}
+
 func TestAClosedTerminalLeavesNoTemporaryFolder(t *testing.T) {
 	t.Parallel()
 	r, tmp := receive(t), t.TempDir()
 	r.edit("manifest.json", "trials = 4", "trials = 200000")
 	cmd := newProcess(t, "verify", "--all", r.path("inbox/s"))
 	cmd.Env = append(cmd.Env, "TMPDIR="+tmp)
-	if signal.Ignored(syscall.SIGHUP) {
-		need.Feature(t, "SIGHUP", errors.New("the signal is ignored, as under nohup"))
-	}
+	allowHangUp()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -168,6 +168,7 @@ func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
 	submit := slices.Concat(local, []string{"--slurm", "8", "--", "--partition", "main", "--time=5"})
 
 	// The jobs are held, so that the test can cancel a shard before its start. They outlive the terminal.
+	allowHangUp()
 	first, printed, rest := c.follow(`8 waiting`, append(submit, "--hold")...)
 	first.Process.Signal(syscall.SIGHUP)
 	rest()
