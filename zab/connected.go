@@ -24,9 +24,33 @@ func (v Vote) isAheadOf(w Vote) bool {
 	return history(v).isBetterThan(history(w))
 }
 
-// beginWithPreVote turns the initial vote of a round into a pre-vote. After each failure, the other servers get the time of
-// a few elections more (rule 3).
+// A candidacy is the state of the three rules.
+type candidacy struct {
+	lostLeader  bool // the server has just stopped following a leader that served
+	failedLeads int  // elections won without a quorum of followers, since this server last served
+	standAt     Time // earliest time at which the pre-vote may become a vote
+}
+
+// recordEndOfRole runs before a server looks for a leader.
+func (r *Replica) recordEndOfRole() {
+	r.lostLeader = r.role == protocols.Follower && r.phase == protocols.Broadcast
+	if r.phase == protocols.Broadcast {
+		r.failedLeads = 0
+	}
+}
+
+// beginWithPreVote turns the initial vote of a round into a pre-vote. A follower that has just lost its leader stands at
+// once, so the option does not slow an ordinary failover.
 func (r *Replica) beginWithPreVote(now Time) {
+	if !r.lostLeader {
+		r.joinWithPreVote(now)
+	}
+	r.lostLeader = false
+}
+
+// joinWithPreVote turns the initial vote into a pre-vote. After each failure, the other servers get the time of
+// a few elections more (rule 3).
+func (r *Replica) joinWithPreVote(now Time) {
 	if r.cfg.ConnectedCandidates && r.isVoter(r.cfg.ID) {
 		r.initialVote.PeerEpoch |= preVoteBit
 		elections := 4 * min(r.failedLeads, 1)
@@ -45,17 +69,19 @@ func (v Vote) replaces(w Vote) bool {
 	return v.isBetterThan(w)
 }
 
-// answerPreVote answers the first pre-vote of a server in this round, because that server may have missed this server's vote.
-func (r *Replica) answerPreVote(now Time, from NodeID, n ballot, out *Output) {
+// handlePreVote answers the first pre-vote of a server in this round, because that server may have missed this server's vote.
+func (r *Replica) handlePreVote(now Time, from NodeID, n ballot, out *Output) {
 	if r.cfg.ConnectedCandidates && n.vote.isPreVote() && !r.recvset[from].present && r.voteSentAt < now && from != r.cfg.ID && !r.isObserver() {
 		r.sendVote(from, out)
 	}
 }
 
-// mayStand reports whether this server should replace its pre-vote by a vote for itself.
-func (r *Replica) mayStand(now Time) bool {
+// maybeStand replaces the pre-vote by a vote for this server, if a quorum could follow it.
+func (r *Replica) maybeStand(now Time, out *Output) {
 	couldFollow := func(id NodeID) bool { return r.recvset[id].present && !r.recvset[id].vote.isAheadOf(r.proposedVote) }
-	return r.proposedVote.isPreVote() && now >= r.standAt && r.isQuorum(couldFollow)
+	if r.proposedVote.isPreVote() && now >= r.standAt && r.isQuorum(couldFollow) {
+		r.castVote(now, r.ownVote(), out)
+	}
 }
 
 // isOwnCandidateLeading reports whether n, a notification of the current round, ends the election by rule 2.

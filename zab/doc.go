@@ -16,7 +16,7 @@
 //
 //	the paper                 ZooKeeper                           here
 //	-----------------------   ---------------------------------   ------------------
-//	phase 0, an oracle        FastLeaderElection, Vote            election.go vote.go
+//	phase 0, an oracle        FastLeaderElection, Vote            election.go notification.go
 //	CEPOCH(f.p)               FOLLOWERINFO, OBSERVERINFO          discovery.go
 //	NEWEPOCH(e')              LEADERINFO                          discovery.go
 //	ACK-E(f.a, h_f)           ACKEPOCH                            discovery.go
@@ -29,7 +29,7 @@
 //	(not in the paper)        INFORM, observerElectionDelay       broadcast.go election.go
 //	(not in the paper)        SYNC; a read needs no message       read.go
 //	(no snapshots)            snapshots, committedLog             snapshot.go
-//	(Shraer et al. 2012)      reconfig, COMMITANDACTIVATE         membership.go
+//	(Shraer et al. 2012)      reconfig, COMMITANDACTIVATE         membership.go electorate.go
 //	heartbeats                PING, read timeouts, SyncLimit      liveness.go
 //	f.p, f.a, h_f             acceptedEpoch, currentEpoch, log    history.go
 //	a channel                 Learner, LearnerHandler sockets     link, learnerHandler in discovery.go; Close, Refused
@@ -113,7 +113,7 @@
 //     round without a version, and therefore compares them by leader only. Here leader
 //     and epoch are compared, as ZooKeeper does for results of other rounds.
 //   - With Config.FinalizeEarly, finalizeWait ends when all voters agree, except the previous
-//     leader. This option is off by default. ZooKeeper always waits (see maybeFinalizeEarly
+//     leader. This option is off by default. ZooKeeper always waits (see finalize_early.go
 //     and testdata/options).
 //   - With Config.ConnectedCandidates, a server stands only if it can gather a quorum. This option is
 //     off by default (see connected.go and testdata/options).

@@ -157,11 +157,6 @@ func (r *Replica) observes(id NodeID) bool {
 	return !r.isVoter(id) && slices.Contains(r.members.Observers, id)
 }
 
-// hasVote reports whether a server is in the electorate.
-func (r *Replica) hasVote(id NodeID) bool {
-	return r.isVoter(id) || r.pending.IsVoter(id) && !r.observes(id)
-}
-
 // recordChanges looks for a pending configuration among new entries of the log.
 func (r *Replica) recordChanges(entries []Entry) {
 	for i := range entries {
@@ -222,37 +217,4 @@ func (r *Replica) setConfigurations(active, pending configuration) {
 	if pending.version != 0 {
 		r.electorate = slices.DeleteFunc(append([]NodeID{r.cfg.ID}, r.peers...), func(id NodeID) bool { return !r.hasVote(id) })
 	}
-}
-
-// handleOtherVersion processes a notification whose sender has another active configuration (WorkerReceiver.run). Its vote
-// does not count. A LOOKING server adopts a newer configuration, and restarts its election.
-func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Output) {
-	switch {
-	case m.Version < r.active.version:
-		r.answerOutsider(from, m, out)
-	case r.role == protocols.Candidate:
-		r.activate(configuration{m.Members, m.Version}, out)
-		r.writeRegisters(out)
-		r.beginRound(now, false, out)
-	}
-}
-
-// mustJoinRound reports whether the vote n of a later round ends finalizeWait. A server that lacks a pending change needs only
-// one majority, so it can begin round after round. Each would restart the wait of a server that the other majority needs.
-func (r *Replica) mustJoinRound(n ballot) bool {
-	return r.active.version|r.pending.version != 0 && n.state == protocols.Candidate && n.round > r.logicalClock
-}
-
-// answerOutsider answers a LOOKING server that is no voter here. That server may count in a pending configuration
-// that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
-func (r *Replica) answerOutsider(from NodeID, m *Message, out *Output) {
-	if m.State != protocols.Candidate || m.IsAnswer {
-		return
-	}
-	answer := r.newNotification(r.currentVote)
-	if r.role == protocols.Candidate {
-		answer = r.newNotification(r.proposedVote)
-	}
-	answer.IsAnswer = true
-	out.Send(from, answer)
 }

@@ -83,9 +83,7 @@ type Replica struct {
 	notifyAt, finalizeAt Time // deadlines for repeating the vote and for ending the election
 	lookAt               Time // time at which an observer starts its next round
 
-	// These fields matter only with ConnectedCandidates.
-	failedLeads int  // elections won without a quorum of followers, since this server last served
-	standAt     Time // earliest time at which the pre-vote may become a vote
+	candidacy // only for ConnectedCandidates
 
 	link        link                  // a learner's connection to the leader
 	syncs       []protocols.RequestID // a learner's unanswered syncs, oldest first
@@ -169,7 +167,7 @@ func (r *Replica) Wake(now Time, out *Output) {
 		case due(r.notifyAt):
 			r.repeatVote(now, out)
 		case due(r.lookAt):
-			r.beginRound(now, false, out)
+			r.beginRound(now, out)
 		}
 	case r.role == protocols.Leader:
 		r.wakeLeader(now, out)
@@ -284,6 +282,12 @@ func (r *Replica) leaveRole(out *Output) {
 	r.serving = false
 	r.held.Clear()
 	r.syncs = r.syncs[:0]
+}
+
+// enterPhase sets the phase and emits PhaseEntered.
+func (r *Replica) enterPhase(p protocols.Phase, epoch uint64, out *Output) {
+	r.phase = p
+	out.Emit(Event{Kind: protocols.PhaseEntered, Phase: p, Role: r.role, Peer: r.leader, Epoch: epoch})
 }
 
 // setWake sets out.Wake to the earliest deadline. It is the last step of every call from the driver.

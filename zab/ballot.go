@@ -2,25 +2,6 @@ package zab
 
 import "raftzab/protocols"
 
-// A Vote proposes a leader. Its fields are the values by which votes are compared.
-type Vote struct {
-	Leader    NodeID
-	Zxid      Zxid   // the last zxid of the proposed leader
-	PeerEpoch uint64 // the currentEpoch of the proposed leader
-}
-
-// isBetterThan reports whether v is a better vote than w, like ZooKeeper's totalOrderPredicate. It compares
-// (peerEpoch, zxid, leader) in this order, and ignores the election round. It returns false for equal votes.
-func (v Vote) isBetterThan(w Vote) bool {
-	if v.PeerEpoch != w.PeerEpoch {
-		return int64(v.PeerEpoch) > int64(w.PeerEpoch) // signed, as in ZooKeeper
-	}
-	if v.Zxid != w.Zxid {
-		return w.Zxid.Less(v.Zxid)
-	}
-	return v.Leader > w.Leader
-}
-
 // A ballot is a received vote, with the round and the role of its sender.
 type ballot struct {
 	vote    Vote

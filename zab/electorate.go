@@ -1,0 +1,56 @@
+package zab
+
+import "raftzab/protocols"
+
+// This file adds changes of the members to the election. The electorate is the servers whose votes count.
+
+// hasVote reports whether a server is in the electorate.
+func (r *Replica) hasVote(id NodeID) bool {
+	return r.isVoter(id) || r.pending.IsVoter(id) && !r.observes(id)
+}
+
+// pendingMajorityAgrees reports whether the voters of a pending change agree with a vote. The argument is the state of the
+// vote's sender. To join an elected leader, the active majority is enough, because that leader may truncate the change.
+func (r *Replica) pendingMajorityAgrees(state protocols.Role, agrees func(NodeID) bool) bool {
+	return r.pending.version == 0 || state != protocols.Candidate || r.pending.HasMajority(agrees)
+}
+
+// namesOutsider reports whether the vote n is invalid, because its leader is no voter here. The empty vote with which a
+// newcomer begins is valid.
+func (r *Replica) namesOutsider(from NodeID, n ballot) bool {
+	isNewcomersFirst := !r.isVoter(from) && n.state == protocols.Candidate && n.vote == Vote{}
+	return !r.isVoter(n.vote.Leader) && !isNewcomersFirst
+}
+
+// handleOtherVersion processes a notification whose sender has another active configuration (WorkerReceiver.run). Its vote
+// does not count. A LOOKING server adopts a newer configuration, and restarts its election.
+func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Output) {
+	switch {
+	case m.Version < r.active.version:
+		r.answerOutsider(from, m, out)
+	case r.role == protocols.Candidate:
+		r.activate(configuration{m.Members, m.Version}, out)
+		r.writeRegisters(out)
+		r.beginRound(now, out)
+	}
+}
+
+// mustJoinRound reports whether the vote n of a later round ends finalizeWait. A server that lacks a pending change needs only
+// one majority, so it can begin round after round. Each would restart the wait of a server that the other majority needs.
+func (r *Replica) mustJoinRound(n ballot) bool {
+	return r.active.version|r.pending.version != 0 && n.state == protocols.Candidate && n.round > r.logicalClock
+}
+
+// answerOutsider answers a LOOKING server that is no voter here. That server may count in a pending configuration
+// that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
+func (r *Replica) answerOutsider(from NodeID, m *Message, out *Output) {
+	if m.State != protocols.Candidate || m.IsAnswer {
+		return
+	}
+	answer := r.newNotification(r.currentVote)
+	if r.role == protocols.Candidate {
+		answer = r.newNotification(r.proposedVote)
+	}
+	answer.IsAnswer = true
+	out.Send(from, answer)
+}
