@@ -76,6 +76,9 @@ func (c Configuration) String() string {
 }
 
 // OpReconfigure is the Op of a command that changes the members. State machines ignore such a command.
+//
+// Only Reconfigure changes the members. A program that never calls it may propose commands with this Op, and they are
+// committed unchanged. If such a command looks like a change, the log holds it in another form.
 const OpReconfigure uint8 = 3
 
 // A Change asks for other members.

@@ -3,6 +3,7 @@ package raft
 import (
 	"fmt"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -108,7 +109,7 @@ func (r *Replica) commit(index uint64, out *Output) {
 // is not yet durable.
 func (r *Replica) deliver(out *Output) {
 	if r.restoreSeq == 0 && r.delivered < r.commitIndex {
-		out.Committed = append(out.Committed, r.log.Slice(r.countUpTo(r.delivered), r.countUpTo(r.commitIndex))...)
+		out.Committed = logentry.AppendDelivered(out.Committed, r.log.Slice(r.countUpTo(r.delivered), r.countUpTo(r.commitIndex)))
 		r.delivered = r.commitIndex
 	}
 }

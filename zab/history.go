@@ -3,6 +3,7 @@ package zab
 import (
 	"fmt"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -90,7 +91,7 @@ func (r *Replica) commit(z Zxid, out *Output) {
 	}
 	r.committed = z
 	out.Emit(Event{Kind: protocols.CommitAdvanced, At: z})
-	out.Committed = append(out.Committed, r.history.Slice(i, j)...)
+	out.Committed = logentry.AppendDelivered(out.Committed, r.history.Slice(i, j))
 	if r.pending.version != 0 {
 		r.activatePending(out)
 	}

@@ -3,6 +3,7 @@ package zab
 import (
 	"fmt"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -151,7 +152,7 @@ func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
 }
 
 func (m Message) String() string {
-	switch change, isChange := m.Command.Change(); {
+	switch change, isChange := logentry.Change(&m.Command); {
 	case m.Type == Commit && m.Version != 0 && m.Version == versionOf(m.Zxid), m.Type == Inform && isChange:
 		return fmt.Sprintf("%vANDACTIVATE %v", m.Type, m.Zxid)
 	case isChange:

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -224,6 +225,7 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 // Propose proposes the commands if this server is the leader. A learner forwards them to the leader, and
 // learns each result from the COMMIT or INFORM that it receives.
 func (r *Replica) Propose(now Time, commands []Command, out *Output) {
+	commands = logentry.Escape(commands)
 	switch {
 	case !r.serving:
 		r.refuse(commands, out)

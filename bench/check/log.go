@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -89,7 +90,7 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 			return false
 		}
 		*e.recordAt(ent.ID.Index) = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
-		if change, ok := ent.Command.Change(); ok {
+		if change, ok := logentry.Change(&ent.Command); ok {
 			c.recordChange(now, id, ent.ID, change.To)
 		}
 	case x.command != ent.Command:

@@ -6,5 +6,6 @@
 //	adapter    the client of each protocol of such programs, one file each; finding their leader
 //	proctree   pausing and ending all processes of a program; the times of its output
 //	effective  the voters and timeouts that a product really has
+//	logentry   how the replicas tell a change of the members from a command with the same Op
 //	zkmodel    the simulated model of ZooKeeper
 package system

@@ -28,7 +28,7 @@ var floors = [][]string{
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
 		"internal/tests/need", "internal/tests/alone"},
-	{"internal/text/formula", "internal/tools/instructions", "internal/tools/testrun",
+	{"internal/system/logentry", "internal/text/formula", "internal/tools/instructions", "internal/tools/testrun",
 		"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
 		"internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
@@ -55,10 +55,11 @@ var floors = [][]string{
 // allowedImports restricts some packages further. Such a package may import only the listed packages of this
 // module.
 var allowedImports = map[string][]string{
-	"protocols": {},
-	"raft":      {"protocols"},
-	"zab":       {"protocols"},
-	"plots":     {".", "results", "bench/metric", "plots/marks"},
+	"protocols":                {},
+	"raft":                     {"protocols", "internal/system/logentry"},
+	"zab":                      {"protocols", "internal/system/logentry"},
+	"internal/system/logentry": {"protocols"},
+	"plots":                    {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks": {"internal/text/formula", "internal/scenario/stored", "results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary",
 		"internal/study/analysis", "internal/system/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
 		"internal/text/typeset"},

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -48,7 +49,7 @@ func (r *Replica) Members() (committed, latest protocols.Configuration) {
 // pendingChange returns the last configuration among the entries that are not applied, or 0.
 func (r *Replica) pendingChange() protocols.Configuration {
 	for _, e := range slices.Backward(r.undelivered(r.log.Last().Index)) {
-		if c, ok := e.Command.Change(); ok {
+		if c, ok := logentry.Change(&e.Command); ok {
 			return c.To
 		}
 	}
@@ -80,10 +81,15 @@ func (r *Replica) applyChange(now Time, to protocols.Configuration, out *Output)
 // recordCommit updates the commit index for the next write, if the entries have a change. The library needs this after a
 // restart: a server must know that all but the last change in its log are committed.
 func (r *Replica) recordCommit(es []protocols.Entry) {
-	if r.applied != 0 || slices.ContainsFunc(es, func(e protocols.Entry) bool { return e.Command.Op == protocols.OpReconfigure }) {
+	if r.applied != 0 || slices.ContainsFunc(es, isChange) {
 		status := r.lib.BasicStatus()
 		r.storedCommit = status.GetCommit()
 	}
+}
+
+func isChange(e protocols.Entry) bool {
+	_, ok := logentry.Change(&e.Command)
+	return ok
 }
 
 func confChange(c *protocols.Command) *pb.ConfChange {

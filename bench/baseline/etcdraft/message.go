@@ -165,7 +165,7 @@ func toLibrary(es []protocols.Entry) []*pb.Entry {
 	ts := make([]*pb.Entry, len(es))
 	for i := range es {
 		ts[i] = &pb.Entry{Term: new(es[i].ID.Epoch), Index: new(es[i].ID.Index)}
-		if es[i].Command.Op == protocols.OpReconfigure {
+		if isChange(es[i]) {
 			kind, data, err := pb.MarshalConfChange(confChange(&es[i].Command))
 			must(err)
 			ts[i].Type, ts[i].Data = &kind, data

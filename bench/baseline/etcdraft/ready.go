@@ -4,6 +4,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -173,9 +174,9 @@ func (r *Replica) sendNow(m *pb.Message, answersData bool, out *Output) {
 // apply delivers the committed entries of a MsgStorageApply.
 func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 	last := m.Entries[len(m.Entries)-1].GetIndex()
-	out.Committed = append(out.Committed, r.undelivered(last)...)
+	out.Committed = logentry.AppendDelivered(out.Committed, r.undelivered(last))
 	for _, e := range r.undelivered(last) {
-		if c, ok := e.Command.Change(); ok {
+		if c, ok := logentry.Change(&e.Command); ok {
 			r.applyChange(now, c.To, out)
 		}
 	}
