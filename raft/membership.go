@@ -44,6 +44,8 @@ type catchUpRound struct {
 	learner protocols.NodeID
 	last    uint64
 	began   protocols.Time
+
+	previousWasShort bool // the previous round took less than an election timeout
 }
 
 // --- leader
@@ -53,6 +55,7 @@ func (r *Replica) Reconfigure(now protocols.Time, c protocols.Change, out *Outpu
 	admission := r.admit(now, c)
 	if admission == protocols.Accepted {
 		r.changes = append(r.changes, change{r.log.Last().Index + 1, c.To})
+		r.catchUp = catchUpRound{}
 		r.recordDepartures()
 		r.useConfiguration(now, out)
 		r.propose([]protocols.Command{c.Command()}, out)
@@ -84,21 +87,31 @@ func (r *Replica) admit(now protocols.Time, c protocols.Change) protocols.Admiss
 	return protocols.Accepted
 }
 
-// hasCaughtUp reports whether a learner has completed a round within an election timeout (4.2.1). After a slower round it
-// begins the next one.
+// hasCaughtUp reports whether a learner's last round took less than an election timeout (4.2.1), and its current round still
+// can. The first call for a learner begins its rounds.
 func (r *Replica) hasCaughtUp(id protocols.NodeID, now protocols.Time) bool {
-	p, round := r.progressOf(id), r.catchUp
-	if p == nil || round.learner == id && (p.matchIndex < round.last || p.heardAt < round.began) {
-		return false
+	if r.catchUp.learner != id {
+		r.catchUp = catchUpRound{learner: id, last: r.log.Last().Index, began: now}
 	}
-	r.catchUp = catchUpRound{id, r.log.Last().Index, now}
-	return round.learner == id && now-round.began < r.cfg.ElectionTimeout.Min
+	return r.catchUp.previousWasShort && r.isShortRound(now)
+}
+
+func (r *Replica) isShortRound(now protocols.Time) bool {
+	return now-r.catchUp.began < r.cfg.ElectionTimeout.Min
+}
+
+// recordCatchUp runs after each response. If the learner has all entries of its round, the next round begins.
+func (r *Replica) recordCatchUp(now protocols.Time, p *progress) {
+	if p.id == r.catchUp.learner && p.matchIndex >= r.catchUp.last {
+		r.catchUp = catchUpRound{learner: p.id, last: r.log.Last().Index, began: now, previousWasShort: r.isShortRound(now)}
+	}
 }
 
 // inheritMembership prepares a new leader, which may have to complete the change of an earlier one.
 func (r *Replica) inheritMembership(now protocols.Time) {
+	r.catchUp = catchUpRound{}
 	if r.hasChanged() {
-		r.leaving, r.catchUp = nil, catchUpRound{}
+		r.leaving = nil
 		r.recordDepartures()
 		r.arrangeProgress(now)
 	}

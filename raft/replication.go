@@ -120,6 +120,7 @@ func (r *Replica) handleAppendEntriesResponse(now protocols.Time, p *progress, m
 	case m.Success:
 		r.resendLostChunks(p, m.Round, out)
 		p.recordSuccess(m.MatchIndex)
+		r.recordCatchUp(now, p)
 		r.tryToCommit(p, out)
 		r.replicate(p, out)
 		r.maybeSendTimeoutNow(out)

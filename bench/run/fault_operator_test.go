@@ -58,3 +58,14 @@ func TestOutageAfterARemovalHasAWarning(t *testing.T) {
 		}
 	}
 }
+
+// The operator asks again only after a round trip, which here is longer than an election timeout.
+func TestAFarOperatorPromotesALearnerThatHasCaughtUp(t *testing.T) {
+	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
+		for _, r := range runFaults(t, system, 3, withSpares+"clients.delay = '70ms'", change("add", "spare", ", ready = true")) {
+			if r.Members != 4 || !(r.ChangeMS < 700) {
+				t.Errorf("%s: %v voters after %v ms, want 4 voters within 700 ms", system, r.Members, r.ChangeMS)
+			}
+		}
+	}
+}
