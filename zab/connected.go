@@ -35,29 +35,37 @@ type candidacy struct {
 func (r *Replica) recordEndOfRole() {
 	r.lostLeader = r.role == protocols.Follower && r.phase == protocols.Broadcast
 	if r.phase == protocols.Broadcast {
-		r.failedLeads = 0
+		r.failedLeads, r.standAt = 0, 0
+	} else if r.role == protocols.Leader {
+		r.failedLeads++
 	}
 }
 
 // beginWithPreVote turns the initial vote of a round into a pre-vote. A follower that has just lost its leader stands at
 // once, so the option does not slow an ordinary failover.
 func (r *Replica) beginWithPreVote(now Time) {
-	if !r.lostLeader {
-		r.joinWithPreVote(now)
+	if r.cfg.ConnectedCandidates && r.isVoter(r.cfg.ID) && !r.lostLeader {
+		r.initialVote.PeerEpoch |= preVoteBit
+		r.standAt = now + r.drawStandDelay()
 	}
 	r.lostLeader = false
 }
 
-// joinWithPreVote turns the initial vote into a pre-vote. After each failure, the other servers get the time of
-// a few elections more (rule 3).
-func (r *Replica) joinWithPreVote(now Time) {
+// drawStandDelay implements rule 3. After each failure, the other servers get the time of a few elections more.
+// The delay has a limit, because all winners fail while no majority is connected.
+func (r *Replica) drawStandDelay() Time {
+	elections := 4 * min(r.failedLeads, 1)
+	if r.failedLeads > 1 { // with equal waits, two winners could split the followers again and again
+		elections += r.rng.IntN(8 * min(r.failedLeads-1, 3))
+	}
+	return Time(elections) * (r.cfg.FinalizeWait + r.cfg.MinNotificationInterval)
+}
+
+// joinWithPreVote turns the initial vote into a pre-vote when the server joins a later round. The time to stand stays.
+// Otherwise a server that begins round after round could keep this server from standing.
+func (r *Replica) joinWithPreVote() {
 	if r.cfg.ConnectedCandidates && r.isVoter(r.cfg.ID) {
 		r.initialVote.PeerEpoch |= preVoteBit
-		elections := 4 * min(r.failedLeads, 1)
-		if r.failedLeads > 1 { // with equal waits, two winners could split the followers again and again
-			elections += r.rng.IntN(8 * (r.failedLeads - 1))
-		}
-		r.standAt = now + Time(elections)*(r.cfg.FinalizeWait+r.cfg.MinNotificationInterval)
 	}
 }
 
@@ -79,7 +87,7 @@ func (r *Replica) handlePreVote(now Time, from NodeID, n ballot, out *Output) {
 // maybeStand replaces the pre-vote by a vote for this server, if a quorum could follow it.
 func (r *Replica) maybeStand(now Time, out *Output) {
 	couldFollow := func(id NodeID) bool { return r.recvset[id].present && !r.recvset[id].vote.isAheadOf(r.proposedVote) }
-	if r.proposedVote.isPreVote() && now >= r.standAt && r.isQuorum(couldFollow) {
+	if r.proposedVote.isPreVote() && now >= r.standAt && r.isElectionQuorum(couldFollow) {
 		r.castVote(now, r.ownVote(), out)
 	}
 }

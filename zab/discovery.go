@@ -23,6 +23,8 @@ type link struct {
 	timeout     Time   // read timeout
 	deadline    Time   // deadline for connecting, or for the next packet
 
+	winnerWaitsUntil Time // with FinalizeEarly: attempts before this time do not count
+
 	// The field mode is the method of synchronization: Diff, Trunc or Snap. Its value is Election until the
 	// leader has sent the method.
 	mode protocols.Phase
@@ -53,7 +55,7 @@ type link struct {
 func (r *Replica) followLeader(now Time, out *Output) {
 	l := &r.link
 	l.mode, l.commits, l.epochSeq, l.newLeaderAcked, l.notLogged = protocols.Election, 0, 0, false, l.notLogged[:0]
-	l.attempts, l.timeout = 0, r.ticks(r.cfg.InitLimit)
+	l.attempts, l.winnerWaitsUntil, l.timeout = 0, 0, r.ticks(r.cfg.InitLimit)
 	l.giveUpAt, l.deadline = now+l.timeout, now+l.timeout
 	if again := l.lastAttempt + r.cfg.Tick; l.rejected && l.rejectedBy == r.leader && l.rejectedRound == r.logicalClock && now < again {
 		l.connectAt = again
@@ -100,6 +102,9 @@ func (r *Replica) retryConnect(now Time, out *Output) {
 	l := &r.link
 	l.up = false
 	r.held.Clear()
+	if l.lastAttempt < l.winnerWaitsUntil {
+		l.attempts, l.giveUpAt = 0, l.winnerWaitsUntil+l.timeout
+	}
 	if next := now + r.cfg.ConnectRetry; l.attempts < maxConnectAttempts && next < l.giveUpAt {
 		l.connectAt = next
 	} else {
@@ -218,7 +223,7 @@ func (ls *leaderState) reset() {
 type learnerHandler struct {
 	conn     uint32 // connection number, chosen by the learner
 	stage    stage
-	observes bool // the learner has connected as an observer, so it counts for no quorum
+	observes bool // the learner has connected as an observer, so it gets no proposals
 	last     Zxid // the learner's last zxid, from ACKEPOCH
 	counted  bool // the learner's ACKEPOCH counts for the quorum
 
@@ -259,6 +264,7 @@ func (r *Replica) becomeLeader(now Time, out *Output) {
 	ls.reset()
 	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
 	ls.learners[r.cfg.ID] = learnerHandler{stage: connected}
+	r.invitePromoted(out)
 	r.raiseEpoch(r.acceptedEpoch)
 	r.maybeChooseEpoch(now, out)
 }
@@ -271,10 +277,11 @@ func (r *Replica) raiseEpoch(accepted uint64) {
 	}
 }
 
-// quorumReached reports whether a quorum of voters, including the leader, has reached the stage s.
+// quorumReached reports whether a quorum of voters, including the leader, has reached the stage s. An observer
+// counts in a pending configuration that promotes it.
 func (r *Replica) quorumReached(s stage) bool {
 	learners := r.leaderState.learners
-	reached := func(id NodeID) bool { return learners[id].isFollowerAt(s) && (s != ackedEpoch || learners[id].counted) }
+	reached := func(id NodeID) bool { return learners[id].stage >= s && (s != ackedEpoch || learners[id].counted) }
 	return r.isQuorum(reached) && learners[r.cfg.ID].stage >= s
 }
 
@@ -282,7 +289,7 @@ func (r *Replica) quorumReached(s stage) bool {
 // Voters that have already acknowledged the epoch count too.
 func (r *Replica) epochQuorumPossible() bool {
 	learners := r.leaderState.learners
-	return r.isQuorum(func(id NodeID) bool { return learners[id].isFollowerAt(connected) && !learners[id].acceptedBefore })
+	return r.isQuorum(func(id NodeID) bool { return learners[id].stage >= connected && !learners[id].acceptedBefore })
 }
 
 // isOutvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. It
@@ -427,7 +434,7 @@ func (r *Replica) sendLeaderInfo(now Time, to NodeID, out *Output) {
 // resigns. ZooKeeper's leader instead drops that learner and waits for others. So does a leader with ConnectedCandidates,
 // because the better server may be unable to gather a quorum.
 //
-// A follower without a vote in the active configuration may be ahead. It counts, and its log is truncated. What only the
+// A learner that only the pending configuration makes a voter may be ahead. It counts, and its log is truncated. What only the
 // pending majority has is not committed (Shraer 3.2).
 func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output) {
 	l := &r.leaderState.learners[from]
@@ -444,7 +451,7 @@ func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output)
 		return // do not count the learner, but synchronize it later
 	}
 	isAhead := m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid)
-	if isAhead && (r.isVoter(from) || l.observes) {
+	if isAhead && (r.isVoter(from) || l.observes && !r.isPromoted(from)) {
 		if r.isVoter(from) && !r.cfg.ConnectedCandidates {
 			r.returnToElection(now, out)
 		} else { // an observer may have followed a leader that was never established

@@ -183,10 +183,12 @@
 //   - COMMITANDACTIVATE and INFORMANDACTIVATE are the COMMIT and INFORM of a change. After a change of leader, UPTODATE
 //     activates it. The designated leader is named when the old leader closes its connections.
 //   - After an activation, some proposals can still need the old majority. Until they are committed, the leader takes no
-//     further change, and resigns if it loses that majority. Only then do learners with a new role reconnect.
+//     further change, and resigns if it loses that majority. Only then do learners with a new role reconnect, without an election.
 //   - A vote with another version of the configuration does not count. A server that is no member gets the current vote
 //     as its answer, and not the result of the last election.
-//   - An observer counts for no quorum until its promotion is activated. So the other new voters must remain a majority.
+//   - If a pending change promotes an observer, an election counts that observer without asking it. The winner invites it, and
+//     needs its answers in discovery and synchronization. ZooKeeper asks for the observer's vote.
+//   - An observer acknowledges no proposal. If its promotion needs that, the leader resigns and the next leader commits it.
 //   - The active majority is enough to join an elected leader.
 //   - Once the members change, a vote of a later round ends finalizeWait (see mustJoinRound).
 //   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.

@@ -2,7 +2,8 @@ package zab
 
 import "raftzab/protocols"
 
-// This file is ZooKeeper's election, FastLeaderElection.lookForLeader. A server without a leader is LOOKING:
+// This file is ZooKeeper's election, FastLeaderElection.lookForLeader. A server without a leader is LOOKING,
+// which the code calls Candidate:
 //
 //  1. It begins a round, and votes for itself.
 //  2. When it receives a better vote, it adopts that vote and sends it to all voters. The greater epoch is better,
@@ -11,18 +12,19 @@ import "raftzab/protocols"
 //     Config.FinalizeWait, which is 200 ms in ZooKeeper. A better vote cancels the wait, and any other vote restarts it.
 //  4. When the wait ends, the server leads or follows, as its vote says. Each server decides on its own.
 //
-// So the best server that takes part wins, one final wait after the last vote has arrived. A server that comes later
-// follows the elected leader, even if its own vote is better. The winner serves clients only after discovery and
-// synchronization.
+// So the best server that takes part wins, one final wait after the last vote has arrived. A server that comes after
+// that wait follows the elected leader, even if its own vote is better. The winner serves clients only when it has
+// agreed on a new epoch (discovery.go), and has sent its log to the followers (synchronization.go).
 //
-// Three extensions have files of their own, and each call of them names the file. With fixed members and the
-// default Config, these calls change nothing. The file notification.go sends, repeats and answers the votes.
+// The file notification.go sends, repeats and answers the votes. A received vote, with its round and the role of its
+// sender, is a ballot. Three extensions have files of their own: finalize_early.go, connected.go, and electorate.go for
+// changes of the members. Each call of them names the file. With fixed members and the default Config, they do nothing.
 
 // A Vote proposes a leader. Its fields are the values by which votes are compared.
 type Vote struct {
-	Leader    NodeID
-	Zxid      Zxid   // the last zxid of the proposed leader
-	PeerEpoch uint64 // the currentEpoch of the proposed leader
+	Leader    NodeID // the proposed leader
+	Zxid      Zxid   // the position of the last entry in its log
+	PeerEpoch uint64 // the epoch of the last leader whose log it has taken over; each leader has a new epoch
 }
 
 // isBetterThan reports whether v is a better vote than w, like ZooKeeper's totalOrderPredicate. It compares
@@ -39,8 +41,8 @@ func (v Vote) isBetterThan(w Vote) bool {
 
 // lookForLeader starts an election. The caller must already have closed the connections of the previous role.
 //
-// An observer that has lost its leader first waits for a random time. This gives the voters time to elect a
-// new leader (QuorumPeer.run, Observer.waitForObserverElectionDelay).
+// An observer is a member without a vote. When it has lost its leader, it first waits for a random time. This gives the
+// voters time to elect a new leader (QuorumPeer.run, Observer.waitForObserverElectionDelay).
 func (r *Replica) lookForLeader(now Time, out *Output) {
 	r.recordEndOfRole() // connected.go
 	r.startLooking(out)
@@ -90,18 +92,18 @@ func (r *Replica) castVote(now Time, v Vote, out *Output) {
 
 // processNotification processes the notification n of a voter while this server is LOOKING.
 func (r *Replica) processNotification(now Time, from NodeID, n ballot, out *Output) {
-	if r.finalizeAt != 0 { // during the final wait, the sender and the round of a vote do not matter
+	if r.finalizeAt != 0 { // ZooKeeper's final wait looks only for a better vote, of any sender and round
 		cancelsWait := n.vote.isBetterThan(r.proposedVote) || r.mustJoinRound(n) // electorate.go
 		if !cancelsWait {
-			r.restartFinalWait(now, from, n, out)
+			r.extendFinalWait(now, from, n, out)
 			return
 		}
 		r.finalizeAt = 0
-		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock})
+		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock}) // it begins anew with the next majority
 	}
 	r.postponeRepetition(now)
 	switch {
-	case r.namesOutsider(from, n): // electorate.go
+	case r.namesOutsider(from, n): // electorate.go; ignore the vote
 	case n.state == protocols.Candidate:
 		r.handleVote(now, from, n, out)
 	case n.state == protocols.Follower || n.state == protocols.Leader:
@@ -113,10 +115,10 @@ func (r *Replica) processNotification(now Time, from NodeID, n ballot, out *Outp
 func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 	switch {
 	case n.round < r.logicalClock:
-		return // the sender gets this server's vote as an answer, and then joins this round
+		return // handleNotification has answered the sender, which then joins this round
 	case n.round > r.logicalClock:
 		r.joinRound(now, n, out)
-	case n.vote.replaces(r.proposedVote): // connected.go; the same as isBetterThan
+	case n.vote.replaces(r.proposedVote): // connected.go; without that option, it is isBetterThan
 		r.castVote(now, n.vote, out)
 	case r.proposedVote.isBetterThan(n.vote):
 		r.repeatIfMissed(now)
@@ -134,7 +136,7 @@ func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 func (r *Replica) joinRound(now Time, n ballot, out *Output) {
 	r.logicalClock = n.round
 	clear(r.recvset)
-	r.joinWithPreVote(now) // connected.go
+	r.joinWithPreVote() // connected.go
 	if n.vote.replaces(r.initialVote) {
 		r.castVote(now, n.vote, out)
 	} else {
@@ -158,8 +160,8 @@ func (r *Replica) beginFinalWait(now Time, from NodeID, n ballot, out *Output) {
 	r.maybeFinalizeEarly(now, from, n, out) // finalize_early.go
 }
 
-// restartFinalWait processes a vote that is not better than the proposed vote.
-func (r *Replica) restartFinalWait(now Time, from NodeID, n ballot, out *Output) {
+// extendFinalWait processes a vote that is not better than the proposed vote.
+func (r *Replica) extendFinalWait(now Time, from NodeID, n ballot, out *Output) {
 	if !r.isRepetition(from, n) { // connected.go
 		r.finalizeAt = now + r.cfg.FinalizeWait
 	}

@@ -11,8 +11,42 @@ func (r *Replica) hasVote(id NodeID) bool {
 
 // pendingMajorityAgrees reports whether the voters of a pending change agree with a vote. The argument is the state of the
 // vote's sender. To join an elected leader, the active majority is enough, because that leader may truncate the change.
+//
+// An observer has no history to defend, so an observer that the change promotes agrees with every vote. It confirms the
+// winner in discovery.
 func (r *Replica) pendingMajorityAgrees(state protocols.Role, agrees func(NodeID) bool) bool {
-	return r.pending.version == 0 || state != protocols.Candidate || r.pending.HasMajority(agrees)
+	if r.pending.version == 0 || state != protocols.Candidate {
+		return true
+	}
+	return r.pending.HasMajority(func(id NodeID) bool { return agrees(id) || r.isPromoted(id) })
+}
+
+// isElectionQuorum reports whether a condition holds for enough servers to win an election.
+func (r *Replica) isElectionQuorum(holds func(NodeID) bool) bool {
+	return r.members.HasMajority(holds) && r.pendingMajorityAgrees(protocols.Candidate, holds)
+}
+
+// isPromoted reports whether the pending change gives a vote to an observer.
+func (r *Replica) isPromoted(id NodeID) bool { return r.pending.IsVoter(id) && r.observes(id) }
+
+// invitePromoted tells the promoted observers that this server has won. It may need them for its quorum, and cannot
+// wait until they ask.
+func (r *Replica) invitePromoted(out *Output) {
+	for _, id := range r.peers {
+		if r.isPromoted(id) {
+			invitation := r.newNotification(r.currentVote)
+			invitation.IsInvitation = true
+			out.Send(id, invitation)
+		}
+	}
+}
+
+// acceptInvitation ends the election of an observer. An observer that is not in a round asks for the leader later.
+func (r *Replica) acceptInvitation(now Time, n ballot, out *Output) {
+	if r.role == protocols.Candidate && r.lookAt == 0 {
+		r.logicalClock = n.round
+		r.decide(now, n.vote, out)
+	}
 }
 
 // namesOutsider reports whether the vote n is invalid, because its leader is no voter here. The empty vote with which a

@@ -16,5 +16,9 @@ func (r *Replica) maybeFinalizeEarly(now Time, from NodeID, n ballot, out *Outpu
 			return
 		}
 	}
+	waitEndsAt := r.finalizeAt
 	r.decide(now, r.proposedVote, out)
+	if r.isLearner() { // the winner may not hear all voters, and then waits until the end
+		r.link.winnerWaitsUntil = waitEndsAt
+	}
 }

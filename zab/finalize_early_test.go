@@ -53,3 +53,18 @@ func TestFinalizeEarlyNeedsAllVotersAfterAStart(t *testing.T) {
 		}
 	}
 }
+
+// The winner 3 may not hear all voters. It then refuses connections until its final wait ends.
+func TestAnEarlyFollowerTriesUntilTheWinnersWaitHasEnded(t *testing.T) {
+	const retry = 20 * millisecond
+	s := newSolo(t, 1, 3, protocols.Recovered{}, func(c *Config) { c.FinalizeEarly, c.ConnectRetry = true, retry })
+	s.receive(2, looking(1, Vote{Leader: 3}))
+	s.receive(3, looking(1, Vote{Leader: 3}))
+	for s.r.role == protocols.Follower && s.now < second {
+		s.fromLeader(Message{Type: Refused})
+		s.advance(retry)
+	}
+	if want := s.r.cfg.FinalizeWait + maxConnectAttempts*retry; s.now != want {
+		t.Errorf("the follower has given up by %d ms, want %d ms as without the option", s.now/millisecond, want/millisecond)
+	}
+}

@@ -17,7 +17,6 @@ func (r *Replica) nextLeaderDeadline() Time {
 func (r *Replica) wakeLeader(now Time, out *Output) {
 	ls := &r.leaderState
 	if ls.quorumDeadline != 0 && now >= ls.quorumDeadline {
-		r.failedLeads++
 		r.returnToElection(now, out)
 		return
 	}

@@ -101,7 +101,7 @@ func (r *Replica) commitLimit() Zxid {
 }
 
 // completeChange runs after each commit of a leader that has activated a change. When the old majority is no longer needed,
-// the learners whose role has changed must reconnect.
+// the learners whose role has changed must reconnect. They skip the election, because the leader may need them for its quorum.
 func (r *Replica) completeChange(now Time, out *Output) {
 	ls := &r.leaderState
 	switch {
@@ -112,7 +112,7 @@ func (r *Replica) completeChange(now Time, out *Output) {
 		ls.transition = transition{}
 		for _, id := range r.peers {
 			if ls.learners[id].observes != r.active.IsObserver(id) {
-				r.closeLearner(id, out)
+				r.redirectLearner(id, r.cfg.ID, out)
 			}
 		}
 	}
@@ -125,11 +125,20 @@ func (r *Replica) handOver(now Time, out *Output) {
 	designated := slices.MaxFunc(followers, func(a, b NodeID) int { return learners[a].acked.Compare(learners[b].acked) })
 	for _, id := range r.peers {
 		if learners[id].stage == upToDate {
-			r.sendToLearner(id, Message{Type: Close, Leader: designated}, out)
-			r.removeLearner(id)
+			r.redirectLearner(id, designated, out)
 		}
 	}
 	r.acceptDesignation(now, designated, out)
+}
+
+// redirectLearner closes the connection to a learner. It names the next leader if the learner has activated the change.
+func (r *Replica) redirectLearner(id, leader NodeID, out *Output) {
+	if r.leaderState.learners[id].stage != upToDate {
+		r.closeLearner(id, out)
+		return
+	}
+	r.sendToLearner(id, Message{Type: Close, Leader: leader}, out)
+	r.removeLearner(id)
 }
 
 // acceptsLearner reports whether a leader accepts FOLLOWERINFO or OBSERVERINFO (LearnerHandler.run). The role must be the

@@ -53,20 +53,28 @@ func (r *Replica) newNotification(v Vote) Message {
 // repeatVote sends the vote again and doubles the back-off, like ZooKeeper's main loop.
 func (r *Replica) repeatVote(now Time, out *Output) {
 	r.backoff = min(2*r.backoff, r.cfg.MaxNotificationInterval)
-	r.notifyAt = now + r.backoff
+	r.scheduleRepetition(now)
 	r.broadcastVote(now, out)
 }
 
 // repeatSoon resets the back-off.
 func (r *Replica) repeatSoon(now Time) {
 	r.backoff = r.cfg.MinNotificationInterval
-	r.notifyAt = now + r.backoff
+	r.scheduleRepetition(now)
 }
 
 // postponeRepetition restarts the wait for a notification. With ConnectedCandidates a running wait continues (rule 2).
 func (r *Replica) postponeRepetition(now Time) {
 	if !r.cfg.ConnectedCandidates || r.notifyAt == 0 {
-		r.notifyAt = now + r.backoff
+		r.scheduleRepetition(now)
+	}
+}
+
+// scheduleRepetition sets notifyAt. A server stands only when a vote arrives, so it also repeats its pre-vote at standAt.
+func (r *Replica) scheduleRepetition(now Time) {
+	r.notifyAt = now + r.backoff
+	if now < r.standAt {
+		r.notifyAt = min(r.notifyAt, r.standAt)
 	}
 }
 

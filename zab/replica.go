@@ -92,7 +92,7 @@ type Replica struct {
 }
 
 // New returns a server with the settings cfg and the recovered content of its disk. It panics if cfg is not
-// valid, or if the disk content violates an invariant. Only an observer uses rng.
+// valid, or if the disk content violates an invariant. Only observers and ConnectedCandidates use rng.
 //
 // Unlike ZooKeeper, New accepts a currentEpoch that is less than the epoch of the last zxid. This state
 // occurs when a server joins late, and crashes between writing the history and writing the epoch. The state
@@ -186,6 +186,8 @@ func (r *Replica) Receive(now Time, from NodeID, m Message, out *Output) {
 	switch {
 	case m.Type == Notification && m.Version != r.active.version:
 		r.handleOtherVersion(now, from, &m, out)
+	case m.Type == Notification && m.IsInvitation:
+		r.acceptInvitation(now, m.ballot(), out)
 	case m.Type == Notification && !r.hasVote(from):
 		r.answerNonVoter(from, &m, out)
 	case m.Type == Notification:

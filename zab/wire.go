@@ -29,6 +29,7 @@ const (
 	hasMembers
 	hasVersion
 	isAnswer
+	isInvitation
 	fieldsEnd
 )
 
@@ -58,6 +59,7 @@ func (m Message) AppendBinary(b []byte) ([]byte, error) {
 	set(hasMembers, m.Members != 0)
 	set(hasVersion, m.Version != 0)
 	set(isAnswer, m.IsAnswer)
+	set(isInvitation, m.IsInvitation)
 
 	b = append(b, uint8(m.Type))
 	b = binary.BigEndian.AppendUint16(b, fields)
@@ -164,6 +166,7 @@ func ParseMessage(b []byte) (Message, error) {
 		invalid = invalid || m.Version == 0
 	}
 	m.IsAnswer = fields&isAnswer != 0
+	m.IsInvitation = fields&isInvitation != 0
 	switch err := s.Done(); {
 	case err != nil:
 		return Message{}, fmt.Errorf("zab: %v %w", m.Type, err)
