@@ -28,6 +28,7 @@ var Raft = protocoltest.Protocol[raft.Message]{
 	Candidate: "candidate", Round: "term", Epoch: "term",
 	Reads:     []protocols.ReadMode{protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease},
 	Observers: true,
+	Changes:   true,
 	Datagram:  true,
 	Variants: []string{
 		"trailing=0 chunk=64",

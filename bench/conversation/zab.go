@@ -32,6 +32,7 @@ var Zab = protocoltest.Protocol[zab.Message]{
 		return m == protocols.ReadSync && slices.Contains(e.Options, protocoltest.Option{Key: "sync", Value: "quorum"})
 	},
 	Observers: true,
+	Changes:   true,
 	Variants: []string{
 		"committed_log=0",
 		"sync=quorum committed_log=2",

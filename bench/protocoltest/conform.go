@@ -43,7 +43,7 @@ func Conform[M protocols.Message](t interface {
 //     read was submitted. Protocol.Fresh says which reads are fresh.
 //
 // Observers never count toward a majority. The seed determines the options, the number of observers, the
-// snapshot interval and the kind of channel.
+// snapshot interval and the kind of channel. With Protocol.Changes, the members change in a third of the seeds.
 //
 // By default, clocks jump so that timers expire together. But leases need a bound on clock drift. So with
 // an option such as drift=0.05, clocks do not jump. They run fast or slow by up to this fraction instead.
@@ -55,13 +55,13 @@ func Check[M protocols.Message](p Protocol[M], seeds int) error {
 // A coverage counts the situations that the random runs reached. A zero count means that the situation was
 // not tested.
 type coverage struct {
-	variants                                               map[string]int // number of seeds for each variant
-	restored, transfers, fresh, withObservers, onDatagrams int
+	variants                                                        map[string]int // number of seeds for each variant
+	restored, transfers, fresh, withObservers, onDatagrams, changes int
 }
 
 func (s coverage) String() string {
-	return fmt.Sprintf("seeds by options %v; %d with observers, %d on datagrams; %d snapshots taken, %d transfers, %d reads found fresh",
-		s.variants, s.withObservers, s.onDatagrams, s.restored, s.transfers, s.fresh)
+	return fmt.Sprintf("seeds by options %v; %d with observers, %d on datagrams; %d snapshots taken, %d transfers, %d changes of the members, %d reads found fresh",
+		s.variants, s.withObservers, s.onDatagrams, s.restored, s.transfers, s.changes, s.fresh)
 }
 
 func check[M protocols.Message](p Protocol[M], seeds int) (coverage, error) {
@@ -118,6 +118,9 @@ func drawSetting[M protocols.Message](p Protocol[M], rng *rand.Rand, seed uint64
 		s.snapshotEvery = 1 + rng.IntN(8)
 	}
 	s.datagrams = s.datagrams || p.Datagram && rng.IntN(3) == 0
+	if canChange(p, s) && rng.IntN(3) == 0 {
+		s.spares = 1
+	}
 	return s, variant, err
 }
 
@@ -199,6 +202,8 @@ func (t *trial[M]) disturb() {
 		h.paused = true
 	case what < 22:
 		t.randomTransfer(id)
+	case t.changesMembers():
+		t.randomChange()
 	}
 }
 
@@ -306,6 +311,7 @@ func (t *trial[M]) healAndVerify() error {
 		}
 	}
 	for end := t.now + 20_000*millisecond; !t.hasConverged() && t.now < end; {
+		t.addRemoved()
 		t.advance(100 * millisecond)
 	}
 	t.settle(1000*millisecond, 5000*millisecond)

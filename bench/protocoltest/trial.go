@@ -24,9 +24,10 @@ type trial[M protocols.Message] struct {
 	leaders      map[uint64]nodeID                     // leader of each epoch
 	outcome      map[protocols.RequestID]bench.Outcome // outcome of each answered request
 	asked        map[protocols.RequestID]requestInfo
-	knownVersion []uint64 // highest version of each key that a write or fresh read has returned
-	session      uint32   // highest session number so far
-	active       int      // number of Activated events
+	knownVersion []uint64                // highest version of each key that a write or fresh read has returned
+	session      uint32                  // highest session number so far
+	active       int                     // number of Activated events
+	committed    protocols.Configuration // the members after all delivered entries
 }
 
 // A requestInfo holds what is known about a request when it is submitted.
@@ -40,7 +41,7 @@ type requestInfo struct {
 const keys = 3
 
 func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all *coverage) (*trial[M], error) {
-	n := s.voters + s.observers
+	n := s.voters + s.observers + s.spares
 	t := &trial[M]{rng: rng, coverage: all, at: make([]protocols.EntryID, n+1), applied: make([]map[protocols.RequestID]bool, n+1),
 		next: map[protocols.EntryID]protocols.Entry{}, leaders: map[uint64]nodeID{}, outcome: map[protocols.RequestID]bench.Outcome{},
 		asked: map[protocols.RequestID]requestInfo{}, knownVersion: make([]uint64, keys)}
@@ -65,12 +66,11 @@ func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all
 		persisted: func(nodeID, uint64) {},
 		saved:     func(nodeID, protocols.Snapshot) {},
 	})
+	t.committed = new(protocols.NumberedMembers(s.voters, s.observers)).Configuration()
 	return t, err
 }
 
 func (t *trial[M]) randomNode() nodeID { return nodeID(1 + t.rng.IntN(len(t.hosts)-1)) }
-
-func (t *trial[M]) majority() int { return len(t.ensemble.Voters)/2 + 1 }
 
 // Actions of the trial.
 
@@ -140,19 +140,17 @@ func (t *trial[M]) reply(r bench.Reply) {
 }
 
 func (t *trial[M]) delivery(node nodeID, e protocols.Entry) {
-	if other, ok := t.next[t.at[node]]; ok && other != e {
+	other, isKnown := t.next[t.at[node]]
+	if isKnown && other != e {
 		panic(violation(fmt.Sprintf("behind %v, node %d delivers %v, and another %v", t.at[node], node, e, other)))
 	}
-	durable := 0
-	for _, id := range t.ensemble.Voters {
-		d := &t.hosts[id].disk
-		_, found := slices.BinarySearchFunc(d.Entries, e.ID, func(e protocols.Entry, at protocols.EntryID) int { return e.ID.Compare(at) })
-		if found || !d.Snapshot.At.Less(e.ID) {
-			durable++
-		}
+	if !isKnown || !t.changesMembers() { // later members need not have the entry yet
+		t.checkDurable(node, e)
 	}
-	if durable < t.majority() {
-		panic(violation(fmt.Sprintf("node %d delivers %v, which is on %d disks of %d", node, e, durable, len(t.ensemble.Voters))))
+	change, isChange := e.Command.Change()
+	if isChange && !isKnown {
+		t.committed = change.To
+		t.coverage.changes++
 	}
 	t.next[t.at[node]] = e
 	t.advanceState(node, e.ID)
@@ -182,17 +180,13 @@ func (t *trial[M]) verify(first uint32) error {
 	var problems []error
 	problem := func(format string, args ...any) { problems = append(problems, fmt.Errorf(format, args...)) }
 	last := slices.MaxFunc(t.at, protocols.EntryID.Compare)
-	upToDate := 0
 	for _, h := range t.hosts[1:] {
-		if t.at[h.id] == last && !t.isObserver(h.id) {
-			upToDate++
-		}
 		if len(h.checker.proposals) > 0 || len(h.checker.reads) > 0 {
 			problem("node %d has not answered the proposals %v and the reads %v", h.id, h.checker.proposals, h.checker.reads)
 		}
 		h.checker.checkUnchanged()
 	}
-	if upToDate < t.majority() {
+	if !t.committed.HasMajority(func(id nodeID) bool { return t.at[id] == last }) {
 		problem("all is healed, and the nodes have delivered up to %v", t.at[1:])
 	}
 	fresh := 0

@@ -44,6 +44,7 @@ type Protocol[M protocols.Message] struct {
 	Fresh func(e Ensemble, m protocols.ReadMode) bool
 
 	Observers bool
+	Changes   bool // the replicas implement protocols.Reconfigurer, and accept Ensemble.Spares
 	Datagram  bool // the protocol tolerates loss, duplication and reordering
 
 	// Variants lists the sets of options to test, written as for the ensemble command. If it is empty, only
