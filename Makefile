@@ -4,6 +4,7 @@
 SHELL   := /bin/bash
 BIN     := bin/raftzab
 GO      ?= go
+SEED    ?= 1
 SEEDS   ?= 20000
 SCENARIOS ?= 20000
 FUZZTIME ?= 20s
@@ -130,12 +131,12 @@ bench: ## the simulator's instructions and speed; writes per second of the live 
 profile: ## for maintainers: record the CPU profile that guides the compiler, after changes to the simulator
 	$(BENCH) ./bench/run -bench 'Election$$|Load/(raft|zab)' -benchtime 3s -cpuprofile $(PROFILE) -o bin/run.test
 
-swarm: $(BIN) ## random runs until an invariant breaks (SEEDS=20000)
-	@$(BIN) swarm -n $(SEEDS)
-	@$(BIN) swarm -n $(SEEDS) --early
+swarm: $(BIN) ## random runs with all combinations of the flags, until an invariant breaks (SEEDS=20000, from SEED=1)
+	@for flags in {,--early}\ {,--membership}\ {,--connected}; do echo swarm $$flags; \
+		$(BIN) swarm -n $(SEEDS) --seed $(SEED) $$flags || exit; done
 
 generated: ## check faults and columns of random scenarios against their traces (SCENARIOS=20000, from SEED=1)
-	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(or $(SEED),1)
+	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(SEED)
 
 bugs: ## plant every bug of the zoo and demand that the swarm finds it
 	@$(GO) run ./bench/swarm/bugs
@@ -147,10 +148,10 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 	@$(BIN) verify results/reference
 
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
-	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(or $(SEED),1)
+	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(SEED)
 
 advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
-	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -first $(or $(SEED),1) -quick=false -real
+	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -first $(SEED) -quick=false -real
 
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
 	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m

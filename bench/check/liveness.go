@@ -275,7 +275,8 @@ func (l *Liveness) updateMajority(now protocols.Time) {
 	if was == 0 || !l.Stable && !l.hasOneVoter() {
 		l.disturbedAt = now
 	}
-	for s := is &^ was; s != 0; {
+	// An observer does not acknowledge. If its promotion needs its vote, it must first join a new leader.
+	for s := is&^was | is&l.changingRoles(); s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
 		l.joinedAt[id] = now
@@ -344,6 +345,9 @@ func (l *Liveness) Acknowledged(r *bench.Reply) {
 
 // Look polls the servers and checks their state against l.Demands.
 func (l *Liveness) Look(now protocols.Time, v fault.View) {
+	if l.members == 0 && l.Partial > 0 {
+		l.recordServing(now, v)
+	}
 	if l.first != nil || l.lossy && now-l.linkFaultAt < l.Late {
 		if !l.Keep { // a later election must count from its beginning
 			l.checkLeader(now, v)
@@ -351,7 +355,7 @@ func (l *Liveness) Look(now protocols.Time, v fault.View) {
 		return
 	}
 	if l.members == 0 && l.Partial > 0 {
-		l.checkPartialPartition(now, v)
+		l.checkPartialPartition(now)
 	}
 	if l.members == 0 || l.paused.has(l.leader) {
 		return

@@ -8,7 +8,7 @@ import (
 
 // This file finds the connected majority, of which Liveness demands progress.
 
-// Reconfigured records all configurations that any server may use now. Progress needs a majority in each of them. After
+// Reconfigured records the configurations in which progress needs a majority; see Invariants.Needed. After
 // each change, all servers get new time to elect a leader and to catch up.
 func (l *Liveness) Reconfigured(now protocols.Time, all []protocols.Configuration) {
 	l.configurations, l.changing, l.members, l.leader, l.silentFaultAt = all, true, 0, 0, now
@@ -34,12 +34,16 @@ func (l *Liveness) outsiders() (s nodeSet) {
 	return s
 }
 
-// isMajority reports whether s contains a majority of each configuration. A server that may still act as an observer does
-// not count.
-func (l *Liveness) isMajority(s nodeSet) bool {
+// changingRoles returns the servers that vote in one configuration and observe in another.
+func (l *Liveness) changingRoles() (s nodeSet) {
 	for _, c := range l.configurations {
-		s &^= nodeSet(c >> 32)
+		s |= l.voters() & nodeSet(c>>32)
 	}
+	return s
+}
+
+// isMajority reports whether s contains a majority of each configuration.
+func (l *Liveness) isMajority(s nodeSet) bool {
 	return !slices.ContainsFunc(l.configurations, func(c protocols.Configuration) bool { return !c.HasMajority(s.has) })
 }
 

@@ -7,12 +7,16 @@ import (
 	"raftzab/protocols"
 )
 
-// checkPartialPartition checks MajorityServes. The leader may be outside the fully connected majority. Shortly after a fault,
-// servers can still follow a leader that they no longer reach, so these polls do not count.
-func (l *Liveness) checkPartialPartition(now protocols.Time, v fault.View) {
+// recordServing notes a poll in which a majority serves. Shortly after a fault, servers can still follow a leader that
+// they no longer reach, so these polls do not count.
+func (l *Liveness) recordServing(now protocols.Time, v fault.View) {
 	if now > l.faultAt+l.Detect && l.hasServingMajority(v) {
 		l.servedAt = now
 	}
+}
+
+// checkPartialPartition checks MajorityServes. The leader may be outside the fully connected majority.
+func (l *Liveness) checkPartialPartition(now protocols.Time) {
 	since := max(l.faultAt, l.servedAt)
 	if now-since <= l.Partial {
 		return

@@ -246,3 +246,27 @@ func TestCatchUpTimeCoversBothDisconnections(t *testing.T) {
 	s.runTicks(20, false)
 	s.expectViolation(CaughtUp)
 }
+
+// The servers 2, 3 and 4 are a majority of the old and of the new voters.
+func TestAPromotedObserverCountsForTheMajority(t *testing.T) {
+	s := newService(t, 4, nil)
+	old := new(protocols.NumberedMembers(3, 1)).Configuration()
+	s.Reconfigured(s.now, []protocols.Configuration{old, old.WithVoter(4)})
+	s.inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{1}})
+	s.lead(0, 1)
+	s.runTicks(100, false)
+	s.expectViolation(LeaderElected)
+}
+
+// No progress is required while lost packets are resent, but progress during that time counts.
+func TestAMajorityMustServeInAPartialPartition(t *testing.T) {
+	for outage, want := range map[int]string{60: "", 61: MajorityServes} {
+		s := newService(t, 3, func(d *Demands) { d.Partial, d.Late = 60*tick, 100*tick })
+		s.inject(fault.Fault{Kind: fault.Link, Loss: 0.1})
+		s.inject(fault.Fault{Kind: fault.Cut, From: []protocols.NodeID{2}, To: []protocols.NodeID{3}})
+		s.runTicks(90, false)
+		s.lead(0, 1)
+		s.runTicks(outage, false)
+		s.expectViolation(want)
+	}
+}

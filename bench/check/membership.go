@@ -55,7 +55,7 @@ func (c *Invariants) lastDelivered(count int) *reconfiguration {
 // lastActivated returns the committed change that a Zab server has written as its active configuration.
 func (c *Invariants) lastActivated(n *node) *reconfiguration {
 	return c.lastChange(func(x *reconfiguration) bool {
-		return x.committed && x.id.Epoch<<32|x.id.Index == n.requested.registers[3]
+		return x.committed && versionOf(x.id) == n.requested.registers[3]
 	})
 }
 
@@ -81,6 +81,29 @@ func (c *Invariants) Quorums(id protocols.NodeID) [2]protocols.Configuration {
 		return quorums{active.to, last.to}
 	}
 }
+
+// Needed returns the configurations whose majorities the running servers may need for progress. These are the last committed
+// one, and each uncommitted one in a running server's log.
+//
+// Zab also needs the configuration before the last, until each new majority has a server that has stored the activation.
+// Without such a server, a majority cannot know that the change is committed.
+func (c *Invariants) Needed(isRunning func(protocols.NodeID) bool) []protocols.Configuration {
+	last := c.lastDelivered(c.order.count)
+	needed := []protocols.Configuration{last.to}
+	isUnaware := func(id protocols.NodeID) bool { return c.nodeRecord(id).durable.registers[3] != versionOf(last.id) }
+	if c.protocol == Zab && last.to.HasMajority(isUnaware) {
+		needed = append(needed, last.from)
+	}
+	for id := 1; id < len(c.nodes); id++ {
+		if x := c.lastLogged(&c.nodes[id]); !x.committed && isRunning(protocols.NodeID(id)) && !slices.Contains(needed, x.to) {
+			needed = append(needed, x.to)
+		}
+	}
+	return needed
+}
+
+// versionOf returns the number by which Zab's registers name a change.
+func versionOf(change protocols.EntryID) uint64 { return change.Epoch<<32 | change.Index }
 
 // lacksMajority returns a configuration of q in which a condition does not hold for a majority, or 0.
 func (c *Invariants) lacksMajority(q quorums, holds func(protocols.NodeID) bool) protocols.Configuration {

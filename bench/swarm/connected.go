@@ -31,7 +31,8 @@ func (c *randomDriver) addConnected(s *Story) {
 	d, _ := demandsOf(s)
 	longer := max(0, c.last.at+max(d.Partial, d.Late)+second-s.Heal)
 	c.quietAt = s.Heal
-	s.Heal, s.End = s.Heal+longer, s.End+longer
+	_, standDelay := standDelays(&s.Zab)
+	s.Heal, s.End = s.Heal+longer, s.End+longer+standDelay
 }
 
 // beginLastPartition repairs all faults, and draws a majority that stays fully connected. Each other link may fail, in one

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"cmp"
 	"math/bits"
 
 	"raftzab/bench/check"
@@ -8,6 +9,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/protocols"
 	"raftzab/raft"
+	"raftzab/zab"
 )
 
 // demandsOf derives the liveness demands from a story's settings. The formulas are explained in
@@ -66,6 +68,19 @@ func (t *worstCase) responseTime(s *Story, c *raft.Config) Time {
 	return 2*t.delay + 2*t.fsync + t.messageTime(s, c)
 }
 
+// raftElectionTime returns the time within which Raft must elect a leader.
+//
+// A candidate wins if its timer expires one window before the others. The window is the fsync and the delay of its
+// request. If the range of timeouts is narrower than that, the timers drift apart only slowly. The gap between two timers is
+// a random walk whose steps have the variance range²/6. It stays within the window for k rounds with a probability of
+// about exp(-k/5 · (range/window)²), which is 2·10⁻⁹ for k = 100 (window/range)².
+func (t *worstCase) raftElectionTime(c *raft.Config) Time {
+	timeout := cmp.Or(c.CandidateTimeout, c.ElectionTimeout)
+	ratio := float64(t.delay+t.fsync) / float64(max(1, timeout.Max-timeout.Min))
+	splitVotes := min(100*ratio*ratio*float64(timeout.Max), float64(never/4))
+	return max(progressTimeout, Time(splitVotes))
+}
+
 func (t *worstCase) raft(s *Story, d *check.Demands) bool {
 	c := &s.Raft
 	answer := t.responseTime(s, c)
@@ -76,7 +91,7 @@ func (t *worstCase) raft(s *Story, d *check.Demands) bool {
 	d.Keep, d.Stable = true, c.PreVote
 	d.Settle = 2*(c.ElectionTimeout.Max+answer) + t.reopen
 	d.Answer = 4*answer + c.Heartbeat
-	d.Elect = progressTimeout
+	d.Elect = t.raftElectionTime(c)
 	d.Lag = 2*answer + c.Heartbeat + t.transmitTime(10*uint64(s.Payload+messageOverhead))
 	// Snapshot chunks are pipelined. The window starts at one chunk and doubles with each round trip.
 	chunk := 2*t.delay + 2*t.fsync + t.transmitTime(min(c.ChunkSize, snapshotSize(s))+messageOverhead)
@@ -102,8 +117,32 @@ func (t *worstCase) zab(s *Story, d *check.Demands) bool {
 	d.Detect, d.GiveUp = d.Settle+t.reopen, c.Tick*Time(c.InitLimit)
 	d.Join = d.Elect + t.reopen + c.Tick*Time(c.InitLimit+c.SyncLimit) + c.MaxNotificationInterval
 	d.Lag = 2 * answer
-	if c.ConnectedCandidates && len(s.Unchanged) == 0 { // a round can fail for each server outside the majority
-		d.Partial = d.Detect + Time(2+s.nodeCount()/2)*(d.Elect+d.GiveUp)
+	if c.ConnectedCandidates {
+		first, longest := standDelays(c)
+		if len(s.Unchanged) == 0 {
+			d.Partial = d.Detect + longest + Time(failedRounds(s))*(first+d.Elect+d.GiveUp)
+		}
+		d.Elect += longest
+		d.Join += longest
 	}
 	return true
+}
+
+// standDelays returns how long a winner without followers waits before it stands again; see rule 3 in zab/connected.go.
+func standDelays(c *zab.Config) (first, longest Time) {
+	election := c.FinalizeWait + c.MinNotificationInterval
+	return 4 * election, 28 * election
+}
+
+// failedRounds returns how many winners may fail in a partial partition before one serves.
+//
+// Each voter may fail once, and all of them then wait equally long. After its k-th failure, a voter outside the fully
+// connected majority draws one of 8(k-1) waits, and only the shortest lets it win again. So a fourth failure has the
+// probability 1/(8·16), and a fifth 1/(8·16·24).
+func failedRounds(s *Story) int {
+	voters := s.Voters
+	if s.changesMembers() {
+		voters = s.nodeCount()
+	}
+	return voters + 3*((voters-1)/2)
 }

@@ -53,6 +53,8 @@ func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 	case "zab":
 		c.clients.beginReading(0, protocols.ReadSync, protocols.ReadLocal, protocols.ReadLeader, protocols.ReadSync)
 	case "raft":
+		healed := worstCase{delay: s.Air.Delay.B, fsync: s.Air.Fsync.B}
+		s.End += healed.raftElectionTime(&s.Raft) - progressTimeout
 		c.clients.beginReading(pace, pickOne(rng, protocols.ReadIndex, protocols.ReadLease),
 			protocols.ReadLocal, protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease)
 		c.timeout, c.takeoverEvery = s.Raft.ElectionTimeout.Max, 16

@@ -35,7 +35,7 @@ func (s *Story) changesMembers() bool {
 // A memberWatch is the part of a world that only changes need.
 type memberWatch[M protocols.Message] struct {
 	replicas  []protocols.Reconfigurer[M]
-	inUse     []protocols.Configuration // by any server
+	needed    []protocols.Configuration // for progress
 	written   []protocols.EntryID       // changes whose fate is open
 	committed []protocols.EntryID
 	applied   []protocols.EntryID // last entry of each server's state
@@ -59,20 +59,20 @@ func (w *world[M]) membersAt(id NodeID) protocols.Configuration { return w.check
 
 // pollMembers checks the members that the replicas report, and passes the witnessed ones to the liveness checks.
 func (w *world[M]) pollMembers(now Time) {
-	before, last := w.checks.Committed()
-	inUse := []protocols.Configuration{before, last}
 	for id := NodeID(1); int(id) <= w.n; id++ {
 		if status, up := w.cluster.Status(id); up {
 			committed, latest := w.watch.replicas[id].Members()
 			w.checks.Reported(now, id, status.Role, committed, latest)
 		}
-		q := w.checks.Quorums(id)
-		inUse = append(inUse, q[:]...)
 	}
-	if w.live != nil && !slices.Equal(inUse, w.watch.inUse) {
-		w.live.Reconfigured(now, inUse)
+	needed := w.checks.Needed(func(id NodeID) bool {
+		_, up := w.cluster.Status(id)
+		return up
+	})
+	if w.live != nil && !slices.Equal(needed, w.watch.needed) {
+		w.live.Reconfigured(now, needed)
 	}
-	w.watch.inUse = inUse
+	w.watch.needed = needed
 }
 
 // mustRecover reports whether a server must serve after healing. Only Zab's leader sends to servers that are no members.

@@ -42,3 +42,13 @@ func TestLaterRoundsEndTheWaitOfANeededServer(t *testing.T) {
 		}
 	}
 }
+
+// In these runs, Raft's range of timeouts is narrower than a delay and an fsync. So the votes split for more than 10 s.
+func TestNarrowTimeoutsGetMoreTimeToElect(t *testing.T) {
+	for _, seed := range []uint64{5532, 31143, 62341, 80752} {
+		story, r := Options{Membership: true}.Record("raft", seed)
+		if r.Violation != "" || story.End-story.Heal <= progressTimeout {
+			t.Errorf("%s has %d ms to recover, and the violation %q; want more than 10 s and none", r.Replay(), (story.End-story.Heal)/ms, r.Violation)
+		}
+	}
+}
