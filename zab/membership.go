@@ -72,6 +72,8 @@ func (r *Replica) admit(c protocols.Change) protocols.Admission {
 		return protocols.ChangePending
 	case !c.To.IsValid() || slices.ContainsFunc(to.All(), isUnknown) || len(learners) > 1+protocols.MaxChangingServers:
 		return protocols.InvalidChange
+	case c.To == r.members.Configuration(): // a repeated request, whose change an earlier leader has proposed
+		return protocols.Accepted
 	case c.WhenReady && slices.ContainsFunc(to.Voters, func(id NodeID) bool { return !r.isVoter(id) && !isSynced(id) }):
 		return protocols.CatchingUp
 	case !to.HasMajority(func(id NodeID) bool { return isSynced(id) && !learners[id].observes }): // NewConfigNoQuorum

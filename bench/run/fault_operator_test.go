@@ -69,3 +69,18 @@ func TestAFarOperatorPromotesALearnerThatHasCaughtUp(t *testing.T) {
 		}
 	}
 }
+
+// The paused follower delays the commit until the leader has crashed. The operator then asks the next leader, which has
+// just committed the change, and to which the new voter has not reconnected yet.
+func TestAPromotionOutlastsItsLeader(t *testing.T) {
+	const keys = withProbes + "timeouts = 'matched'\nobserve = '10s'\ncluster.observers = 1\nraft.election_timeout = '1s-2s'\nwarmup = '4s'\n"
+	for _, system := range []string{"raft", "zab"} {
+		rows := runFaults(t, system, 10, keys, `{at = "5s", kind = "pause", target = "follower", for = "700ms"}`,
+			`{at = "5.05s", kind = "add", target = "node:4"}`, `{at = "5.6s", kind = "crash", target = "leader", measure = true}`)
+		for _, r := range rows {
+			if r.Members != 4 || r.ChangesRefused != 0 || r.Settled != results.Stable {
+				t.Errorf("%s: %v voters, %v refused changes, %v; want 4 voters, no refusal and a stable leader", system, r.Members, r.ChangesRefused, r.Settled)
+			}
+		}
+	}
+}
