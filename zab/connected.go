@@ -96,11 +96,3 @@ func (r *Replica) maybeStand(now Time, out *Output) {
 func (r *Replica) isOwnCandidateLeading(n ballot) bool {
 	return r.cfg.ConnectedCandidates && n.state == protocols.Leader && n.vote == r.proposedVote
 }
-
-// isRepetition records a notification that arrives during finalizeWait, and reports whether rule 2 ignores it.
-func (r *Replica) isRepetition(from NodeID, n ballot) (repeated bool) {
-	if r.cfg.ConnectedCandidates && n.round == r.logicalClock {
-		repeated, r.recvset[from] = r.recvset[from] == n, n
-	}
-	return repeated
-}

@@ -189,7 +189,9 @@
 //   - If a pending change promotes an observer, an election counts that observer without asking it. The winner invites it, and
 //     needs its answers in discovery and synchronization. ZooKeeper asks for the observer's vote.
 //   - An observer acknowledges no proposal. If its promotion needs that, the leader resigns and the next leader commits it.
+//   - A winner that does not serve yet resigns when it learns of a newer configuration. ZooKeeper's winner waits until initLimit.
 //   - The active majority is enough to join an elected leader.
+//   - The repeated vote of a newcomer restarts no wait (see asksByRepeating).
 //   - Once the members change, a vote of a later round ends finalizeWait (see mustJoinRound).
 //   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.
 //

@@ -101,7 +101,7 @@ func (r *Replica) processNotification(now Time, from NodeID, n ballot, out *Outp
 		r.finalizeAt = 0
 		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock}) // it begins anew with the next majority
 	}
-	r.postponeRepetition(now)
+	r.postponeRepetition(now, from)
 	switch {
 	case r.namesOutsider(from, n): // electorate.go; ignore the vote
 	case n.state == protocols.Candidate:
@@ -162,7 +162,7 @@ func (r *Replica) beginFinalWait(now Time, from NodeID, n ballot, out *Output) {
 
 // extendFinalWait processes a vote that is not better than the proposed vote.
 func (r *Replica) extendFinalWait(now Time, from NodeID, n ballot, out *Output) {
-	if !r.isRepetition(from, n) { // connected.go
+	if !r.isQuestion(from, n) { // only newcomers and connected.go ask by repeating a vote
 		r.finalizeAt = now + r.cfg.FinalizeWait
 	}
 	r.maybeFinalizeEarly(now, from, n, out) // finalize_early.go

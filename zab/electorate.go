@@ -57,7 +57,8 @@ func (r *Replica) namesOutsider(from NodeID, n ballot) bool {
 }
 
 // handleOtherVersion processes a notification whose sender has another active configuration (WorkerReceiver.run). Its vote
-// does not count. A LOOKING server adopts a newer configuration, and restarts its election.
+// does not count. A LOOKING server adopts a newer configuration, and restarts its election. So does a winner that does not
+// serve yet, because it could otherwise win again and again with the votes of promoted observers.
 func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Output) {
 	switch {
 	case m.Version < r.active.version:
@@ -66,6 +67,10 @@ func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Out
 		r.activate(configuration{m.Members, m.Version}, out)
 		r.writeRegisters(out)
 		r.beginRound(now, out)
+	case r.role == protocols.Leader && !r.serving:
+		r.activate(configuration{m.Members, m.Version}, out)
+		r.writeRegisters(out)
+		r.returnToElection(now, out)
 	}
 }
 
@@ -75,10 +80,10 @@ func (r *Replica) mustJoinRound(n ballot) bool {
 	return r.active.version|r.pending.version != 0 && n.state == protocols.Candidate && n.round > r.logicalClock
 }
 
-// answerOutsider answers a LOOKING server that is no voter here. That server may count in a pending configuration
-// that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
+// answerOutsider answers a vote or an invitation of a server that is no voter here. That server may count in a pending
+// configuration that only others know, so it gets the current vote. An answer is never answered, or the exchange would not end.
 func (r *Replica) answerOutsider(from NodeID, m *Message, out *Output) {
-	if m.State != protocols.Candidate || m.IsAnswer {
+	if m.State != protocols.Candidate && !m.IsInvitation || m.IsAnswer {
 		return
 	}
 	answer := r.newNotification(r.currentVote)

@@ -63,11 +63,25 @@ func (r *Replica) repeatSoon(now Time) {
 	r.scheduleRepetition(now)
 }
 
-// postponeRepetition restarts the wait for a notification. With ConnectedCandidates a running wait continues (rule 2).
-func (r *Replica) postponeRepetition(now Time) {
-	if !r.cfg.ConnectedCandidates || r.notifyAt == 0 {
+// postponeRepetition restarts the wait for a notification, when one has arrived.
+func (r *Replica) postponeRepetition(now Time, from NodeID) {
+	if !r.asksByRepeating(from) || r.notifyAt == 0 {
 		r.scheduleRepetition(now)
 	}
+}
+
+// asksByRepeating reports whether a server repeats its vote to ask for the result. Newcomers do so, and all servers with
+// ConnectedCandidates (rule 2). Such repetitions restart no wait, or they could keep the receiver waiting forever.
+func (r *Replica) asksByRepeating(id NodeID) bool { return r.cfg.ConnectedCandidates || !r.isVoter(id) }
+
+// isQuestion records a notification that arrives during the final wait, and reports whether it only asks for the result.
+func (r *Replica) isQuestion(from NodeID, n ballot) bool {
+	if !r.asksByRepeating(from) || n.round != r.logicalClock {
+		return false
+	}
+	isRepeated := r.recvset[from] == n
+	r.recvset[from] = n
+	return isRepeated
 }
 
 // scheduleRepetition sets notifyAt. A server stands only when a vote arrives, so it also repeats its pre-vote at standAt.

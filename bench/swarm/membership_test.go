@@ -52,3 +52,20 @@ func TestNarrowTimeoutsGetMoreTimeToElect(t *testing.T) {
 		}
 	}
 }
+
+// The only voter promotes an observer, and loses the activation in a power failure. It then wins each election alone,
+// while the others already have a new leader.
+func TestAWinnerWithOutdatedMembersResigns(t *testing.T) {
+	if r := (Options{Membership: true}).Run("zab", 202427, nil); r.Violation != "" {
+		t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
+	}
+}
+
+// One of two voters has missed the other's better vote, while newcomers keep repeating theirs.
+func TestNewcomersDoNotKeepAVoterFromRepeatingItsVote(t *testing.T) {
+	for _, seed := range []uint64{202454, 205738} {
+		if r := (Options{Membership: true}).Run("zab", seed, nil); r.Violation != "" {
+			t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
+		}
+	}
+}
