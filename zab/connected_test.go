@@ -78,3 +78,22 @@ func TestTheTimeToStandHasALimit(t *testing.T) {
 		}
 	}
 }
+
+// Servers that cannot hear this server stay in their own rounds, and repeat their pre-votes forever.
+func TestOtherRoundsDoNotExtendTheFinalWait(t *testing.T) {
+	for name, c := range map[string]struct {
+		round uint64
+		want  protocols.Role
+	}{"an earlier round is ignored": {1, protocols.Leader}, "a later round is joined": {3, protocols.Candidate}} {
+		s := newSolo(t, 3, 3, protocols.Recovered{}, func(c *Config) { c.ConnectedCandidates = true })
+		s.receive(1, looking(2, preVoteOf(1)))
+		s.receive(1, looking(2, s.r.proposedVote))
+		for range 3 {
+			s.advance(s.r.cfg.FinalizeWait / 2)
+			s.receive(2, looking(c.round, preVoteOf(2)))
+		}
+		if s.r.role != c.want || s.r.finalizeAt != 0 || s.r.logicalClock != max(2, c.round) {
+			t.Errorf("%s: the server is %v and waits until %d; want the role %v and no final wait", name, s.r, s.r.finalizeAt, c.want)
+		}
+	}
+}

@@ -192,7 +192,7 @@
 //   - A winner that does not serve yet resigns when it learns of a newer configuration. ZooKeeper's winner waits until initLimit.
 //   - The active majority is enough to join an elected leader.
 //   - The repeated vote of a newcomer restarts no wait (see asksByRepeating).
-//   - Once the members change, a vote of a later round ends finalizeWait (see mustJoinRound).
+//   - Once the members change, and with ConnectedCandidates, a vote of a later round ends finalizeWait (see mustJoinRound).
 //   - A removed server can restart, and follows without a vote. ZooKeeper refuses to start it.
 //
 // # A weakness that this package shares with ZooKeeper

@@ -76,8 +76,10 @@ func (r *Replica) handleOtherVersion(now Time, from NodeID, m *Message, out *Out
 
 // mustJoinRound reports whether the vote n of a later round ends finalizeWait. A server that lacks a pending change needs only
 // one majority, so it can begin round after round. Each would restart the wait of a server that the other majority needs.
+// With ConnectedCandidates, the servers of a later round would not follow the winner of this one.
 func (r *Replica) mustJoinRound(n ballot) bool {
-	return r.active.version|r.pending.version != 0 && n.state == protocols.Candidate && n.round > r.logicalClock
+	membersHaveChanged := r.active.version|r.pending.version != 0
+	return (membersHaveChanged || r.cfg.ConnectedCandidates) && n.state == protocols.Candidate && n.round > r.logicalClock
 }
 
 // answerOutsider answers a vote or an invitation of a server that is no voter here. That server may count in a pending

@@ -76,8 +76,11 @@ func (r *Replica) asksByRepeating(id NodeID) bool { return r.cfg.ConnectedCandid
 
 // isQuestion records a notification that arrives during the final wait, and reports whether it only asks for the result.
 func (r *Replica) isQuestion(from NodeID, n ballot) bool {
-	if !r.asksByRepeating(from) || n.round != r.logicalClock {
+	if !r.asksByRepeating(from) {
 		return false
+	}
+	if n.round != r.logicalClock {
+		return true
 	}
 	isRepeated := r.recvset[from] == n
 	r.recvset[from] = n
