@@ -101,7 +101,7 @@ func (r *Replica) processNotification(now Time, from NodeID, n ballot, out *Outp
 		r.finalizeAt = 0
 		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock}) // it begins anew with the next majority
 	}
-	r.postponeRepetition(now, from)
+	r.postponeRepetition(now, from, n)
 	switch {
 	case r.namesOutsider(from, n): // electorate.go; ignore the vote
 	case n.state == protocols.Candidate:

@@ -64,19 +64,21 @@ func (r *Replica) repeatSoon(now Time) {
 }
 
 // postponeRepetition restarts the wait for a notification, when one has arrived.
-func (r *Replica) postponeRepetition(now Time, from NodeID) {
-	if !r.asksByRepeating(from) || r.notifyAt == 0 {
+func (r *Replica) postponeRepetition(now Time, from NodeID, n ballot) {
+	if !r.asksByRepeating(from, n) || r.notifyAt == 0 {
 		r.scheduleRepetition(now)
 	}
 }
 
-// asksByRepeating reports whether a server repeats its vote to ask for the result. Newcomers do so, and all servers with
+// asksByRepeating reports whether the sender of n repeats its vote to ask for the result. Newcomers do so, and all servers with
 // ConnectedCandidates (rule 2). Such repetitions restart no wait, or they could keep the receiver waiting forever.
-func (r *Replica) asksByRepeating(id NodeID) bool { return r.cfg.ConnectedCandidates || !r.isVoter(id) }
+func (r *Replica) asksByRepeating(from NodeID, n ballot) bool {
+	return r.cfg.ConnectedCandidates || n.vote.isPreVote() || !r.isVoter(from)
+}
 
 // isQuestion records a notification that arrives during the final wait, and reports whether it only asks for the result.
 func (r *Replica) isQuestion(from NodeID, n ballot) bool {
-	if !r.asksByRepeating(from) {
+	if !r.asksByRepeating(from, n) {
 		return false
 	}
 	if n.round != r.logicalClock {

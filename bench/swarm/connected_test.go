@@ -27,3 +27,10 @@ func TestFailedWinnersDoNotStayInStep(t *testing.T) {
 		t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
 	}
 }
+
+// In this run, two servers with the option repeat their pre-votes in turn, and the three others have the better votes.
+func TestPreVotesDoNotSilenceServersWithoutTheOption(t *testing.T) {
+	if r := (Options{Connected: true, Early: true}).Run("zab", 212004, nil); r.Violation != "" {
+		t.Errorf("%s: want no violation, got %s", r.Replay(), r.Violation)
+	}
+}
