@@ -40,7 +40,7 @@ func (g *guard) reset() {
 
 // check returns an error if the trial must stop. The driver calls it between events.
 func (g *guard) check(now Time, events uint64) error {
-	limit.WaitForCollection()
+	limit.PollMemory(g.ctx)
 	if err := g.ctx.Err(); err != nil {
 		return err
 	}

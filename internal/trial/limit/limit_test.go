@@ -1,10 +1,12 @@
 package limit
 
 import (
+	"context"
 	"errors"
 	"math"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"raftzab/protocols"
 )
@@ -62,5 +64,19 @@ func TestRoomIsTheLowestOfAllLimits(t *testing.T) {
 		if got := roomIn(root); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
+	}
+}
+
+func TestATrialChecksTheMemoryIfTheWatcherDoesNotRun(t *testing.T) {
+	if math.IsInf(AvailableMemory(), 1) {
+		t.Skip("this system does not report its memory")
+	}
+	ctx, w := newWatcher(t.Context())
+	w.checked -= pollBytes
+	w.largest = 1 << 60 // no machine has room for another such step
+	time.Sleep(pollInterval)
+	PollMemory(ctx)
+	if err := context.Cause(ctx); !errors.Is(err, ErrMemory) {
+		t.Errorf("the context ended with %v, want %v", err, ErrMemory)
 	}
 }

@@ -29,43 +29,79 @@ const (
 
 // WatchMemory returns a context that ends shortly before the memory runs out. The cause of the context then
 // wraps ErrMemory. The caller must call stop.
-//
-// The Go runtime cannot recover from a failed allocation, so the next allocation must always fit. A slice
-// that grows takes at most twice its size. WatchMemory therefore keeps room for twice the largest amount that
-// was allocated between two polls. The logs of all servers grow at nearly the same time, and faster than a
-// poll can stop them. So it keeps room for several such amounts, up to the size of the live heap.
 func WatchMemory(parent context.Context) (ctx context.Context, stop func()) {
 	if used := readHeap().used; used > largeHeap {
 		// New objects between old garbage would split the unused part of the heap into small pieces. The call
 		// only serves to collect that garbage if memory is scarce.
 		_ = CheckMemory(used / 4)
 	}
-	ctx, cancel := context.WithCancelCause(parent)
+	ctx, w := newWatcher(parent)
 	go func() {
 		tick := time.NewTicker(pollInterval)
 		defer tick.Stop()
-		last := readHeap().allocated
-		checked, largest := last, 0.0
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
+				w.poll()
 			}
-			now := readHeap().allocated
-			last, largest = now, max(largest, now-last)
-			if now-checked < pollBytes {
-				continue
-			}
-			if err := CheckMemory(max(2*(largest+pollBytes), min(8*largest, readHeap().live))); err != nil {
-				cancel(err)
-				return
-			}
-			last = readHeap().allocated // CheckMemory may have waited for the garbage collector
-			checked = last
 		}
 	}()
-	return ctx, func() { cancel(nil) }
+	return ctx, func() { w.cancel(nil) }
+}
+
+// PollMemory checks the memory for a context of WatchMemory, if no check has ended recently. Trials call it often. On a busy
+// machine, they could otherwise fill the memory while the goroutine of WatchMemory waits for a core or for the garbage collector.
+func PollMemory(ctx context.Context) {
+	if w, ok := ctx.Value(watcherKey{}).(*watcher); ok && w.isDue() {
+		w.poll()
+	}
+}
+
+// A watcher cancels a context when the next allocations may not fit.
+type watcher struct {
+	cancel   context.CancelCauseFunc
+	start    time.Time
+	polledAt atomic.Int64 // time from the start to the end of the last poll
+
+	mu        sync.Mutex
+	allocated float64 // heap.allocated at the last poll
+	checked   float64 // the same at the last poll that asked the kernel
+	largest   float64 // the most bytes that were allocated between two polls
+}
+
+type watcherKey struct{}
+
+func newWatcher(parent context.Context) (context.Context, *watcher) {
+	ctx, cancel := context.WithCancelCause(parent)
+	allocated := readHeap().allocated
+	w := &watcher{cancel: cancel, start: time.Now(), allocated: allocated, checked: allocated}
+	return context.WithValue(ctx, watcherKey{}, w), w
+}
+
+func (w *watcher) isDue() bool {
+	return time.Since(w.start) >= time.Duration(w.polledAt.Load())+pollInterval
+}
+
+// poll checks the memory.
+//
+// The Go runtime cannot recover from a failed allocation, so the next allocation must always fit. A slice that grows takes
+// at most twice its size. So poll keeps room for twice the largest amount that was allocated between two polls. The logs of all
+// servers grow at nearly the same time, and faster than a poll can stop them. So it keeps room for several such amounts, up to
+// the size of the live heap.
+func (w *watcher) poll() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	h := readHeap()
+	w.allocated, w.largest = h.allocated, max(w.largest, h.allocated-w.allocated)
+	if h.allocated-w.checked >= pollBytes {
+		w.checked = h.allocated
+		if err := CheckMemory(max(2*(w.largest+pollBytes), min(8*w.largest, h.live))); err != nil {
+			w.cancel(err)
+		}
+	}
+	w.polledAt.Store(int64(time.Since(w.start)))
 }
 
 // CheckMemory returns an error that wraps ErrMemory if there is no room for a block of the given size in
@@ -74,31 +110,12 @@ func CheckMemory(block float64) error {
 	if readRoom().fits(block, readHeap()) {
 		return nil
 	}
-	collection.Lock()
-	defer collection.Unlock()
-	collecting.Store(true)
-	defer collecting.Store(false)
 	debug.FreeOSMemory()
 	r, h := readRoom(), readHeap()
 	if r.fits(block, h) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s of %s are in use, and the next step may not fit", ErrMemory, FormatBytes(h.used), FormatBytes(h.used+r.total(h.free)))
-}
-
-// While CheckMemory waits for the garbage collector, it holds collection and sets collecting.
-var (
-	collection sync.Mutex
-	collecting atomic.Bool
-)
-
-// WaitForCollection waits while CheckMemory collects the garbage. Trials call it often, because nothing
-// watches their allocations during that time.
-func WaitForCollection() {
-	if collecting.Load() {
-		collection.Lock()
-		defer collection.Unlock()
-	}
 }
 
 // AvailableMemory returns the number of bytes that the process can still allocate. The result is +Inf if the
@@ -123,9 +140,9 @@ func FormatBytes(n float64) string {
 func (r room) total(free float64) float64 { return min(r.physical, r.addresses+free) }
 
 // fits reports whether a block can be allocated. The unused part of the heap consists of many pieces. It
-// counts only if it is larger than the used part, and twice as large as the block.
+// counts only if it is larger than the used part, and three times as large as the block.
 func (r room) fits(block float64, h heap) bool {
-	return block <= r.physical && (block+arenaBytes <= r.addresses || h.free >= max(h.used, 2*block))
+	return block <= r.physical && (block+arenaBytes <= r.addresses || h.free >= max(h.used, 3*block))
 }
 
 // A heap holds the sizes of the Go heap, in bytes.
