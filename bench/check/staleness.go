@@ -36,6 +36,10 @@ type Staleness struct {
 	// linearizable in every configuration.
 	Strict Modes
 
+	// Sparse is true if versions grow with each write to a key, but do not count these writes. A read then misses those
+	// acknowledged writes that have raised the highest acknowledged version. CanBeRead must be nil.
+	Sparse bool
+
 	// The following functions are optional. They let Staleness forget what no later read needs, and do not
 	// change its results. OldestStart returns a time before which no unrecorded operation has started.
 	// CanBeRead is like [Invariants.CanBeRead].
@@ -151,6 +155,9 @@ func (s *Staleness) count(r *Reads, o *workload.Operation) {
 	if newest > o.Version {
 		since, exact := acked.firstAbove(o.Version)
 		behind, late = newest-o.Version, o.Start-since
+		if s.Sparse {
+			behind = uint64(acked.stepsUpTo(newest) - acked.stepsUpTo(o.Version))
+		}
 		r.Stale++
 		if !exact {
 			r.Clipped++
@@ -252,6 +259,11 @@ func (x *versionHistory) versionBefore(t protocols.Time) (version uint64, at pro
 // firstAbove returns the time at which the version first exceeded v. The history must contain a version above
 // v. If the first such step may have been dropped, the returned time may be too late, and exact is false.
 func (x *versionHistory) firstAbove(v uint64) (at protocols.Time, exact bool) {
-	i := sort.Search(len(x.steps), func(i int) bool { return x.steps[i].version > v })
+	i := x.stepsUpTo(v)
 	return x.steps[i].at, i > 0 || v >= x.dropped
+}
+
+// stepsUpTo returns the number of stored steps whose version is at most v.
+func (x *versionHistory) stepsUpTo(v uint64) int {
+	return sort.Search(len(x.steps), func(i int) bool { return x.steps[i].version > v })
 }

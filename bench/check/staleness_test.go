@@ -449,3 +449,14 @@ func TestVersionHistoryFindsSteps(t *testing.T) {
 		}
 	}
 }
+
+func TestSparseVersionsCountTheWritesOfTheirKey(t *testing.T) {
+	s := NewStaleness()
+	s.Sparse = true
+	for _, o := range parseOps(t, "c1w100 0-1, c1w250 2-3, c1w900 4-5, c2r100 6-7, c2r0 8-9, c2r900 10-11") {
+		s.Record(&o)
+	}
+	if r := s.Reads(protocols.Follower, protocols.ReadLocal); r.Stale != 2 || r.Missed != 5 || r.MostBehind != 3 {
+		t.Errorf("%d stale reads missed %d writes, at most %d; want 2, 5 and 3", r.Stale, r.Missed, r.MostBehind)
+	}
+}

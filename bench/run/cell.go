@@ -73,6 +73,10 @@ type Cell struct {
 	// list.
 	Ignored []string
 
+	// AwaitsLeader postpones the clients and faults of a simulated trial until all running servers follow one leader. It is set
+	// if the scenario has no key warmup.
+	AwaitsLeader bool `json:",omitzero"`
+
 	// Basic selects the simulator's simplest model of streams, sizes, clients and pauses. The default page of
 	// the lab uses this model, so that its addresses always play in the same way.
 	Basic bool `json:",omitzero"`

@@ -289,7 +289,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	if err := w.waitVerified(); err != nil {
 		return row, err
 	}
-	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" && trial >= 0 {
+	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" {
 		if err := w.installLeader(want); err != nil {
 			return row, err
 		}

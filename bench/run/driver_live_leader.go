@@ -12,7 +12,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Zab cannot transfer its leadership. So for the key zab.first_leader, the worker gives the wanted server the
+// Zab cannot transfer its leadership. So to place the first leader, the worker gives the wanted server the
 // longest log, and then forces an election. This happens between two trials, and is not measured.
 
 // maxHandovers limits the forced elections before one trial.
@@ -26,7 +26,7 @@ func (w *liveWorker) installLeader(want NodeID) error {
 			return err
 		}
 		if try == maxHandovers {
-			return fmt.Errorf("server %d is not the leader after %d forced elections, as zab.first_leader requires", want, try)
+			return fmt.Errorf("server %d is not the leader after %d forced elections, as the scenario requires", want, try)
 		}
 		if leader != protocols.None {
 			if err := w.handOver(leader, want); err != nil {

@@ -50,6 +50,7 @@ const (
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
 	w := &processWorker{system: system}
 	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+		w.handler.hidesApplied = system.product != nil
 		if system.isElectionMessage != nil {
 			w.seesMessages, w.handler.failover.isElectionMessage = true, system.isElectionMessage
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"raftzab/bench/check"
-	"raftzab/bench/fault"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
 	"raftzab/internal/system/catalog"
@@ -55,7 +54,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg.NoRestarts = len(s.Faults) == 0 && s.Cluster.SnapshotEntries == 0
 		w.checks.NoRestarts = cfg.NoRestarts
 		cfg.Summary, cfg.Check = summary, w.guard.check
-		if protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody {
+		if protocol == "zab" && cell.firstLeader(0) != protocols.None {
 			w.epochs = make([]protocols.Registers, s.serverCount()+1)
 			cfg.Registers = w.epochs
 		}
@@ -85,7 +84,7 @@ type simWorker[M protocols.Message] struct {
 	cluster  *sim.Cluster[M]
 	checks   *check.Invariants
 	replicas recycler[M]
-	epochs   []protocols.Registers // Zab's epochs on the disks at the first start; nil without zab.first_leader
+	epochs   []protocols.Registers // Zab's epochs on the disks at the first start; nil if any server may lead first
 }
 
 // withFigure16 wraps each new replica in a figure16Replica.
@@ -172,7 +171,11 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	w.guard.reset()
 	h.prepare(w.cluster, trial, probed, 0)
 	h.resetSequences()
-	for _, f := range h.cell.Settings.clockFaults() {
+	faults := h.cell.Settings.clockFaults()
+	if placed := h.gate.placer.want; placed != protocols.None && w.epochs != nil {
+		faults = append(faults, h.cell.Settings.instantLinks(placed)...)
+	}
+	for _, f := range faults {
 		if err := w.cluster.Inject(f); err != nil {
 			return err
 		}

@@ -154,7 +154,7 @@ func (r *figure16Replica[M]) Receive(now Time, from NodeID, m M, out *protocols.
 	if !r.mayCampaign || r.setup.ended {
 		if s := r.Replica.Status(); s.Leader == from && from != r.id {
 			r.mayCampaign = true
-			r.setup.failover.onLeaderMessage(r.setup.clock(), r.id, s.Epoch)
+			r.setup.failover.onLeaderMessage(r.setup.clock(), r.id, from, s.Epoch)
 		}
 	}
 }

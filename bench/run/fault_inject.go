@@ -59,7 +59,7 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 	if f.Kind == fault.Pause {
 		h.cause.rememberStatuses(f.Nodes)
 	}
-	h.stopper.beforeFault(&f)
+	h.stopper.beforeFault(now, &f)
 	switch {
 	case f.Kind.Has(fault.Changes): // the operator sends a request instead
 	case f.Kind == fault.Stop && h.cell.Mode == Sim:

@@ -85,13 +85,3 @@ func (fs *faultScheduler) describeRoles() string {
 	}
 	return strings.Trim(fmt.Sprint(fs.roles[1:]), "[]")
 }
-
-// firstLeader returns the server that must lead when a trial of a Zab system begins. It returns None if the
-// scenario leaves this to the election.
-func (c *Cell) firstLeader(trial int) NodeID {
-	t := c.Settings.Zab.FirstLeader
-	if t.Who == fault.Random {
-		return NodeID(1 + random.Stream(c.Seed, trial, random.Schedule, firstLeaderStream).IntN(c.Settings.Cluster.Voters))
-	}
-	return t.Node
-}

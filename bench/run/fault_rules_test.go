@@ -41,15 +41,29 @@ func loadFaults(t *testing.T, system string, trials int, keys string, faults ...
 // runFaults runs such a scenario, and returns the last row of each trial. With probes, that row has them.
 func runFaults(t *testing.T, system string, trials int, keys string, faults ...string) (rows []results.Trial) {
 	t.Helper()
-	cell := &loadFaults(t, system, trials, keys, faults...).Cells[0]
+	return runCell(t, &loadFaults(t, system, trials, keys, faults...).Cells[0])
+}
+
+func runCell(t *testing.T, cell *run.Cell) (rows []results.Trial) {
+	t.Helper()
+	system, faults, trials := cell.System, cell.Settings.Faults, cell.Trials
 	sum, err := run.Run(t.Context(), cell, run.Options{Ended: func(_ int, r *run.TrialResult) { rows = append(rows, r.Rows[len(r.Rows)-1]) }})
 	if err != nil || len(sum.Breaches) > 0 {
-		t.Fatalf("%s with the faults %s: error %v, violations %v, want neither", system, faults, err, sum.Breaches)
+		t.Fatalf("%s with the faults %+v: error %v, violations %v, want neither", system, faults, err, sum.Breaches)
 	}
 	if len(rows) != trials {
-		t.Fatalf("%s with the faults %s: %d trials ended, want %d", system, faults, len(rows), trials)
+		t.Fatalf("%s with the faults %+v: %d trials ended, want %d", system, faults, len(rows), trials)
 	}
 	return rows
+}
+
+// runOneTrial returns all rows of a cell with one trial.
+func runOneTrial(t *testing.T, cell *run.Cell) (result *run.TrialResult) {
+	t.Helper()
+	if _, err := run.Run(t.Context(), cell, run.Options{Ended: func(_ int, r *run.TrialResult) { result = r }}); err != nil {
+		t.Fatal(err)
+	}
+	return result
 }
 
 func medianFailover(rows []results.Trial) float64 {

@@ -13,7 +13,7 @@ import (
 // has been connected longest. It then looks once per heartbeat whether that has worked (EtcdServer.Stop, MoveLeader).
 type stopper struct {
 	baseMeter
-	restarted []NodeID // in the order of their last starts
+	peers *peerTable // nil unless the system is simulated etcd
 
 	leaving, successor NodeID // None unless the exit of a leader is delayed
 	lookAt, giveUpAt   Time
@@ -26,6 +26,9 @@ func (m *stopper) reset(h *trialHandler) bool {
 	*m = stopper{}
 	for i := range h.cell.Settings.Faults {
 		if k := h.cell.Settings.Faults[i].Kind; k == fault.Stop || k == fault.Rolling {
+			if h.cell.System == "etcd" {
+				m.peers = newPeerTable(&h.cell.Settings, &h.scheduler.state)
+			}
 			return true
 		}
 	}
@@ -35,12 +38,14 @@ func (m *stopper) reset(h *trialHandler) bool {
 func (m *stopper) stop(now Time, ids []NodeID) {
 	h := m.trial
 	leader, x := h.currentLeader(), &h.cell.Settings.Raft
-	others := slices.DeleteFunc(slices.Clone(h.members().Voters), h.scheduler.state.IsDown)
 	switch {
-	case !slices.Contains(ids, leader) || len(others) == 0:
-	case h.cell.System == "etcd":
+	case !slices.Contains(ids, leader):
+	case m.peers != nil:
 		m.exit()
-		m.successor = slices.MinFunc(others, func(a, b NodeID) int { return slices.Index(m.restarted, a) - slices.Index(m.restarted, b) })
+		m.successor = m.peers.longestConnected(now, leader, h.members().Voters)
+		if m.successor == protocols.None {
+			break
+		}
 		m.leaving, m.lookAt, m.giveUpAt = leader, now+x.Heartbeat.Time(), now+Time(5*time.Second)+2*x.ElectionTimeout.Min.Time()
 		h.apply(fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{m.successor}})
 	case h.cell.System == "zookeeper":
@@ -55,12 +60,12 @@ func (m *stopper) stop(now Time, ids []NodeID) {
 }
 
 // beforeFault ends a server that is still handing over, if a fault stops or starts it.
-func (m *stopper) beforeFault(f *fault.Fault) {
+func (m *stopper) beforeFault(now Time, f *fault.Fault) {
 	if (f.Kind == fault.Restart || f.Kind.Has(fault.Stops)) && slices.Contains(f.Nodes, m.leaving) {
 		m.exit()
 	}
-	if f.Kind == fault.Restart && m.trial != nil {
-		m.restarted = append(slices.DeleteFunc(m.restarted, func(id NodeID) bool { return slices.Contains(f.Nodes, id) }), f.Nodes...)
+	if m.peers != nil {
+		m.peers.update(now, f, &m.trial.scheduler.state)
 	}
 }
 

@@ -28,3 +28,21 @@ func TestRollingRestartFollowsItsOrder(t *testing.T) {
 		}
 	}
 }
+
+// The leader chooses server 2 unless it knows that this server is gone.
+func TestEtcdAvoidsOnlyASuccessorWhoseLossItHasNoticed(t *testing.T) {
+	for _, c := range []struct {
+		kind, stopAt string
+		handsOver    bool
+	}{
+		{"crash", "10.1s", true}, {"crash", "10.001s", false}, {"power-off", "10.1s", false}, {"power-off", "15.1s", true},
+		{"isolate", "14.9s", false}, {"isolate", "15.1s", true}, {"pause", "15.1s", true},
+	} {
+		s := loadFaults(t, "etcd", 3, "timeouts = 'defaults'\ncluster.leader = 'node:1'\netcd.prevote = true",
+			`{at = "10s", kind = "`+c.kind+`", target = "node:2"}`, `{at = "`+c.stopAt+`", kind = "stop", target = "leader"}`)
+		s.Cells[0].Settings.Cluster.Voters = 5
+		if took := medianFailover(runCell(t, &s.Cells[0])); c.handsOver && !(took < 50) || !c.handsOver && !(took > 7000) {
+			t.Errorf("after %s at 10s and a stop at %s, etcd has a new leader after %v ms; want a handover: %t", c.kind, c.stopAt, took, c.handsOver)
+		}
+	}
+}

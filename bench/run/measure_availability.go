@@ -68,7 +68,7 @@ const livelockThreshold = 2
 func (m *availabilityMeter) reset(h *trialHandler) bool {
 	s := &h.cell.Settings
 	*m = availabilityMeter{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), outside: m.outside[:0]}
-	m.countLevel = s.hasColumn("level") && !h.hidesApplied
+	m.countLevel = s.hasColumn("level") && !h.hidesCommits
 	return m.length > 0
 }
 

@@ -50,6 +50,8 @@ type causeTracker struct {
 	// systems are closed before the trial's row is made, so they cannot be asked then.
 	leads bool
 
+	lacksMajority bool // whether no majority of the voters has run yet
+
 	atLimit bool // whether the trial has reached its time limit, or has ended
 }
 
@@ -65,6 +67,7 @@ func (c *causeTracker) reset(trial *trialHandler) {
 	}
 	c.timeout, c.open, c.hasBackgroundRow, c.leads, c.atLimit = timeout, false, false, false, false
 	c.leader, c.epoch, c.firstEpoch = protocols.None, 0, 0
+	c.lacksMajority = !s.Cluster.StartsWithMajority()
 	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.serverCount()+1)...)
 	c.outage.stop()
 	c.foregroundHits.reset()
@@ -90,11 +93,18 @@ func (c *causeTracker) beforeFault(owner int) situation {
 // onFault handles a fault or repair, just before it is injected.
 func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, before situation) {
 	chosen := c.faults.chosen
-	if before.leader == protocols.None || chosen >= 0 && chosen != e.Owner {
+	firstMajority := c.lacksMajority && c.failover.members.HasMajority(func(id NodeID) bool { return !c.faults.state.IsDown(id) })
+	c.lacksMajority = c.lacksMajority && !firstMajority
+	if before.leader == protocols.None && !firstMajority || chosen >= 0 && chosen != e.Owner {
 		return
 	}
 	s := suspect{owner: e.Owner, kind: e.Kind, isRepair: e.IsRepair(), effect: effect, since: now, quietSince: now,
 		background: e.Owner != chosen && (effect == spares || c.faults.inBackground(e.Owner))}
+	if firstMajority { // the first election counts from this start
+		c.openSuspect(s, e.Fault)
+		c.failover.termsDiffer = true
+		return
+	}
 	c.firstEpoch = cmp.Or(c.firstEpoch, c.epoch)
 	switch {
 	case !c.trial.probed || effect == spares:
@@ -224,6 +234,9 @@ func (c *causeTracker) closeSuspect() {
 func (c *causeTracker) poll(now Time) {
 	c.faults.state.NoticeFailedDisks(c.trial.sys)
 	c.pollSuspect(now)
+	if c.trial.figure16 != nil {
+		c.failover.checkAllHeard() // a fault may have hit the last voter
+	}
 	c.leads = !c.failover.begun && c.leaderHasMajority()
 }
 
@@ -252,7 +265,7 @@ func (c *causeTracker) isDone() bool {
 	m := c.failover
 	switch {
 	case m.begun:
-		measured := m.winner != 0 && (c.trial.figure16 == nil || m.allHeard()) &&
+		measured := m.winner != 0 && (c.trial.figure16 == nil || m.allHeard) &&
 			(!c.trial.probed || c.outage.ended) && (!c.trial.awaitStepDown || m.steppedDownAt != 0)
 		return measured && !c.awaitsForeground()
 	case c.trial.probed && c.awaitsWrite():

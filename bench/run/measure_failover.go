@@ -21,10 +21,11 @@ type failoverMeter struct {
 	protocol string
 
 	members *protocols.Members
+	faults  *faultstate.State
 	begun   bool
 
 	// The field termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
-	// term minus 1.
+	// term minus 1. It is also true if servers have campaigned without a running majority.
 	termsDiffer bool
 
 	t0                Time
@@ -33,10 +34,9 @@ type failoverMeter struct {
 	oldEpoch          uint64
 	detectedAt        Time // time when the first server became a candidate
 	activeAt          Time
-	steppedDownAt     Time   // when the old leader stepped down or went down
-	allHeardAt        Time   // time when the last of the other voters heard from the new leader
-	heardEpoch        uint64 // highest epoch in which a voter has heard from a new leader
-	heardCount        int    // number of voters that have heard from the leader of heardEpoch
+	steppedDownAt     Time         // when the old leader stepped down or went down
+	heard             announcement // the last time that a voter first heard from the newest leader
+	allHeard          bool         // see checkAllHeard
 	winner            NodeID
 	newEpoch          uint64
 	votes             int
@@ -48,6 +48,13 @@ type failoverMeter struct {
 	rounds            []round     // election rounds since t0
 	nodes             []nodeState // indexed by NodeID
 	isElectionMessage func(kind uint8) bool
+}
+
+// An announcement is the first message that a voter gets from a leader.
+type announcement struct {
+	at     Time
+	leader NodeID
+	epoch  uint64
 }
 
 // A round is a term in Raft, or an election round in Zab (ZooKeeper's logicalclock).
@@ -77,8 +84,8 @@ type nodeState struct {
 var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused,
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
-func (m *failoverMeter) reset(members *protocols.Members, servers int) {
-	m.members, m.nodes = members, append(m.nodes[:0], make([]nodeState, servers+1)...)
+func (m *failoverMeter) reset(members *protocols.Members, faults *faultstate.State, servers int) {
+	m.members, m.faults, m.nodes = members, faults, append(m.nodes[:0], make([]nodeState, servers+1)...)
 	m.stop()
 }
 
@@ -89,7 +96,7 @@ func (m *failoverMeter) stop() {
 		nodes[i] = nodeState{term: n.term, votes: n.votes}
 	}
 	m.retries.reset(len(nodes) - 1)
-	*m = failoverMeter{protocol: m.protocol, members: m.members, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
+	*m = failoverMeter{protocol: m.protocol, members: m.members, faults: m.faults, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
 }
 
 // begin starts the measurement and records t0. The handler calls begin just before it injects the fault f.
@@ -138,7 +145,8 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v be
 	}
 	switch ev.Kind {
 	case protocols.RoleChanged:
-		if ev.Role == protocols.Candidate && node != m.oldLeader && m.detectedAt == 0 {
+		observes := m.protocol == "zab" && !m.members.IsVoter(node) // it looks for a leader too, but a learner of Raft does not
+		if ev.Role == protocols.Candidate && node != m.oldLeader && !observes && m.detectedAt == 0 {
 			m.detectedAt = now
 		}
 	case protocols.RoundBegan:
@@ -191,34 +199,37 @@ func (m *failoverMeter) onStepDown(now Time) {
 	}
 }
 
-// onLeaderMessage records that a node received a message from the leader of an epoch. The column paper_ms
-// measures the time until all other voters have heard from the same new leader.
-func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
-	if !m.begun || m.allHeardAt != 0 || !m.members.IsVoter(node) || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
+// onLeaderMessage records that a node received a message from the leader of an epoch.
+func (m *failoverMeter) onLeaderMessage(now Time, node, leader NodeID, epoch uint64) {
+	if !m.begun || m.allHeard || !m.members.IsVoter(node) || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
 		return
 	}
 	m.nodes[node].heardEpoch = epoch
-	if epoch > m.heardEpoch {
-		m.heardEpoch, m.heardCount = epoch, 0
-	}
-	if epoch == m.heardEpoch {
-		m.heardCount++
-		if m.heardCount == m.otherVoters() {
-			m.allHeardAt = now
-		}
+	if epoch >= m.heard.epoch {
+		m.heard = announcement{now, leader, epoch}
+		m.checkAllHeard()
 	}
 }
 
-// otherVoters returns the number of voters besides the old and the new leader.
-func (m *failoverMeter) otherVoters() int { return len(m.members.Voters) - 2 }
-
-// allHeard reports whether all other voters have heard from the new leader.
-func (m *failoverMeter) allHeard() bool { return m.allHeardAt != 0 || m.otherVoters() < 1 }
+// checkAllHeard notices when all voters that the newest leader can reach have heard from it, apart from the old leader. The
+// column paper_ms ends with the last of these messages.
+func (m *failoverMeter) checkAllHeard() {
+	leader, epoch := m.heard.leader, m.heard.epoch
+	if leader == protocols.None {
+		leader, epoch = m.winner, m.newEpoch
+	}
+	if leader == protocols.None || m.allHeard {
+		return
+	}
+	m.allHeard = !slices.ContainsFunc(m.members.Voters, func(id NodeID) bool {
+		return id != leader && id != m.oldLeader && m.nodes[id].heardEpoch < epoch && m.faults.Connected(leader, id, nil)
+	}) && m.faults.ReachesMajority(leader, nil)
+}
 
 // onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
 // down, onSent also ignores messages to it. A real server would have no connection for these messages.
-func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int, faults *faultstate.State) {
-	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && faults.IsDown(to)) {
+func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int) {
+	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && m.faults.IsDown(to)) {
 		m.messages++
 		m.bytes += size
 	}
@@ -261,8 +272,8 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	if m.detectedAt != 0 {
 		row.DetectMS = milliseconds(m.detectedAt - m.t0)
 	}
-	if m.allHeardAt != 0 {
-		row.PaperMS = milliseconds(m.allHeardAt - m.t0)
+	if m.allHeard && m.heard.at != 0 {
+		row.PaperMS = milliseconds(m.heard.at - m.t0)
 	}
 	if m.winner == 0 {
 		return

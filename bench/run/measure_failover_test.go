@@ -33,7 +33,7 @@ func TestRoundsAreCountedAcrossAllVoters(t *testing.T) {
 		{"a server starts", append(slices.Clone(second), step{5, began, 1}, step{5, voted, 1}, step{5, voted, 2}, step{4, won, 2}), 1, 0},
 	} {
 		e := failoverMeter{protocol: "zab"}
-		e.reset(new(protocols.NumberedMembers(5, 0)), 5)
+		e.reset(new(protocols.NumberedMembers(5, 0)), new(faultstate.State), 5)
 		e.begun, e.t0, e.oldLeader, e.oldEpoch = true, 1, 5, 1
 		view := &epochSystem{epochs: make([]uint64, 5)}
 		for i, s := range c.steps {
@@ -62,7 +62,7 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 		}
 	}
 	e := failoverMeter{protocol: "zab"}
-	e.reset(new(protocols.NumberedMembers(5, 0)), 5)
+	e.reset(new(protocols.NumberedMembers(5, 0)), new(faultstate.State), 5)
 	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &epochSystem{epochs: make([]uint64, 5)})
 	e.winner, e.activeAt = 3, 2
 	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
@@ -80,15 +80,15 @@ func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
 // Messages to the old leader count only while the old leader is running.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
 	e := failoverMeter{protocol: "raft", isElectionMessage: func(uint8) bool { return true }}
-	e.reset(new(protocols.NumberedMembers(3, 0)), 3)
+	e.reset(new(protocols.NumberedMembers(3, 0)), new(faultstate.State), 3)
 	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
-	var down, up faultstate.State
-	down.Reset(e.members, 3, 1)
-	down.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{3}}}, nil)
-	e.onSent(1, 3, 0, 10, &down)
-	e.onSent(1, 2, 0, 10, &down)
-	e.onSent(1, 3, 0, 10, &up) // the old leader has restarted
-	e.onSent(3, 1, 0, 10, &up)
+	e.faults.Reset(e.members, 3, 1)
+	e.faults.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{3}}}, nil)
+	e.onSent(1, 3, 0, 10)
+	e.onSent(1, 2, 0, 10)
+	e.faults.Reset(e.members, 3, 1) // the old leader has restarted
+	e.onSent(1, 3, 0, 10)
+	e.onSent(3, 1, 0, 10)
 	if e.messages != 2 || e.bytes != 20 {
 		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
 	}

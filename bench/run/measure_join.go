@@ -8,15 +8,16 @@ import (
 	"raftzab/results"
 )
 
-// A joinMeter measures the time from the first restart fault until the restarted servers have caught up. A
-// server has caught up when it applies an entry from the current leader's epoch. The current leader may have
-// been elected after the restart.
+// A joinMeter measures the time from the first fault that starts or adds servers until these servers have caught up. A server
+// has caught up when it has applied all that was committed at that fault, and an entry of the current leader's epoch. The
+// current leader may have been elected after the fault.
 type joinMeter struct {
 	baseMeter
-	begun   bool
-	t0      Time
-	pending []NodeID // restarted servers that have not caught up yet
-	took    Time
+	begun     bool
+	t0        Time
+	committed protocols.EntryID // the last entry that any server had applied at t0
+	pending   []NodeID          // servers that have not caught up yet
+	took      Time
 }
 
 func (m *joinMeter) listen() protocols.EventSet {
@@ -36,14 +37,23 @@ func (m *joinMeter) onFault(now Time, f *faultReport) {
 }
 
 func (m *joinMeter) observe(now Time, node NodeID, e *protocols.Event) {
-	if len(m.pending) == 0 || e.Kind != protocols.Applied && e.Kind != protocols.Restored || !slices.Contains(m.pending, node) {
-		return
+	switch {
+	case e.Kind != protocols.Applied && e.Kind != protocols.Restored:
+	case !m.begun && m.committed.Less(e.At):
+		m.committed = e.At
+	case slices.Contains(m.pending, node) && !e.At.Less(m.committed) && m.isCurrent(e.At.Epoch):
+		m.pending, m.took = slices.DeleteFunc(m.pending, func(id NodeID) bool { return id == node }), now-m.t0
 	}
-	if leader := m.trial.currentLeader(); leader != protocols.None {
-		if s, _ := m.trial.sys.Status(leader); s.Epoch == e.At.Epoch {
-			m.pending, m.took = slices.DeleteFunc(m.pending, func(id NodeID) bool { return id == node }), now-m.t0
-		}
+}
+
+// isCurrent reports whether an epoch is that of the current leader.
+func (m *joinMeter) isCurrent(epoch uint64) bool {
+	leader := m.trial.currentLeader()
+	if leader == protocols.None {
+		return false
 	}
+	s, _ := m.trial.sys.Status(leader)
+	return s.Epoch == epoch
 }
 
 // isDone reports whether the measurement is complete or will never start.

@@ -19,21 +19,22 @@ import (
 // A loadMeter owns the clients of a scenario's workload and measures their operations.
 type loadMeter struct {
 	baseMeter
-	clients     *workload.Population
-	system      bench.System
-	stale       *check.Staleness
-	staleTime   staleTimeMeter    // nil unless the scenario asks for its column
-	regions     *regionMeter      // nil if the servers have no regions
-	visible     *check.Visibility // nil if the servers do not report applied entries
-	from        Time              // start of the measured period: the end of the warm-up
-	to          Time              // end of the measured period; 0 until it is known
-	byKind      [2]operationStats
-	readsByRole [protocols.Observer + 1]operationStats // reads, indexed by the role of the answering server
-	acked       int                                    // number of successful operations in the measured period
-	width       Time                                   // length of one window; 0 disables the time series
-	windows     []windowCounts                         // the time series, which starts with the measured period
-	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
-	t0          Time                                   // time of the first fault that hit the leader, or 0
+	clients      *workload.Population
+	system       bench.System
+	stale        *check.Staleness
+	staleTime    *staleTimeMeter   // nil unless the scenario asks for its column
+	regions      *regionMeter      // nil if the servers have no regions
+	visible      *check.Visibility // nil if the servers do not report applied entries
+	from         Time              // start of the measured period: the end of the warm-up
+	clientsStart Time              // the clients begin a little earlier
+	to           Time              // end of the measured period; 0 until it is known
+	byKind       [2]operationStats
+	readsByRole  [protocols.Observer + 1]operationStats // reads, indexed by the role of the answering server
+	acked        int                                    // number of successful operations in the measured period
+	width        Time                                   // length of one window; 0 disables the time series
+	windows      []windowCounts                         // the time series, which starts with the measured period
+	ended        [2]int                                 // numbers of finished reads and writes in the whole trial
+	t0           Time                                   // time of the first fault that hit the leader, or 0
 
 	// The field resumed holds a time for each client. It is the end of the client's first successful
 	// operation that began after t0.
@@ -78,6 +79,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	}
 	m := &loadMeter{width: s.Workload.Window.Time(), stale: check.NewStaleness()}
 	m.stale.Strict = h.cell.strictReads()
+	m.stale.Sparse = h.cell.facts().SparseVersions
 	if h.cell.Mode == Live { // the safetyMeter checks live reads
 		m.stale.Strict = check.ModesOf()
 	}
@@ -88,7 +90,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 		m.stale.CanBeRead = h.checks.CanBeRead
 	}
 	if s.hasColumn("stale_time_ms") {
-		m.staleTime = staleTimeMeter{}
+		m.staleTime = &staleTimeMeter{keys: map[uint32]keyUse{}, sparse: m.stale.Sparse}
 	}
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
@@ -122,12 +124,13 @@ func (m *loadMeter) reset(h *trialHandler) bool {
 		}
 	}
 	m.stale.Reset()
-	clear(m.staleTime)
+	m.staleTime.reset()
 	m.regions.reset()
 	if m.visible != nil {
 		m.visible.Reset()
 	}
-	m.clients.Reset(h.cell.Seed, h.trial, max(h.base, from-connectTime))
+	m.clientsStart = max(h.base, from-connectTime)
+	m.clients.Reset(h.cell.Seed, h.trial, m.clientsStart)
 	return true
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/zab"
 )
@@ -46,7 +47,7 @@ func TestEarlyVotesAndRefusedConnectionsAreCounted(t *testing.T) {
 // A follower of the new leader also answers votes. The votes that it answers do not count as too early.
 func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	e := failoverMeter{protocol: "zab"}
-	e.reset(new(protocols.NumberedMembers(3, 0)), 3)
+	e.reset(new(protocols.NumberedMembers(3, 0)), new(faultstate.State), 3)
 	e.begun, e.oldLeader = true, 3
 	sys := &roleView{protocols.Follower, protocols.Follower}
 	e.countRetry(1, 2, uint8(zab.Notification), sys)

@@ -111,6 +111,7 @@ var samples = map[string]sample{
 	"fault.groups":                  {"[[1, 2], [3, 4, 5]]", partition},
 	"fault.one_way":                 {"true", partition},
 	"fault.spread":                  {`"70ms"`, partition},
+	"cluster.leader":                {value: `"node:2"`},
 	"zab.first_leader":              {value: `"node:2"`},
 	"fault.from":                    {`"node:2"`, linkBad},
 	"fault.to":                      {`"node:2"`, linkBad},

@@ -55,8 +55,9 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 	w.complete(protocol)
 	return workload.Config{
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers, Spares: s.Cluster.Spare,
-		Others:  uint32(s.possibleVoters()) + 1, // sessions of the probes and of the figure16Setup or the operator
-		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
+		AddsObserver: slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Role == "observer" }),
+		Others:       uint32(s.possibleVoters()) + 1, // sessions of the probes and of the figure16Setup or the operator
+		Clients:      w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay,
 		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: isTrue(w.Monotonic),

@@ -103,7 +103,7 @@ func hasTarget(f *FaultSpec, rules ...fault.Who) bool {
 	return slices.Contains(rules, f.Target.Who) || slices.Contains(rules, f.From.Who) || slices.Contains(rules, f.To.Who)
 }
 
-// Ineffective returns the settings outside the protocol's section that have no effect on a declared system,
+// Ineffective returns the settings outside the protocol's section that have no effect on a product's server,
 // each with the reason. Call it before Complete.
 func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 	p := s.declared
@@ -112,8 +112,9 @@ func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 			all = append(all, Unsupported{key, why})
 		}
 	}
-	if p == nil {
-		return nil
+	if live := s.facts().Live; p == nil {
+		addIf(live != nil && live.Runtime == catalog.GoProgram && x.hasColumn("join_ms"), "columns", "it does not report what it applies, so join_ms stays empty")
+		return all
 	}
 	isMaelstrom, t := p.Client == declared.Maelstrom, x.Raft.ElectionTimeout
 	addIf(x.Timeouts != "given" && p.HasOwnTimeouts(), "timeouts", "no placeholder passes a timeout to the program")

@@ -23,9 +23,11 @@ var etcdSystem = &System{
 		if len(s.Faults) == 0 {
 			applied = make([]uint64, s.serverCount())
 		}
+		backend := make([]uint64, s.serverCount()+1)
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
 			cfg := etcdConfig(s.forNode(id))
 			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares, cfg.Applied = id, voters, observers, s.spareIDs(), applied
+			cfg.Backend = &backend[id]
 			return etcdraft.New(cfg, r, rng)
 		}
 	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil, func(c *sim.Config[etcdraft.Message]) { c.Route = etcdRoute }),

@@ -137,7 +137,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 	w, cfg := &zookeeperWorker{inst: inst}, zookeeperConfig(&cell.Settings)
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, func() (liveCluster, string, error) {
-		cfg.Network, w.handler.hidesApplied = w.network, true
+		cfg.Network, w.handler.hidesApplied, w.handler.hidesCommits = w.network, true, true
 		var err error
 		if system.serve != nil {
 			cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion)

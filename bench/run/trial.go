@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -33,14 +34,16 @@ type trialHandler struct {
 	safety        *safetyMeter   // nil unless the trial is live and has probes or a workload
 	record        *safety.Record // nil unless the trial is live
 	scheduler     faultScheduler
+	gate          startGate
 	figure16      *figure16Setup // nil unless Settings.Staged is true
 	trial         int
-	base          Time // start of the trial on the system's clock
+	base          Time // start of the trial's schedule on the system's clock; the gate can postpone it
 	now           Time // time up to which the system has run
 	probed        bool
 	awaitStepDown bool // whether the trial continues until the old leader steps down
 	hidesMessages bool // whether the driver cannot report the system's messages and internal waits
 	hidesApplied  bool // whether the system does not report applied entries
+	hidesCommits  bool // whether its status has no commit index
 	err           error
 
 	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // receives log changes; may be nil
@@ -58,10 +61,11 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	s := &h.cell.Settings
 	h.scheduler.reset(h.cell, trial)
 	h.awaitStepDown = slices.Contains(s.Columns, "overlap_ms")
-	h.failover.reset(h.members(), s.serverCount())
+	h.failover.reset(h.members(), &h.scheduler.state, s.serverCount())
 	h.cause.reset(h)
 	if h.figure16 != nil {
 		h.figure16.reset(s.Cluster.Voters, s.serverCount(), h.cell.Seed, trial)
+		h.figure16.first = cmp.Or(h.cell.placedLeader(trial), h.figure16.first)
 	}
 	if len(s.Faults) == 0 {
 		h.failover.begun, h.failover.t0 = true, base // without faults, measure the first election
@@ -80,6 +84,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 		h.load = newLoadMeter(h)
 	}
 	h.resetMeters(h)
+	h.gate.reset(h)
 	if h.checks != nil {
 		h.checks.Reset()
 	}
@@ -100,18 +105,17 @@ func (h *trialHandler) resetSequences() {
 // run runs the trial until all measurements are complete. It stops earlier at the time limit, or when ctx is
 // canceled.
 func (h *trialHandler) run(ctx context.Context) error {
-	limit := h.base + h.cell.Settings.Limit.Time()
-	for t := h.base; t < limit && !h.isDone() && ctx.Err() == nil; {
+	for t := h.base; t < h.limit() && !h.isDone() && ctx.Err() == nil; {
 		next := t + runStep
 		if !h.failover.begun { // the trial cannot end before the next fault
 			next = max(next, h.base+h.scheduler.Next())
 		}
-		t = h.availability.nextStop(min(next, limit))
+		t = h.availability.nextStop(min(next, h.limit()))
 		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
 		h.availability.poll(t, h.cell.Settings.serverCount(), h.sys)
-		h.now, h.cause.atLimit = t, t == limit || h.availability.ended
+		h.now, h.cause.atLimit = t, t == h.limit() || h.availability.ended
 		h.cause.poll(t)
 		if h.availability.ended {
 			h.timeline.finish(t, &h.probes, h.sys)
@@ -130,6 +134,9 @@ func (h *trialHandler) isDone() bool {
 	if h.checks != nil && h.checks.Violation() != nil {
 		return true
 	}
+	if h.gate.closed {
+		return false
+	}
 	if h.availability.length > 0 {
 		return h.availability.ended && (h.load == nil || h.load.clients.Idle())
 	}
@@ -146,11 +153,14 @@ func (h *trialHandler) isDone() bool {
 // Wake runs the faults, clients and meters that are due. Wake must be fast, because it is called for every
 // probe write. So it skips the parts that the trial does not use.
 func (h *trialHandler) Wake(now Time) (next Time) {
+	if h.gate.closed {
+		next = h.gate.wake(now, h)
+	}
 	if h.figure16 != nil && !h.figure16.committed {
-		return h.figure16.wake(now, h)
+		return earlierTime(next, h.figure16.wake(now, h))
 	}
 	if h.timeline.width != 0 {
-		next = h.timeline.advance(now, &h.probes, h.sys) // comes first, so that faults and writes at this instant count in the new window
+		next = earlierTime(next, h.timeline.advance(now, &h.probes, h.sys)) // comes early, so that faults and writes at this instant count in the new window
 	}
 	if due := h.scheduler.Next(); due != 0 && due <= max(now-h.base, 1) {
 		h.injectDue(now)
@@ -246,7 +256,7 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 
 // onSent reports a message between two servers to the meters that count messages.
 func (h *trialHandler) onSent(from, to NodeID, kind uint8, size int) {
-	h.failover.onSent(from, to, kind, size, &h.scheduler.state)
+	h.failover.onSent(from, to, kind, size)
 	if h.recovery.inProgress() && h.failover.isElectionMessage(kind) {
 		h.recovery.onSent(from, to)
 	}

@@ -74,6 +74,7 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 func (h *trialHandler) resultRow() results.Trial {
 	row := &h.row
 	*row = h.cause.row()
+	h.gate.report(row, &h.cell.Settings)
 	h.cell.identify(row, h.trial, h.probed)
 	row.IdleFaults = h.scheduler.idleFaults()
 	if h.cell.Settings.hasColumn("roles") {
@@ -96,7 +97,7 @@ func (h *trialHandler) resultRow() results.Trial {
 func (h *trialHandler) reportWaitingFault(row *results.Trial) {
 	waiting, next := h.scheduler.plans.plans, h.scheduler.Next()
 	switch {
-	case h.failover.begun || next == 0 || next > h.now-h.base+pollInterval:
+	case h.failover.begun || h.gate.closed || next == 0 || next > h.now-h.base+pollInterval:
 	case h.currentLeader() == protocols.None:
 		row.Leader = 0
 	case len(waiting) > 0 && !h.cause.hasBackgroundRow && !h.recovery.inProgress():

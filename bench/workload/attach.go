@@ -34,7 +34,7 @@ func (p *Population) moveSession(session uint32, from NodeID) {
 // SetMembers tells the clients of a change of the members. Sessions leave a server that no longer suits them, and look for a
 // nearer one.
 func (p *Population) SetMembers(m protocols.Members) {
-	p.members = m
+	p.members, p.hadObserver = m, p.hadObserver || len(m.Observers) > 0
 	for _, id := range m.Observers {
 		p.roles[id] = protocols.Observer
 	}
@@ -44,6 +44,11 @@ func (p *Population) SetMembers(m protocols.Members) {
 			p.attachSession(i, node)
 		}
 	}
+}
+
+// awaitsObserver reports whether a session cannot send yet, because it attaches to observers and there has been none.
+func (p *Population) awaitsObserver(session uint32) bool {
+	return !p.hadObserver && p.cfg.attachOf(isWriter(session)).Among() == Observers && !p.needsLeader(session)
 }
 
 // wantsNearest reports whether the operations of a session begin at the nearest server of some kind.

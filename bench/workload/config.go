@@ -45,6 +45,7 @@ const (
 type Config struct {
 	Voters, Observers int
 	Spares            int    // servers that can become members; see Population.SetMembers
+	AddsObserver      bool   // a server will become an observer; without Observers, sessions that attach to observers wait for it
 	Forwards          bool   // all servers accept writes and forward them, as in ZooKeeper
 	Others            uint32 // highest session number and highest key reserved for other clients
 
@@ -88,13 +89,21 @@ func (c *Config) Validate() error {
 	check(c.Skew >= 0 && !math.IsInf(c.Skew, 0), "a skew of %g", c.Skew)
 	check(c.Timeout > 0, "a time-out of %d ns", c.Timeout)
 	check(max(c.Attach, c.attachOf(true)) < Nearest || c.RoundTrips != nil, "sessions attach to the nearest server, and there are no round trips")
-	check(c.Attach.Among() != Observers && c.attachOf(true).Among() != Observers || c.Observers > 0, "sessions attach to observers, and there is none")
+	check(c.Attach.Among() != Observers && c.attachOf(true).Among() != Observers || c.Observers > 0 || c.AddsObserver, "sessions attach to observers, and there is none")
 	return errors.Join(errs...)
 }
 
 // sessionsPerClient is the number of sessions of a client: one for reads and one for writes. A server answers
 // the requests of a session in order. In a shared session, a read would wait for earlier writes.
 const sessionsPerClient = 2
+
+// sessionOf returns the index of a client's session for reads or for writes.
+func sessionOf(client uint32, reads bool) uint32 {
+	if reads {
+		return sessionsPerClient * client
+	}
+	return sessionsPerClient*client + 1
+}
 
 // isWriter reports whether the session with index i is a write session.
 func isWriter(i uint32) bool { return i%sessionsPerClient == 1 }

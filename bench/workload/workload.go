@@ -21,6 +21,7 @@ type Service interface {
 type Population struct {
 	cfg            Config
 	first, members protocols.Members // at the start of a trial, and now
+	hadObserver    bool              // whether the members have included an observer in this trial
 	keys           keyChooser
 	service        Service
 	recorder       Recorder
@@ -138,6 +139,7 @@ func (p *Population) Reset(seed uint64, trial int, start Time) {
 		*s = session{seq: s.seq, first: noSlot, last: noSlot}
 	}
 	clear(p.roles)
+	p.hadObserver = false
 	p.SetMembers(p.first)
 	if p.cfg.Poisson && p.cfg.Rate > 0 {
 		p.due += p.gap.Draw(p.arrivals)
@@ -229,14 +231,21 @@ func (p *Population) scheduleArrival() {
 // startOp starts the next operation of a client.
 func (p *Population) startOp(client uint32, due, now Time) {
 	rng := p.clients[client].rng
-	o := Operation{Client: client + 1, Op: kv.Put, Due: due, Start: now}
-	session := sessionsPerClient * client
-	if rng.Float64() < p.cfg.Reads {
-		o.Op, o.Mode = kv.Get, p.cfg.Mode
-	} else {
-		session++
+	reads := rng.Float64() < p.cfg.Reads
+	o := Operation{Client: client + 1, Op: kv.Put, Key: p.cfg.Others + 1 + p.keys.draw(rng), Due: due, Start: now}
+	session := sessionOf(client, reads)
+	if p.awaitsObserver(session) {
+		reads = !reads
+		session = sessionOf(client, reads)
+		// An open loop leaves the operation out. A closed loop does its other kind of operation meanwhile, if it has one.
+		if p.cfg.Rate > 0 || p.cfg.Reads == 0 || p.cfg.Reads == 1 || p.awaitsObserver(session) {
+			p.clients[client].retryAt = now + retryDelay
+			return
+		}
 	}
-	o.Key = p.cfg.Others + 1 + p.keys.draw(rng)
+	if reads {
+		o.Op, o.Mode = kv.Get, p.cfg.Mode
+	}
 	slot := p.allocSlot()
 	p.serial++
 	p.inFlight++

@@ -138,7 +138,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	for _, u := range s.Ineffective(&cell.Settings) {
 		v.warnIgnored(u.Key, "does not apply to "+s.Name+": "+u.Reason)
 	}
-	cell.Ignored = v.ignoredKeys
+	cell.Ignored, cell.AwaitsLeader = v.ignoredKeys, cell.Mode == run.Sim && !v.isSet("warmup")
 	s.Complete(&cell.Settings)
 	if e.Loopback {
 		cell.Settings.Network, cell.Settings.Links, cell.Settings.Clients = run.Network{}, nil, run.Clients{}

@@ -118,7 +118,8 @@ func (x *expansion) partitionOf(s *sweepSpec, i int, tree *node) *node {
 // it. Otherwise the leader would always have the greatest number.
 func (x *expansion) drawFirstLeader(tree *node, s *run.System) {
 	i := slices.IndexFunc(x.sweep, func(w sweepSpec) bool { return w.allPartitions })
-	if i >= 0 && s.Protocol == "zab" && registry.ProtocolOf(s.Name) != registry.Other && valueAt(tree, "zab.first_leader") == nil {
+	isPlaced := valueAt(tree, "zab.first_leader") != nil || valueAt(tree, "cluster.leader") != nil
+	if i >= 0 && s.Protocol == "zab" && registry.ProtocolOf(s.Name) != registry.Other && !isPlaced {
 		st, _ := parsePath("zab.first_leader")
 		tree.assign(st, &node{at: x.sweep[i].at, value: "random"}, x.f.path) // the decoder reports a [zab] that is no section
 	}

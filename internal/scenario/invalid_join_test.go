@@ -7,9 +7,6 @@ var badJoins = []invalidCase{
 `,
 		`x.toml:10: cluster.absent[0]: there is no server 6, because cluster.voters is 5; name one from 1 to 5
 x.toml:10: cluster.absent[2]: 4 is listed twice; remove one`},
-	{`no majority to begin with`, `absent = [3, 4, 5]
-`,
-		`x.toml:10: cluster.absent: leaves 2 of 5 voters, which is not a majority, so there would be no leader; write at most 2 servers`},
 	{`a stage without all`, `absent = [5]
 behind = 1
 `,

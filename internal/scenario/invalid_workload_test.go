@@ -83,7 +83,7 @@ attach = "followers"
 clients = 10
 attach = "observers"
 ` + observedFor5s,
-		`x.toml:12: workload.attach: there are no observers; set cluster.observers, or write "any"`},
+		`x.toml:12: workload.attach: there are no observers; set cluster.observers, add one by a fault, or write "any"`},
 	{`clients that level the logs`, `behind = 1
 [workload]
 clients = 10

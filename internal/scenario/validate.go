@@ -140,6 +140,7 @@ func (v *validator) check() {
 		v.fail("cluster.behind", "%d are too many: the entries that they lack must be on a majority of %d voters to be committed; write at most %d", s.Cluster.Behind, s.Cluster.Voters, maxBehind)
 	}
 	v.checkAbsent()
+	v.checkLeader()
 	v.checkFirstLeader()
 	for i := range s.Links {
 		v.checkLink(element("link", i), &s.Links[i])
@@ -147,45 +148,6 @@ func (v *validator) check() {
 	v.checkNodes()
 	v.checkFaults()
 	v.checkRequests()
-}
-
-// checkAbsent checks the key cluster.absent. The servers that run from the start must be able to elect a
-// leader. A staged trial needs all servers, so no server may be absent in it.
-func (v *validator) checkAbsent() {
-	s, path := v.s, "cluster.absent"
-	if len(s.Cluster.Absent) == 0 {
-		return
-	}
-	v.checkServers(path, s.Cluster.Absent)
-	maxAbsent := (s.Cluster.Voters - 1) / 2
-	if absent := countVoters(s.Cluster.Absent, s.Cluster.Voters); absent > maxAbsent {
-		v.fail(path, "leaves %d of %d voters, which is not a majority, so there would be no leader; write at most %d servers", s.Cluster.Voters-absent, s.Cluster.Voters, maxAbsent)
-	}
-	if s.Staged() {
-		v.fail(path, "cannot be combined with cluster.behind or phase in a fault, which need all servers; remove one of them")
-	}
-}
-
-// checkFirstLeader checks that the key zab.first_leader names a voter that the others can elect.
-func (v *validator) checkFirstLeader() {
-	const path = "zab.first_leader"
-	switch t, c := v.s.Zab.FirstLeader, &v.s.Cluster; {
-	case t.Who == fault.Nobody || v.protocol != "zab":
-	case t.Who != fault.Random && (t.Who != fault.Fixed || int(t.Node) > c.Voters):
-		v.fail(path, `%s is not one voter; write "node:1" to "node:%d", or "random"`, t, c.Voters)
-	case c.Voters < 3 || len(c.Absent) > 0:
-		v.fail(path, "choosing Zab's first leader needs three or more voters, and no server in cluster.absent; change the cluster, or remove this")
-	}
-}
-
-// countVoters returns the number of voters in ids. The voters are the servers 1 to n.
-func countVoters(ids []protocols.NodeID, n int) (count int) {
-	for _, id := range ids {
-		if int(id) <= n {
-			count++
-		}
-	}
-	return count
 }
 
 // checkObserve checks that there is something to observe, and that the observation ends before the time
@@ -420,6 +382,9 @@ func (v *validator) checkSupported(w run.World, s *run.System) (unsupported []ru
 	}
 	if len(v.d.invalid) > 0 {
 		return unsupported
+	}
+	if why := v.whyLeaderIsFixed(w, s); why != "" {
+		unsupported = append(unsupported, run.Unsupported{Key: "cluster.leader", Reason: why + "; remove the key, or remove " + s.Name + " from systems"})
 	}
 	return append(unsupported, s.Check(w.Mode, v.s)...)
 }

@@ -105,3 +105,17 @@ func TestClientsThatPassANearerServerGetAWarning(t *testing.T) {
 		{far + "readers.attach = 'any'§", "", "; readers.region = 'b'", passes},
 	})
 }
+
+func TestAnAddedServerWithoutReadersGetsAWarning(t *testing.T) {
+	const unread = "no client reads at the added server"
+	add := func(role string) string {
+		return withClients + "cluster.spare = 1; " + faultsOf("at = '2s', kind = 'add', target = 'spare', role = '"+role+"'") + "; "
+	}
+	checkRemarks(t, []border{
+		{add("voter") + "workload.reads = §", "0", "0.5", unread},
+		{add("voter") + "workload.reads = 0.5; readers.attach = '§'", "leader", "followers", unread},
+		{add("observer") + "workload.reads = 0.5; readers.attach = '§'", "observers", "any", unread},
+		{add("observer") + "workload.reads = 0.5; readers.attach = 'observers'; cluster.observers = §", "0", "1", unread},
+		{add("observer") + "workload.reads = 0.5; §", "readers.attach = 'observers'", "workload.stay = true", "clients with stay never move"},
+	})
+}

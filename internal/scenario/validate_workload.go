@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/internal/system/catalog"
 )
@@ -48,8 +49,8 @@ func (v *validator) checkWorkload() {
 			v.fail(path, `reads of mode "readindex" are served only by the leader; write "leader", or remove it, or set forward = true in [etcd]`)
 		case w.OfLeader() && w.ReadMode != "readindex" && path != "writers.attach" && place != "" && place != "leader":
 			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
-		case strings.Contains(place, "observer") && s.Cluster.Observers == 0 && v.d.isValid("cluster"):
-			v.fail(path, "there are no observers; set cluster.observers, or write \"any\"")
+		case strings.Contains(place, "observer") && s.Cluster.Observers == 0 && !slices.ContainsFunc(s.Faults, addsObserver) && v.d.isValid("cluster"):
+			v.fail(path, "there are no observers; set cluster.observers, add one by a fault, or write \"any\"")
 		}
 	}
 	if s.Readers != (run.Side{}) && w.Reads == 0 {
@@ -60,12 +61,41 @@ func (v *validator) checkWorkload() {
 	}
 }
 
+func addsObserver(f run.FaultSpec) bool { return f.Role == "observer" }
+
+// checkNewcomers warns if no reader uses a server that a fault adds. The results would then hide its stale reads.
+func (v *validator) checkNewcomers() {
+	s, c := v.s, &v.s.Cluster
+	place := cmp.Or(s.Readers.Attach, s.Workload.Attach)
+	if s.Workload.Reads == 0 || place == "leader" || place == "" && s.Workload.OfLeader() {
+		return
+	}
+	displaces := func(f run.FaultSpec) bool {
+		return f.Kind != fault.Add && f.Kind != fault.Start || f.Target.Who == fault.Leader
+	}
+	move := !s.Workload.Stay && (strings.HasPrefix(place, "nearest") || slices.ContainsFunc(s.Faults, displaces))
+	for i, f := range s.Faults {
+		isNew := f.Kind == fault.Add && (f.Target.Who == fault.Spare || int(f.Target.Node) > c.Voters+c.Observers)
+		why, remedy := "clients move only if their server fails or leaves", `add it with role = "observer" as the only observer, and write attach = "observers" in [readers]`
+		switch suits := !strings.Contains(place, "observer") && !addsObserver(f) || !strings.Contains(place, "follower") && addsObserver(f); {
+		case !isNew, suits && move, suits && strings.Contains(place, "observer") && c.Observers == 0:
+			continue
+		case s.Workload.Stay:
+			why, remedy = "clients with stay never move", "remove stay, "+remedy
+		case !suits:
+			why = fmt.Sprintf("attach = %q excludes it", place)
+		}
+		v.r.warn(v.originOf(element("fault", i)), fmt.Sprintf("no client reads at the added server, because %s; to read there, %s", why, remedy))
+	}
+}
+
 // checkPlaces warns of clients whose servers are probably not the intended ones.
 func (v *validator) checkPlaces(facts *catalog.System) {
 	s, forwards := v.s, facts.Forwards || v.s.Raft.Forward
 	if place := s.Writers.Attach; place != "" && place != "leader" && !forwards {
 		v.warnIgnored("writers.attach", "has no effect on "+facts.Name+": it does not forward writes, so its writers connect to the leader")
 	}
+	v.checkNewcomers()
 	if s.Workload.Reads > 0 {
 		v.checkDistance("readers", s.Readers)
 	}

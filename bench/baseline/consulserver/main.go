@@ -64,7 +64,7 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 		return nil, nil, err
 	}
 	go m.pollLeader()
-	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
+	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: m.transfer, Ended: ended, Describe: m.describe}, nil
 }
 
 // writeConfig writes Consul's configuration file and returns its path. The file changes only the defaults

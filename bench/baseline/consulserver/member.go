@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -156,20 +157,41 @@ func (m *member) readTimeouts() error {
 // describe returns this server's latest Raft configuration and its timeouts. The list of servers is empty
 // until this server has heard from a leader, because Consul refuses the query before then.
 func (m *member) describe() (effective.Config, error) {
-	var latest struct {
-		Servers []struct {
-			Address string
-			Voter   bool
-		}
-	}
 	c := effective.Config{Settings: m.timeouts}
-	if err := m.callAPI(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
+	servers, err := m.servers()
+	if err != nil && err != errRefused {
 		return c, err
 	}
-	for _, s := range latest.Servers {
+	for _, s := range servers {
 		c.Add(m.peerAt(s.Address), s.Voter)
 	}
 	return c, nil
+}
+
+// A server is an element of a Raft configuration.
+type server struct {
+	ID, Address   string
+	Voter, Leader bool
+}
+
+// servers returns this server's latest Raft configuration.
+func (m *member) servers() ([]server, error) {
+	var latest struct{ Servers []server }
+	err := m.callAPI(http.MethodGet, "operator/raft/configuration?stale", nil, &latest)
+	return latest.Servers, err
+}
+
+// transfer starts a leadership transfer if this server leads. It ignores errors, because events name the next leader.
+func (m *member) transfer(to protocols.NodeID) {
+	go func() {
+		servers, _ := m.servers()
+		leads := slices.ContainsFunc(servers, func(s server) bool { return s.Leader && m.peerAt(s.Address) == m.id })
+		for _, s := range servers {
+			if leads && to != m.id && m.peerAt(s.Address) == to {
+				_ = m.callAPI(http.MethodPost, "operator/raft/transfer-leader?id="+s.ID, nil, new(any))
+			}
+		}
+	}()
 }
 
 // peerAt returns the server with the given address, or protocols.None.

@@ -31,6 +31,10 @@ type Config struct {
 	// Applied is optional. All servers share this slice, and server i stores its applied index in element i-1. Each server
 	// then drops the entries that all have applied. So no server may restart.
 	Applied []uint64
+
+	// Backend is optional. The server keeps its applied index there, as etcd does in its database. After a restart, it applies
+	// its log up to that index at once.
+	Backend *uint64
 }
 
 // Validate returns all problems of c in one error.

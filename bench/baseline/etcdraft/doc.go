@@ -43,8 +43,8 @@
 //
 // As in etcd (server/etcdserver/raft.go), a server that is not the leader sends messages only when its writes
 // are durable. This rule also applies to MsgVote. A leader sends at once. A new commit index alone causes no
-// write, as in the library's MustSync. The commit index is never stored. A restarted server learns it from
-// the leader, as in package raft.
+// write, as in the library's MustSync. With Config.Backend, a restarted server has the state that it had
+// applied, as in etcd. In package raft, such a server waits for the leader's commit index.
 //
 // In etcd, one loop saves entries, counts ticks and sends messages. So a leader is silent during an fsync,
 // and is replaced if the fsync takes longer than an election timeout. In this package a leader becomes silent

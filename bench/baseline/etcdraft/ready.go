@@ -181,6 +181,9 @@ func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 		}
 	}
 	r.delivered = last
+	if r.cfg.Backend != nil {
+		*r.cfg.Backend = max(*r.cfg.Backend, last)
+	}
 	for _, m := range m.Responses {
 		_ = r.lib.Step(m)
 	}

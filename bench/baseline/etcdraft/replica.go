@@ -76,6 +76,10 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if c.Applied != nil {
 		c.Applied[c.ID-1] = 0
 	}
+	if c.Backend != nil {
+		*c.Backend = min(*c.Backend, r.log.Last().Index) // the disk may be a new one
+		r.commit = max(r.commit, *c.Backend)
+	}
 	r.isVoter = slices.Contains(c.Voters, c.ID)
 	members := &pb.ConfState{}
 	for _, v := range c.Voters {

@@ -48,6 +48,9 @@ type System struct {
 	// NoVersions is true if the servers report no version that grows with each write to a key. The checks of
 	// live trials then ignore Reply.Version, and use more keys. The servers must accept any key.
 	NoVersions bool
+
+	// SparseVersions is true if a version is a position in the log, and does not count the writes to its key.
+	SparseVersions bool
 }
 
 // A Product is software of another project.

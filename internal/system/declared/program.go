@@ -102,7 +102,7 @@ func (p *Program) Facts() *catalog.System {
 	like := catalog.Of(clients[p.Client].like)
 	facts := &catalog.System{Name: p.Name, Title: p.Name, Protocol: like.Protocol, Forwards: true, Lacks: catalog.DeclaredLacks,
 		Live:     &catalog.Live{Reads: like.Live.Reads, Faults: catalog.Of("mixed").Live.Faults, Runtime: like.Live.Runtime},
-		Defaults: like.Defaults, Heartbeat: like.Heartbeat, StaleReadIndex: like.StaleReadIndex}
+		Defaults: like.Defaults, Heartbeat: like.Heartbeat, StaleReadIndex: like.StaleReadIndex, SparseVersions: like.SparseVersions}
 	if p.Client == Maelstrom { // the protocol has one kind of read, which serves for every mode
 		facts.Live.Reads = []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease, protocols.ReadSync}
 		facts.Defaults, facts.Heartbeat, facts.NoVersions = catalog.Timeouts{}, catalog.HeartbeatSet, true

@@ -132,7 +132,7 @@ func (o *columnOracle) checkPhases(c cause) error {
 			break
 		}
 		switch {
-		case strings.HasPrefix(e.Text, "is candidate") && e.Node != c.leader:
+		case strings.HasPrefix(e.Text, "is candidate") && e.Node != c.leader && o.voters.has(e.Node):
 			detected = min(detected, e.At)
 		case e.Type == protocols.Elected.String() && e.Node == c.successor.Node:
 			elected = e.At

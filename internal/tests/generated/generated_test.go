@@ -190,6 +190,9 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 	case violation != nil:
 		return row, fmt.Errorf("violated: %s", violation.What)
 	}
+	if began, err := h.checkStart(&row); !began || err != nil {
+		return row, err
+	}
 	if err := h.checkClients(); err != nil {
 		return row, err
 	}

@@ -20,6 +20,7 @@ type history struct {
 	trial           int
 	probed          bool
 	voters, servers set
+	postponed       Time // how long the schedule has waited for the first leader
 
 	views    []view        // the cluster after each change, in the order of the trace
 	changes  []change      // what faults did, in the order of the trace

@@ -34,7 +34,7 @@ func (h *history) drawPlans() (plans []plan) {
 	times := stream(2)
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		p := plan{FaultSpec: f, index: i, due: max(1, f.At.Draw(times))}
+		p := plan{FaultSpec: f, index: i, due: max(1, h.postponed+f.At.Draw(times))}
 		switch {
 		case f.Phase != "":
 			times.Float64() // the share of the heartbeat interval

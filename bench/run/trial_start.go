@@ -1,0 +1,150 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A startGate checks that the cluster has begun to serve before the first client or fault is due. A cluster serves if all its
+// running members follow one leader. Otherwise the gate postpones the schedule of the trial, or reports a warm-up that is too short.
+//
+// The gate stays open if the cluster loses its leader again, for instance because of packet loss. Otherwise faults would come
+// only at calm moments. But a leader that the scenario has placed must lead at the last moment.
+type startGate struct {
+	closed   bool
+	at       Time // when the first client or fault is due
+	waits    bool // whether the gate postpones the schedule
+	giveUpAt Time // end of the trial, if the gate stays closed
+
+	placer leaderPlacer
+	leader NodeID         // the leader when the gate opened
+	short  results.Number // the column warmup_short
+}
+
+// startStep is the time by which a schedule is postponed at once. If a trial began as soon as all servers have heard from their
+// leader, a fault would always come just after a heartbeat.
+const startStep = Time(time.Second)
+
+// startPoll is the time between two checks whether a cluster has begun to serve.
+const startPoll = Time(100 * time.Millisecond)
+
+// reset prepares the gate, after the faults and the clients of the trial.
+func (g *startGate) reset(h *trialHandler) {
+	s := &h.cell.Settings
+	placed := h.cell.placedLeader(h.trial)
+	*g = startGate{short: results.None, giveUpAt: h.base + s.Limit.Time(), placer: leaderPlacer{want: placed}}
+	switch {
+	case placed != protocols.None:
+		g.closed, g.waits = true, true
+	case h.cell.Mode == Live: // the driver has waited for the servers
+	case len(s.Faults) == 0 && s.Observe == 0: // the trial measures the first election
+	case s.Cluster.StartsWithMajority():
+		g.closed, g.waits = true, h.cell.AwaitsLeader
+	}
+	if g.closed {
+		g.at = h.firstUse()
+	}
+}
+
+// firstUse returns when the first client or fault of a trial needs a leader. Single requests during the warm-up need none. Nor do
+// probes before the first fault, unless a timeline shows them.
+func (h *trialHandler) firstUse() Time {
+	s := &h.cell.Settings
+	at := h.base + max(s.Warmup.Time(), h.scheduler.Next())
+	if h.probed && s.Probe.Timeline > 0 {
+		at = min(at, h.probes.start)
+	}
+	if h.load != nil {
+		at = min(at, h.load.clientsStart)
+	}
+	for i := range s.Requests {
+		if r := &s.Requests[i]; r.At >= s.Warmup {
+			at = min(at, h.base+r.At.Time())
+		}
+	}
+	return at
+}
+
+// wake opens the gate, or postpones the schedule if that is necessary. It returns the time of its next call, or 0.
+func (g *startGate) wake(now Time, h *trialHandler) Time {
+	g.leader = h.commonLeader()
+	serves, poll := g.leader != protocols.None, startPoll
+	if g.placer.want != protocols.None {
+		g.placer.step(now, g.leader, h)
+		serves, poll = g.leader == g.placer.want && now >= g.at, pollInterval
+	}
+	switch {
+	case serves:
+		g.closed, g.short = false, 0
+		return 0
+	case now < g.at:
+	case g.waits:
+		delay := now - g.at + startStep // a live check can be late
+		g.at += delay
+		h.postpone(delay)
+	default:
+		g.closed, g.short = false, 1
+		return 0
+	}
+	return min(now+poll, g.at)
+}
+
+// commonLeader returns the leader that all running members follow, or None.
+func (h *trialHandler) commonLeader() NodeID {
+	leader := h.currentLeader()
+	if leader == protocols.None {
+		return protocols.None
+	}
+	strays := func(id NodeID) bool {
+		s, up := h.sys.Status(id)
+		return up && (!s.Active || s.Leader != leader)
+	}
+	if m := h.members(); slices.ContainsFunc(m.Voters, strays) || slices.ContainsFunc(m.Observers, strays) {
+		return protocols.None
+	}
+	return leader
+}
+
+// postpone delays all that a trial has planned. Only the probes may have begun.
+func (h *trialHandler) postpone(d Time) {
+	h.base += d
+	if p := &h.probes; p.sent == 0 {
+		p.reset(p.servers, p.interval, p.start+d)
+	}
+	h.load.reset(h)
+	h.timeline.reset(h)
+}
+
+// limit returns the time at which the trial ends at the latest.
+func (h *trialHandler) limit() Time {
+	if h.gate.closed {
+		return h.gate.giveUpAt
+	}
+	return h.base + h.cell.Settings.Limit.Time()
+}
+
+// report fills the gate's columns in a row that has only those of the failover.
+func (g *startGate) report(row *results.Trial, s *Settings) {
+	if g.placer.want != protocols.None && len(s.Faults) == 0 { // the first election was arranged, so its times mean nothing
+		*row = results.NewTrial()
+		row.Leader = results.Number(g.leader)
+	}
+	if g.closed {
+		row.Leader = 0
+	}
+	row.WarmupShort = g.short
+}
+
+// StartsWithMajority reports whether a majority of the voters runs from the start of a trial.
+func (c *Cluster) StartsWithMajority() bool {
+	running := c.Voters
+	for _, id := range c.Absent {
+		if int(id) <= c.Voters {
+			running--
+		}
+	}
+	return running > c.Voters/2
+}

@@ -1,0 +1,120 @@
+package run_test
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"raftzab/results"
+)
+
+const (
+	longTimeouts = "raft.election_timeout = '1s-2s'\n"
+	steadyWrites = "observe = '1s'\nworkload = { clients = 2, rate = 100, attach = 'leader' }\n"
+)
+
+func isEmpty(x results.Number) bool { return math.IsNaN(float64(x)) }
+
+func TestClientsAndFaultsWaitForALateLeader(t *testing.T) {
+	for _, system := range []string{"raft", "etcd", "hashicorp"} {
+		for _, r := range runFaults(t, system, 4, longTimeouts+steadyWrites+"limit = '3s'") { // the limit moves with the schedule
+			if r.Outcome != results.OK || r.WritesFailed != 0 || r.CommitP50 > 21 || r.WarmupShort != 0 {
+				t.Errorf("%s, trial %d is %s, with %v failed writes and a latency of %v ms; want none and 20 ms", system, r.Trial, r.Outcome, r.WritesFailed, r.CommitP50)
+			}
+		}
+		for _, r := range runFaults(t, system, 4, longTimeouts+withProbes, `{at = "1s", kind = "crash", target = "node:1"}`) {
+			if isEmpty(r.LeaderStayed) {
+				t.Errorf("%s, trial %d: the fault found no leader", system, r.Trial)
+			}
+		}
+	}
+}
+
+// Under loss, some faults find an election under way. They must not wait for a calmer moment.
+func TestTrialsWithALeaderInTimeAreThoseOfAnExplicitWarmUp(t *testing.T) {
+	const lossy, crash = "network.loss = 0.15\n", `{at = "4s", kind = "crash", target = "leader"}`
+	waiting, fixed := runFaults(t, "raft", 100, lossy, crash), runFaults(t, "raft", 100, lossy+"warmup = '1s'", crash)
+	for _, a := range waiting {
+		for _, b := range fixed {
+			if a.Trial == b.Trial && fmt.Sprint(a) != fmt.Sprint(b) {
+				t.Errorf("without warmup the row is\n%v\nwant\n%v", a, b)
+			}
+		}
+	}
+}
+
+func TestWaitingForALeaderEndsAtTheLimit(t *testing.T) {
+	for _, r := range runFaults(t, "raft", 2, steadyWrites+"network.delay = '400ms'\nlimit = '5s'") {
+		if r.Outcome != results.Censored || r.Leader != 0 || !isEmpty(r.Throughput) {
+			t.Errorf("the trial is %s, with the leader %v and the throughput %v; want censored, 0 and none", r.Outcome, r.Leader, r.Throughput)
+		}
+	}
+}
+
+func TestOnlyAWarmUpThatIsTooShortIsMarked(t *testing.T) {
+	const lateStart = `{at = "2s", kind = "start", target = "node:2"}`
+	for _, c := range []struct {
+		name, keys string
+		faults     []string
+		want       results.Number
+	}{
+		{"clients too early", "warmup = '1s'\n" + steadyWrites, nil, 1},
+		{"fault too early", "warmup = '1s'", []string{`{at = "1s", kind = "crash", target = "leader"}`}, 1},
+		{"long enough", "warmup = '9s'\n" + steadyWrites, nil, 0},
+		{"only probes are early", "warmup = '1s'\n" + withProbes, []string{crashAt20s}, 0},
+		{"first election", "warmup = '1s'", nil, results.None},
+		{"no majority", "warmup = '1s'\ncluster.absent = [2, 3]", []string{lateStart}, results.None},
+	} {
+		for _, r := range runFaults(t, "raft", 3, longTimeouts+c.keys, c.faults...) {
+			if fmt.Sprint(r.WarmupShort) != fmt.Sprint(c.want) || r.Outcome != results.OK {
+				t.Errorf("%s: the trial is %s, and warmup_short is %v; want ok and %v", c.name, r.Outcome, r.WarmupShort, c.want)
+			}
+		}
+	}
+}
+
+func TestTheFirstElectionCountsFromTheStartThatGivesAMajority(t *testing.T) {
+	starts := []string{`{at = "5s", kind = "start", target = "node:2"}`, `{at = "7s", kind = "start", target = "node:3"}`}
+	for _, system := range []string{"zab", "zookeeper", "raft", "etcd", "hashicorp"} {
+		for _, r := range runFaults(t, system, 3, "cluster.absent = [2, 3]", starts...) {
+			if r.Outcome != results.OK || r.Cause != 0 || !(r.ElectMS > 0 && r.ElectMS < 2000) || r.Rounds > 3 {
+				t.Errorf("%s is %s after %v ms and %v rounds, counted from fault %v; want an election after fault 0", system, r.Outcome, r.ElectMS, r.Rounds, r.Cause)
+			}
+			if system[0] == 'z' && r.Leader != 2 {
+				t.Errorf("in %s server %v leads, want 2, the greatest of the first majority", system, r.Leader)
+			}
+		}
+	}
+}
+
+func TestEverySimulatedSystemHasTheSamePlacedLeader(t *testing.T) {
+	const far = "link = [{from = [1], to = [2, 3], both = true, delay = '300ms', loss = 0.05}]\nraft.election_timeout = '2s-4s'\n"
+	for keys, want := range map[string]string{
+		"cluster.leader = 'node:2'\nwarmup = '0s'":                 "222222",
+		"cluster.leader = 'node:1'\n" + far:                        "111111",
+		"cluster.leader = 'b'\ncluster.regions = ['b', 'a', 'a']":  "111111",
+		"cluster.leader = 'random'\ncluster.absent = [1]":          "",
+		"cluster.leader = 'a'\ncluster.regions = ['a', 'b', 'a']":  "",
+		"cluster.leader = 'node:1'\ncluster.observers = 2\n" + far: "111111",
+	} {
+		for _, system := range []string{"raft", "zab", "etcd", "zookeeper", "hashicorp"} {
+			if system == "hashicorp" && strings.Contains(keys, "observers") { // it has none
+				continue
+			}
+			leaders := make([]byte, 6)
+			for _, r := range runFaults(t, system, len(leaders), steadyWrites+keys) {
+				leaders[r.Trial] = '0' + byte(r.Leader)
+				if r.Outcome != results.OK || r.LeaderChanges != 0 || !isEmpty(r.ElectMS) {
+					t.Errorf("%s with %q is %s, with %v changes of leader and elect_ms %v", system, keys, r.Outcome, r.LeaderChanges, r.ElectMS)
+				}
+			}
+			if want == "" && string(leaders[1:]) != string(leaders[:5]) { // the drawn leaders differ
+				want = string(leaders)
+			}
+			if string(leaders) != want {
+				t.Errorf("%s with %q has the leaders %s, want %s", system, keys, leaders, want)
+			}
+		}
+	}
+}
