@@ -12,14 +12,15 @@ import (
 // have one. A later run can keep the trials of these cells, so the cells of one folder can have different
 // origins.
 type Origin struct {
-	Commit   string            `json:"commit"`
-	Dirty    bool              `json:"dirty,omitempty"` // the checkout had uncommitted changes
-	Program  string            `json:"program,omitempty"`
-	Date     time.Time         `json:"date"` // start of the run
-	Machine  Machine           `json:"machine"`
-	Versions map[string]string `json:"versions,omitempty"` // versions of the measured product and of Java
-	Revision int               `json:"revision"`           // number of corrections to how raftzab measures the system
-	Rules    []string          `json:"rules,omitempty"`    // checksums of the rules that the scenario had before these live trials
+	Commit      string            `json:"commit"`
+	Dirty       bool              `json:"dirty,omitempty"` // the checkout had uncommitted changes
+	Program     string            `json:"program,omitempty"`
+	Date        time.Time         `json:"date"` // start of the run
+	Machine     Machine           `json:"machine"`
+	Versions    map[string]string `json:"versions,omitempty"`    // versions of the measured product and of Java
+	Revision    int               `json:"revision"`              // number of corrections to how raftzab measures the system
+	Corrections int               `json:"corrections,omitempty"` // as in Run
+	Rules       []string          `json:"rules,omitempty"`       // checksums of the rules that the scenario had before these live trials
 }
 
 // String returns the commit, the date and the machine.
@@ -41,7 +42,7 @@ func (d *Data) OriginOf(c *CellRun) Origin {
 		return *c.Origin
 	}
 	r := &d.Run
-	o := Origin{Commit: d.Manifest.Commit, Dirty: r.Dirty, Program: r.Program, Date: r.Started, Machine: r.Machine, Versions: map[string]string{}}
+	o := Origin{Commit: d.Manifest.Commit, Dirty: r.Dirty, Program: r.Program, Date: r.Started, Machine: r.Machine, Corrections: r.Corrections, Versions: map[string]string{}}
 	for _, note := range r.Observed {
 		if m := keptNote.FindStringSubmatch(note); m != nil && c.Mode == "live" {
 			o.Commit, o.Program = m[1], ""

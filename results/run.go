@@ -18,22 +18,23 @@ type Run struct {
 	Java      string  `json:"java,omitempty"`
 	ZooKeeper string  `json:"zookeeper,omitempty"`
 
-	Servers  map[string]string `json:"servers,omitempty"`       // versions of other products
-	Dirty    bool              `json:"dirty"`                   // the checkout had uncommitted changes
-	Program  string            `json:"program,omitempty"`       // identifies the code of the program
-	File     string            `json:"scenario_file,omitempty"` // path of the scenario file, as given; empty for a built-in scenario
-	Resumed  []time.Time       `json:"resumed,omitempty"`       // when the run resumed after its last interruption; equal to Started
-	Started  time.Time         `json:"started"`
-	Ended    time.Time         `json:"ended"`
-	Load     string            `json:"load,omitempty"` // load averages at the start
-	Cells    []CellRun         `json:"cells"`
-	Files    []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
-	LeftOut  []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
-	Compared []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
-	Observed []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
-	Verdicts []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
-	Violated int               `json:"violated,omitempty"` // number of trials that violated an invariant
-	Warnings []string          `json:"warnings,omitempty"`
+	Servers     map[string]string `json:"servers,omitempty"`       // versions of other products
+	Dirty       bool              `json:"dirty"`                   // the checkout had uncommitted changes
+	Program     string            `json:"program,omitempty"`       // identifies the code of the program
+	Corrections int               `json:"corrections,omitempty"`   // number of corrections to the meaning of columns that the program had
+	File        string            `json:"scenario_file,omitempty"` // path of the scenario file, as given; empty for a built-in scenario
+	Resumed     []time.Time       `json:"resumed,omitempty"`       // when the run resumed after its last interruption; equal to Started
+	Started     time.Time         `json:"started"`
+	Ended       time.Time         `json:"ended"`
+	Load        string            `json:"load,omitempty"` // load averages at the start
+	Cells       []CellRun         `json:"cells"`
+	Files       []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
+	LeftOut     []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
+	Compared    []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
+	Observed    []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
+	Verdicts    []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
+	Violated    int               `json:"violated,omitempty"` // number of trials that violated an invariant
+	Warnings    []string          `json:"warnings,omitempty"`
 }
 
 // A Machine describes the computer on which a run took place.

@@ -112,6 +112,11 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 	}
 	advice := ""
 	for _, r := range ratios {
+		for i, d := range sides {
+			if slices.Contains(analysis.WrongColumns(d, r.Cell), r.A.Measure) {
+				fmt.Fprintf(errs, "warning: %s: %s: an earlier version measured %s wrongly; run the scenario again\n", dirs[i], r.Cell, r.A.Measure)
+			}
+		}
 		if warning := cmp.Or(r.A.Warning, r.B.Warning); warning != "" {
 			fmt.Fprintf(errs, "warning: %s: the median of %s lies %s\n", r.Cell, r.A.Measure, warning)
 			advice = analysis.ModesAdvice + "\n"

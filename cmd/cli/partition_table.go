@@ -87,9 +87,6 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 	if i := slices.IndexFunc(m.Cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
 		printWrapped(out, catalog.ModelNote(m.Cells[i].System))
 	}
-	if text := timeoutNote(m.Cells, false); text != "" {
-		printWrapped(out, text)
-	}
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {
 			fmt.Fprintf(out, "the worst trial of %s has up = %.2f; to open it in the lab:\n  %s --trace lab --out worst-%s.html\n",

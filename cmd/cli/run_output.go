@@ -54,12 +54,12 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	}
 	if !p.verbose && hasPartitionTable(m) {
 		printPartitions(&p.before, m)
+		p.columns = []column{{expression: "settled"}}
 		printBriefVerdicts(&p.after, m.Verdicts)
 		return
 	}
 	table := summaryTable{m.Cells, m.Summaries, p.isBuiltIn()}
-	p.columns = table.dataColumns(m.Scenario, m.Data, p.verbose)
-	table.print(&p.before, m.Scenario, p.columns, p.verbose)
+	p.columns = table.print(&p.before, m.Scenario, table.dataColumns(m.Scenario, m.Data, p.verbose), p.verbose)
 	if m.Data == nil {
 		fmt.Fprintln(&p.before, "data files are missing, so these are the medians of the summary. To create them: raftzab data")
 	}
@@ -140,6 +140,7 @@ func formatOneLine(m *runner.Measurement) string {
 
 // printFaultWarnings says where faults did not act alike in all trials. Each message begins with the label.
 func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
+	printShortWarmups(out, m, label)
 	printIdleFaults(out, m, label)
 	n, example := 0, ""
 	for _, c := range slices.Backward(m.Cells) {
@@ -150,6 +151,20 @@ func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
 	if n > 0 {
 		printWrapped(out, fmt.Sprintf("%s: each trial ran with and without probing writes. In %d of them the leader stayed in only one of the two runs, "+
 			"for instance in %s. The election is taken from the run that had one, and outage_ms from the run with writes", label, n, example))
+	}
+}
+
+// printShortWarmups says in how many trials the cluster did not serve yet when the clients or faults began.
+func printShortWarmups(out io.Writer, m *runner.Measurement, label string) {
+	n, example := 0, ""
+	for _, c := range slices.Backward(m.Cells) {
+		if k := c.Count(func(t *results.Trial) bool { return t.WarmupShort == 1 }); k > 0 {
+			n, example = n+k, c.ID.String()
+		}
+	}
+	if n > 0 {
+		printWrapped(out, fmt.Sprintf("%s: warmup is too short in %s, for instance in %s: clients or faults began before all servers followed a leader. "+
+			"Write a longer warmup, or remove the key so that each trial waits", label, runner.FormatTrials(n), example))
 	}
 }
 

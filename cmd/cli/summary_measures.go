@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -47,6 +48,9 @@ var statisticExpr = regexp.MustCompile(`^(?:([\d.]+) ?\* ?)?(\w+)\( *([\w.]+)([^
 func measuresOf(s *scenario.Scenario) (all []measure) {
 	drawn := figureMeasures(s)
 	candidates := append(requestedMeasures(s, drawn), drawn...)
+	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Mode == run.Sim && !c.Settings.Cluster.StartsWithMajority() }) {
+		candidates = append(candidates, measure{expression: "leader", heading: "server that leads", required: true})
+	}
 	for _, text := range defaultExpressions {
 		candidates = append(candidates, measure{expression: text, heading: headingOf(text)})
 	}

@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/study/unequal"
 	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -157,7 +158,7 @@ func (t *summaryTable) commonTexts(name string) (texts []string) {
 	for _, r := range t.rows {
 		counts, common, n := map[string]int{}, "", 0
 		for _, row := range r.Select(results.ColumnOf(name).Probes) {
-			if text := fmt.Sprint(row.Value(name)); text != "" {
+			if text := fmt.Sprint(row.Value(name)); text != "" && text != "NaN" {
 				counts[text]++
 				n++
 			}
@@ -200,26 +201,26 @@ var columnNotes = map[string]string{
 	"censored":  "trials that reached the time limit; their times count as longer than all others",
 	"no fault":  "trials whose fault found no target; they are left out",
 	"stayed":    "trials in which the leader stayed, so no election was measured",
-	"no leader": "trials without a leader before the fault, so no election was measured",
+	"no leader": "trials without a leader before the fault or the clients, so nothing was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",
 	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
 	"failed":    "trials that ended with an error, such as the exit of a server; they are not included in n",
 }
 
 // print writes the table and the notes that explain it. If verbose is true, it writes all columns and their
-// descriptions.
-func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) {
+// descriptions. It returns the data columns that it has printed.
+func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) (printed []column) {
 	fmt.Fprintln(out)
 	printWrapped(out, s.Name+": "+s.Question)
 	if len(t.rows) == 0 {
-		return
+		return nil
 	}
 	var cells []*run.Cell
 	for _, r := range t.rows {
 		cells = append(cells, r.Spec)
 	}
 	var table strings.Builder
-	printTable(&table, cellColumns(cells, verbose), data, verbose)
+	printed = printTable(&table, cellColumns(cells, verbose), data, verbose)
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals, if their ends differ")
@@ -246,18 +247,16 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	if i := slices.IndexFunc(t.rows, func(r runner.Cell) bool { return catalog.IsModel(r.System, r.Mode) }); i >= 0 {
 		printWrapped(out, catalog.ModelNote(t.rows[i].System))
 	}
-	if text := timeoutNote(t.rows, verbose); text != "" {
-		printWrapped(out, text)
-	}
 	for _, c := range results.Columns {
 		if verbose && slices.Contains(names, c.Name) {
 			printWrapped(out, c.Name+": "+c.Doc)
 		}
 	}
+	return printed
 }
 
 // printProducts prints the versions of the live products that a results folder has. It also prints notes on
-// how the systems differ in the work that they do.
+// how the systems differ in their settings, and in the work that they do.
 func printProducts(out io.Writer, dir string, data []column) {
 	d, err := results.Describe(dir)
 	if err != nil {
@@ -267,16 +266,16 @@ func printProducts(out io.Writer, dir string, data []column) {
 	if text := figure.Versions(live); text != "" {
 		printWrapped(out, "measured: "+text)
 	}
-	var cells []figure.Placed
-	for i := range d.Manifest.Cells {
-		cells = append(cells, figure.Placed{Cell: &d.Manifest.Cells[i]})
-	}
-	if text := new(figure.Figure).WritersNote(cells); text != "" {
-		printWrapped(out, text)
-	}
 	var heads []string
 	for _, c := range data {
 		heads = append(heads, c.expression)
+	}
+	var cells []*results.Cell
+	for i := range d.Manifest.Cells {
+		cells = append(cells, &d.Manifest.Cells[i])
+	}
+	for _, text := range unequal.Notes(cells, heads) {
+		printWrapped(out, text)
 	}
 	if text := figure.SpeedNote(heads, live); text != "" {
 		printWrapped(out, text)

@@ -106,7 +106,7 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
 	idle := []results.Trial{newRow(results.Censored, false, results.None, results.None, results.None)}
 	idle[0].Leader = 0
-	wantLines(t, table(idle, idle), "no leader: trials without a leader before the fault, so no election was measured")
+	wantLines(t, table(idle, idle), "no leader: trials without a leader before the fault or the clients, so nothing was measured")
 }
 
 func TestSummaryMarksDisturbedTrials(t *testing.T) {
@@ -136,7 +136,7 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
 		path := filepath.Join(dir, name+".toml")
 		writeFile(t, path, c.text)
-		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
+		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ (150ms-300ms in Raft, but 10s in Zab)") != c.warns {
 			t.Errorf("with %s timeouts, want a warning about different timeouts: %t; the output is\n%s", name, c.warns, out)
 		}
 	}

@@ -84,8 +84,8 @@ func cellColumns(cells []*run.Cell, all bool) (names []column) {
 
 // printTable prints the name columns and as many data columns as fit in a line. Earlier data columns have
 // priority. Required columns that remain follow in further tables. If the argument all is true, all remaining
-// columns do.
-func printTable(out io.Writer, names, data []column, all bool) {
+// columns do. It returns the data columns that it has printed.
+func printTable(out io.Writer, names, data []column, all bool) (printed []column) {
 	var groups [][]column // columns that stay together
 	for _, c := range data {
 		switch last := len(groups) - 1; {
@@ -107,11 +107,13 @@ func printTable(out io.Writer, names, data []column, all bool) {
 			}
 		}
 		printColumns(out, shown)
+		printed = append(printed, shown[len(names):]...)
 		if all || rest != nil {
 			fmt.Fprintln(out)
 		}
 		groups = rest
 	}
+	return printed
 }
 
 // printColumns prints columns side by side. All headers end in the same line.

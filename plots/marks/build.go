@@ -53,6 +53,8 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	}
 	b := &builder{Request: r, source: s, f: f, cells: cells, live: figure.MeasuredIn(s.Data, cells), chart: newChart(f, nil)}
 	b.caption.addIntro(f, cells)
+	b.caption.addDifferences(f, cells)
+	b.caption.addShortWarmups(s.Data, cells)
 	b.caption.addf("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), b.live))
 	if drawn, err := builders[f.Mark](b); !drawn || err != nil {
 		return d, "", nil, err

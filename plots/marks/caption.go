@@ -61,7 +61,6 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	for _, note := range placeNotes(cells) {
 		c.addf("%s", note)
 	}
-	c.addf("%s", f.WritersNote(placed))
 	var where []string
 	addCount := func(noun, key string) {
 		if n := sharedSetting(cells, key); n == "1" {

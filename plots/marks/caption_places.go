@@ -6,13 +6,9 @@ import (
 	"slices"
 
 	"raftzab/internal/scenario/stored"
+	"raftzab/internal/study/unequal"
 	"raftzab/results"
 )
-
-var serversOfAttach = map[string]string{
-	"any": "all servers", "leader": "the leader", "followers": "all followers", "observers": "all observers",
-	"nearest": "the nearest server", "nearest-follower": "the nearest follower", "nearest-observer": "the nearest observer",
-}
 
 // placeNotes returns one sentence on the place of the readers, and one on that of the writers. They have only what all
 // cells share. Clients without a region get no sentence.
@@ -21,7 +17,7 @@ func placeNotes(cells []results.Cell) (notes []string) {
 		var regions, servers []string
 		for i := range cells {
 			if region, attach := placeOf(&cells[i], name == "writers"); attach != "" {
-				regions, servers = append(regions, region), append(servers, serversOfAttach[attach])
+				regions, servers = append(regions, region), append(servers, unequal.Servers[attach])
 			}
 		}
 		regions, servers = slices.Compact(regions), slices.Compact(servers)

@@ -65,7 +65,7 @@ func TestEtcdIsPlottedAtItsEffectiveTimeout(t *testing.T) {
 
 func TestThroughputCaptionStatesDifferencesInWork(t *testing.T) {
 	_, _, caption := drawBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { setVersionsAndDates(data) })
-	for _, want := range []string{"keep no values in memory", "GOGC=400", "writers are at the leader"} {
+	for _, want := range []string{"keep no values in memory", "GOGC=400"} {
 		if !strings.Contains(caption, want) {
 			t.Errorf("the caption lacks %q: %s", want, caption)
 		}

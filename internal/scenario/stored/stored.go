@@ -9,32 +9,52 @@ type Settings struct {
 	Columns           []string
 	Cluster           struct {
 		Voters, Observers, Spare int
+		Absent                   []int
 		Regions                  []string
+		Leader                   string
+		LeaderFirst              bool
 	}
-	Network struct{ Delay string }
+	Network Quality
 	Links   []struct {
 		From, To []int
-		Delay    string
+		Both     bool
+		Quality
 	}
-	Raft struct {
+	Nodes []Node
+	CPU   struct{ Message string }
+	Raft  struct {
 		ElectionTimeout, Heartbeat string
 		Forward                    bool
 	}
 	Zab struct {
-		Tick      string
-		SyncLimit int
+		Tick, FirstLeader string
+		SyncLimit         int
 	}
 	Probe    struct{ Interval, Timeline string }
 	Workload struct {
 		Clients                              int
 		Rate, Reads                          float64
 		ReadMode, Attach, FindLeader, Window string
+		Stay, Monotonic                      bool
 	}
 	Clients, Writers, Readers struct{ Attach, Region, Delay string }
-	Faults                    []struct {
-		Target string
-		Groups [][]int
-	}
+	Faults                    []Fault
+	Declared                  *struct{ Client string }
+}
+
+// A Quality has the properties of a link.
+type Quality struct {
+	Delay           string
+	Loss, Bandwidth float64
+}
+
+// A Node is a [[node]] section.
+type Node struct{ ID []int }
+
+// A Fault is a [[fault]] section.
+type Fault struct {
+	Kind, Target, From, To string
+	Groups                 [][]int
 }
 
 // Decode returns the settings. A field is zero if it is missing, or has another type.

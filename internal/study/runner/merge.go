@@ -239,7 +239,7 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 func mergeRuns(info *results.Run, shards []shard) {
 	first := &shards[0].Run
 	info.Machine, info.Go, info.Java, info.ZooKeeper, info.Servers, info.Program, info.Started, info.Ended, info.Load, info.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false
-	info.File = first.File
+	info.File, info.Corrections = first.File, first.Corrections
 	for _, s := range shards {
 		r := &s.Run
 		if r.Started.Before(info.Started) {

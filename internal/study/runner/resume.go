@@ -16,6 +16,7 @@ import (
 type finishedTrials struct {
 	trials   map[int]*run.TrialResult // by index among this process's trials
 	sessions []results.Session        // one record per earlier process that ran the cell
+	cleared  []string                 // columns whose stored values were wrong, and are left out
 }
 
 // resume makes the run continue from the journal of an interrupted run with the same identity.

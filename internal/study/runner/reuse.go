@@ -9,6 +9,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 
@@ -66,11 +67,21 @@ func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*
 		if k := all[keyOf(cell)]; k != nil {
 			maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= cell.Trials || trialFailed(t) }) // the scenario may ask for fewer trials
 			if len(k.trials) == cell.Trials {
+				k.clear(analysis.WrongColumns(old.Data, IDOf(cell)))
 				trials[keyOf(cell)] = k
 			}
 		}
 	}
 	return trials, nil
+}
+
+// clear empties some columns, so that their old values do not stand beside corrected ones.
+func (k *finishedTrials) clear(columns []string) {
+	for _, t := range k.trials {
+		k.cleared = slices.Concat(k.cleared, analysis.ClearColumns(t.Rows, columns), analysis.ClearColumns(t.Reads, columns), analysis.ClearColumns(t.Regions, columns))
+		slices.Sort(k.cleared)
+		k.cleared = slices.Compact(k.cleared)
+	}
 }
 
 // reuseStored makes the run take the given trials from stored results. Trials in the run's own journal have
@@ -82,6 +93,10 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 		cell := &sr.s.Cells[i]
 		if e := journaled[i]; e != nil && len(e.Kept) > 0 && unavailableReason(cell) == "" {
 			delete(trials, keyOf(cell))
+		}
+		if k := trials[keyOf(cell)]; k != nil && len(k.cleared) > 0 {
+			sr.warn(fmt.Sprintf("%s: its trials are kept without %s, which an earlier version measured wrongly; run the cell again to get new values",
+				cell, strings.Join(k.cleared, " and ")))
 		}
 		switch k := trials[keyOf(cell)]; {
 		case cell.Mode != run.Live:

@@ -53,7 +53,8 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 	sr := &scenarioRun{job: j, s: s, skipReason: unavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
-	sr.origin = results.Origin{Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
+	sr.runInfo.Corrections = analysis.Corrections()
+	sr.origin = results.Origin{Corrections: sr.runInfo.Corrections, Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
 	sr.scenarioFS, sr.evidence = texts.Beside(s.Path), map[string][]string{}
 	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {
 		sr.runInfo.File = path

@@ -1,0 +1,148 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/unequal"
+	"raftzab/results"
+)
+
+// runAndCaption runs Raft and Zab with some keys and one figure. It returns the output and the caption, each as one line.
+func runAndCaption(t *testing.T, keys, y string) (out, caption string) {
+	t.Helper()
+	dir := t.TempDir()
+	path := filepath.Join(dir, "x.toml")
+	writeFile(t, path, fmt.Sprintf("title = 't'\nquestion = 'q?'\nseed = 1\ncluster.voters = 3\nrun = [{mode = 'sim', systems = ['raft', 'zab'], trials = 2}]\n"+
+		"figure = [{name = 'f', mark = 'dots', y = %q}]\n%s\n", y, strings.ReplaceAll(keys, "; ", "\n")))
+	return oneLine(mustRun(t, "run", path, "--out", dir)), string(read(t, filepath.Join(dir, "x", "figures", "f.txt")))
+}
+
+func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T) {
+	const (
+		clients = "observe = '1s'; workload.clients = 3; "
+		equal   = clients + "workload.attach = 'leader'; "
+		matched = "timeouts = 'matched'; "
+		crash   = "fault = [{at = '2s', kind = 'power-off', target = 'leader', for = '1s'}]; "
+		far     = "link = [{from = [3], to = [1, 2], both = true, delay = '20ms'}]; "
+		latency = "mean(commit_p50_ms)"
+	)
+	for _, c := range []struct{ keys, y, remedy, removes string }{
+		{clients, latency, `writers.attach = "leader"`, "writers.attach = 'leader'"},
+		{equal + far, latency, "cluster.leader", "cluster.leader = 'random'"},
+		{equal + "node = [{id = [3], clock_drift = 0.1}]; ", latency, "cluster.leader", "cluster.leader = 'node:1'"},
+		{matched + equal + "fault = [{at = '2s', kind = 'crash', target = 'node:3'}]; ", latency, "cluster.leader", "cluster.leader_first = true"},
+		{"observe = '1s'; workload = {clients = 2, reads = 0.5}; writers.attach = 'leader'; ", "mean(stale)", "cluster.leader", "readers.attach = 'followers'"},
+		{crash, "mean(elect_ms)", `timeouts = "matched"`, matched},
+		{matched + crash + "probe.interval = '50ms'; ", "mean(outage_ms)", "probe.interval", "raft.election_timeout = '1s-2s'"},
+		{matched + crash + clients + "writers.attach = 'leader'; workload.reads = 0.5; ", "mean(stale)", "workload.monotonic", "workload.monotonic = false"},
+		{matched + "cluster.spare = 1; fault = [{at = '2s', kind = 'add', target = 'spare'}]; ", "mean(change_ms)", "cluster.absent", "cluster.absent = [4]"},
+		{equal + "raft.election_timeout = '1s-2s'; warmup = '§'; ", "mean(writes_failed)", "longer warmup", ""},
+	} {
+		keys := strings.ReplaceAll(c.keys, "§", "1s")
+		if out, caption := runAndCaption(t, keys, c.y); !strings.Contains(out, c.remedy) || !strings.Contains(caption, c.remedy) {
+			t.Errorf("with %s the output or the caption lacks %q:\n%s\n%s", keys, c.remedy, out, caption)
+		}
+		keys = strings.ReplaceAll(c.keys, "§", "9s") + c.removes
+		if out, caption := runAndCaption(t, keys, c.y); strings.Contains(out+caption, c.remedy) {
+			t.Errorf("with %s the output or the caption still has %q:\n%s\n%s", keys, c.remedy, out, caption)
+		}
+	}
+}
+
+func TestACaptionNamesNoDifferenceThatCannotAffectItsFigure(t *testing.T) {
+	const clients = "observe = '1s'; workload = {clients = 3, reads = 0.5, rate = 100}; "
+	for _, c := range [][2]string{
+		{clients, "mean(read_p50_ms)"},
+		{clients, "mean(throughput_ops_s)"},
+		{"observe = '1s'; workload = {clients = 3, reads = 1}", "mean(throughput_ops_s)"},
+		{clients + "writers.attach = 'leader'; cluster.observers = 1; link = [{from = [4], to = [1, 2, 3], both = true, delay = '20ms'}]", "mean(commit_p50_ms)"},
+	} {
+		if _, caption := runAndCaption(t, c[0], c[1]); strings.Contains(caption, " equal") {
+			t.Errorf("the caption of %s with %s names a difference: %s", c[1], c[0], caption)
+		}
+	}
+}
+
+func TestTheTemplatesTreatTheirSystemsEqually(t *testing.T) {
+	var measures []string
+	for _, c := range results.Columns {
+		measures = append(measures, c.Name)
+	}
+	for _, from := range append(templateNames(), "") {
+		path := filepath.Join(t.TempDir(), "x.toml")
+		mustRun(t, "init", path, "--from", from)
+		all, err := scenario.Load([]string{path}, scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if notes := unequal.Notes(manifestCells(t, all[0]), measures); notes != nil {
+			t.Errorf("the template %q has the differences %q", from, notes)
+		}
+	}
+}
+
+// manifestCells returns the cells that the manifest of a scenario would have.
+func manifestCells(t *testing.T, s *scenario.Scenario) (cells []*results.Cell) {
+	for i := range s.Cells {
+		c := &s.Cells[i]
+		settings, errJSON := json.Marshal(c.Settings)
+		system, errSystem := run.SystemOf(c)
+		if err := errors.Join(errJSON, errSystem); err != nil {
+			t.Fatal(err)
+		}
+		cells = append(cells, &results.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings, Own: system.OwnOn(&c.Settings)})
+	}
+	return cells
+}
+
+func TestTheTableNamesTheLeaderOfServersThatStartInOrder(t *testing.T) {
+	out, _ := runAndCaption(t, "timeouts = 'matched'; cluster.absent = [2, 3]; fault = [{at = '2s', kind = 'start', target = 'node:2'}]", "mean(elect_ms)")
+	if !regexp.MustCompile(`server that leads.* zab 2 .* 2\b`).MatchString(out) {
+		t.Errorf("the output does not say that server 2 leads in Zab:\n%s", out)
+	}
+}
+
+// withoutCorrections makes results look like those of version 1.2.
+func withoutCorrections(t *testing.T, dir string) {
+	path := filepath.Join(dir, "run.json")
+	writeFile(t, path, regexp.MustCompile(`"corrections": ?\d+`).ReplaceAllString(string(read(t, path)), `"corrections": 0`))
+}
+
+func TestOldAndNewValuesOfACorrectedColumnAreNotMerged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Chdir(t.TempDir())
+	writeFile(t, "x.toml", "title = 't'\nquestion = 'q?'\nseed = 1\nwarmup = '100ms'\ncolumns = ['join_ms']\ncluster.voters = 3\nprobe.interval = '10ms'\n"+
+		"fault = [{at = '400ms', kind = 'crash', target = 'follower', for = '100ms'}]\n"+
+		"run = [{mode = 'sim', systems = ['raft'], trials = 1}, {mode = 'live', systems = ['raft'], trials = 1, loopback = true}]\n")
+	mustRun(t, "run", "x.toml", "--out", "old")
+	if err := os.CopyFS("new", os.DirFS("old")); err != nil {
+		t.Fatal(err)
+	}
+	withoutCorrections(t, "old/x")
+	if _, _, errs := raftzab("compare", "old/x", "new/x"); strings.Count(errs, "measured join_ms wrongly") != 2 || strings.Contains(errs, "new/x: raft") {
+		t.Errorf("compare should warn of both cells in old/x, and of no others:\n%s", errs)
+	}
+	for dir, keeps := range map[string]bool{"old": false, "new": true} {
+		code, _, errs := raftzab("run", "x.toml", "--out", dir, "--force", "--keep-live")
+		d, err := results.Load(filepath.Join(dir, "x"))
+		if code != 0 || err != nil {
+			t.Fatalf("exit %d, %v: %s", code, err, errs)
+		}
+		live := d.Trials[slices.IndexFunc(d.Trials, func(r results.Trial) bool { return r.Mode == "live" })]
+		if (live.JoinMS > 0) != keeps || strings.Contains(errs, "kept without join_ms") == keeps || !(live.CheckedOps > 0) {
+			t.Errorf("in %s the kept live trial has join_ms %v, want a value: %t; the messages are\n%s", dir, live.JoinMS, keeps, errs)
+		}
+	}
+}
