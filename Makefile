@@ -7,6 +7,7 @@ GO      ?= go
 SEED    ?= 1
 SEEDS   ?= 20000
 SCENARIOS ?= 20000
+CONTROLS ?= $(if $(filter file,$(origin SCENARIOS)),3000,$(SCENARIOS))
 FUZZTIME ?= 20s
 TIER    ?= quick
 OUT     ?= results
@@ -135,7 +136,10 @@ swarm: $(BIN) ## random runs with all combinations of the flags, until an invari
 	@for flags in {,--early}\ {,--membership}\ {,--connected}; do echo swarm $$flags; \
 		$(BIN) swarm -n $(SEEDS) --seed $(SEED) $$flags || exit; done
 
-generated: ## check faults and columns of random scenarios against their traces (SCENARIOS=20000, from SEED=1)
+controls: ## search random scenarios for differences that the harness makes (CONTROLS=3000, from SEED=1)
+	GOGC=400 $(GO) test ./internal/tests/controls -run FindNoBias -v -timeout 0 -scenarios $(CONTROLS) -first $(SEED)
+
+generated: controls ## make controls; then check faults and columns of random scenarios against their traces (SCENARIOS=20000)
 	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(SEED)
 
 bugs: ## plant every bug of the zoo and demand that the swarm finds it
@@ -238,4 +242,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE
