@@ -45,6 +45,7 @@ func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T)
 		{crash, "mean(elect_ms)", `timeouts = "matched"`, matched},
 		{matched + crash + "probe.interval = '50ms'; ", "mean(outage_ms)", "probe.interval", "raft.election_timeout = '1s-2s'"},
 		{matched + crash + clients + "writers.attach = 'leader'; workload.reads = 0.5; ", "mean(stale)", "workload.monotonic", "workload.monotonic = false"},
+		{matched + equal + "fault = [{at = '2s', kind = 'isolate', target = 'leader'}]; ", "mean(writes_failed)", "raft.check_quorum", "raft.check_quorum = true"},
 		{matched + "cluster.spare = 1; fault = [{at = '2s', kind = 'add', target = 'spare'}]; ", "mean(change_ms)", "cluster.absent", "cluster.absent = [4]"},
 		{equal + "raft.election_timeout = '1s-2s'; warmup = '§'; ", "mean(writes_failed)", "longer warmup", ""},
 	} {
@@ -56,6 +57,41 @@ func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T)
 		if out, caption := runAndCaption(t, keys, c.y); strings.Contains(out+caption, c.remedy) {
 			t.Errorf("with %s the output or the caption still has %q:\n%s\n%s", keys, c.remedy, out, caption)
 		}
+	}
+}
+
+func TestADifferenceThatNoKeyRemovesIsNamedToo(t *testing.T) {
+	for _, c := range [][3]string{
+		{"link = [{from = [3], to = [1, 2], both = true, delay = '20ms'}]; cluster.leader = 'node:1'; fault = [{at = '2s', kind = 'crash', target = 'leader'}]",
+			"mean(elect_ms)", "another order of the servers"},
+		{"columns = ['join_ms']; probe.interval = '10ms'; fault = [{at = '2s', kind = 'crash', target = 'follower', for = '1s'}]", "mean(join_ms)", "longer probe.interval"},
+	} {
+		if out, caption := runAndCaption(t, c[0], c[1]); !strings.Contains(out, c[2]) || !strings.Contains(caption, c[2]) {
+			t.Errorf("with %s the output or the caption lacks %q:\n%s\n%s", c[0], c[2], out, caption)
+		}
+	}
+}
+
+func TestALatencyThatFallsOnAFailedRequestIsCensored(t *testing.T) {
+	out, caption := runAndCaption(t, "observe = '2s'; workload = {clients = 3, rate = 1000}; fault = [{at = '1s', kind = 'crash', target = 'leader'}]", "median(commit_p99_ms)")
+	if !strings.Contains(out, "falls on a failed request") || strings.Contains(caption, "are left out") {
+		t.Errorf("the output should count the trials as censored:\n%s\n%s", out, caption)
+	}
+}
+
+func TestFlagsCanNameARegionAndReplaceAWarning(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.toml")
+	writeFile(t, path, "observe = '1s'\nfigure = [{name = 'f', mark = 'dots', y = 'mean(writes)'}]\n"+minimalScenario+
+		"regions = ['a', 'a', 'b']\n[workload]\nclients = 1\n[writers]\nattach = 'followers'\n")
+	if code, _, errs := raftzab("check", path, "--set", "cluster.leader=b", "--set", "writers.attach=leader"); code != 0 || errs != "" {
+		t.Errorf("exit %d, want 0 and no warning:\n%s", code, errs)
+	}
+	if code, _, errs := raftzab("check", path, "--set", "cluster.leader=c"); code == 0 || !strings.Contains(errs, "cluster.leader") {
+		t.Errorf("exit %d for an unknown region:\n%s", code, errs)
+	}
+	writeFile(t, path, strings.Replace(string(read(t, path)), "mean(writes)", "mean(elect_ms)", 1))
+	if _, _, errs := raftzab("check", path); !strings.Contains(errs, "remove observe") {
+		t.Errorf("the error does not name observe:\n%s", errs)
 	}
 }
 

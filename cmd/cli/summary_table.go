@@ -198,7 +198,7 @@ const disturbedNote = "!: other work on this machine disturbed trials, so times 
 
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
-	"censored":  "trials that reached the time limit; their times count as longer than all others",
+	"censored":  "trials that reached the time limit, or whose latency falls on a failed request; their times count as longer than all others",
 	"no fault":  "trials whose fault found no target; they are left out",
 	"stayed":    "trials in which the leader stayed, so no election was measured",
 	"no leader": "trials without a leader before the fault or the clients, so nothing was measured",

@@ -55,7 +55,13 @@ func parseSets(flags []string, r *report) (out []assignment) {
 			tree.Value = strings.TrimSpace(text)
 		}
 		n := convert("--set", "", tree.Value, &scanner{}).withOrigin(where)
-		if scratch := (&decoder{r: r, partial: true}); !scratch.accepts(n, f) {
+		var regions []string // any text can be a region here; each cell knows its own
+		n.walk(func(x *node) {
+			if name, isText := x.value.(string); isText {
+				regions = append(regions, name)
+			}
+		})
+		if scratch := (&decoder{r: r, partial: true, regions: regions}); !scratch.accepts(n, f) {
 			continue
 		}
 		out = append(out, assignment{path, n})

@@ -36,6 +36,7 @@ func (f *source) compileRules(o Options) {
 	x := f.expansion
 	if o.Tier == Quick || o.Mode != "" || o.Case != "" || len(o.Systems)+len(o.Set) > 0 {
 		withoutFlags := &source{path: f.path, name: f.name, tables: f.tables, r: f.r}
+		warnings, advice := f.r.warnings, f.r.advice // new ones would concern settings that the flags have replaced
 		withoutFlags.parseTree(f.text)
 		if withoutFlags.root != nil {
 			withoutFlags.expand(nil, Options{})
@@ -43,6 +44,7 @@ func (f *source) compileRules(o Options) {
 		if len(f.r.errors) > 0 {
 			return
 		}
+		f.r.warnings, f.r.advice = warnings, advice
 		x = withoutFlags.expansion
 	}
 	cells := x.f.scenario.Cells

@@ -141,6 +141,17 @@ type Problem struct{ Key, Text string }
 
 var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]*$`)
 
+// compileMeasure is like verdict.CompileMeasure, but says so if the key observe is the reason for an error.
+func compileMeasure(text string, s verdict.Scope) (*verdict.Measure, error) {
+	m, err := verdict.CompileMeasure(text, s)
+	if s.Watched = false; err != nil {
+		if _, errWithout := verdict.CompileMeasure(text, s); errWithout == nil {
+			return nil, fmt.Errorf("%s would leave out the trials in which observe ends first; remove observe, or draw for instance down_ms or leader_changes", text)
+		}
+	}
+	return m, err
+}
+
 // Check returns the settings of f that do not fit its mark or the scenario.
 func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	addProblem := func(key, format string, args ...any) {
@@ -177,7 +188,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		if f.Measures != nil {
 			key = fmt.Sprintf("measures[%d]", i)
 		}
-		m, err := verdict.CompileMeasure(text, s)
+		m, err := compileMeasure(text, s)
 		if err == nil {
 			err = m.Fits(f.Mark == CDF || f.Mark == Phases)
 		}

@@ -271,6 +271,8 @@ func (t *tally) withIntervals() string {
 // A wording has what a mark says of its statistics, of live beside simulated values, of arrows, and of censored trials.
 type wording struct{ statistics, bothModes, arrows, censored string }
 
+var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
+
 // addStatistics adds the sentences of a wording that apply.
 func (c *caption) addStatistics(p *chart, t *tally, w wording) {
 	addIf := func(is bool, text string) {
@@ -292,8 +294,12 @@ func (c *caption) addStatistics(p *chart, t *tally, w wording) {
 	if n := len(t.censoredSeries); n <= 2 && n < t.series {
 		which += " of " + strings.Join(t.censoredSeries, " and ")
 	}
-	addIf(t.censored > 0, which+" reached the time limit"+w.censored)
-	addIf(t.unfinished > 0, fmt.Sprintf("Trials that reached the time limit are left out, up to %s per value", formatCount(t.unfinished)))
+	why := "reached the time limit"
+	if latencyColumn.MatchString(p.f.Y + " " + strings.Join(p.f.Measures, " ")) {
+		why += " or had too many failed requests"
+	}
+	addIf(t.censored > 0, which+" "+why+w.censored)
+	addIf(t.unfinished > 0, fmt.Sprintf("Trials that %s are left out, up to %s per value", why, formatCount(t.unfinished)))
 	addIf(t.withoutFault > 0, fmt.Sprintf("Trials whose fault found no target are left out, up to %s per value", formatCount(t.withoutFault)))
 	c.addModes(p)
 }

@@ -25,6 +25,7 @@ type Settings struct {
 	Raft  struct {
 		ElectionTimeout, Heartbeat string
 		Forward                    bool
+		CheckQuorum                *bool
 	}
 	Zab struct {
 		Tick, FirstLeader string
@@ -39,7 +40,7 @@ type Settings struct {
 	}
 	Clients, Writers, Readers struct{ Attach, Region, Delay string }
 	Faults                    []Fault
-	Declared                  *struct{ Client string }
+	Declared                  *struct{}
 }
 
 // A Quality has the properties of a link.

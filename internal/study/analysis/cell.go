@@ -92,7 +92,7 @@ func (c *Cell) Disagreeing() map[int]*results.Trial {
 }
 
 // Value returns the value of a numeric column in a row. It returns +Inf for a time that a censored trial did not
-// reach, and NaN if the trial has no value for another reason.
+// reach, or for a latency that falls on a failed request. It returns NaN if the trial has no value for another reason.
 func Value(row *results.Trial, column *results.Column) float64 {
 	x := Rank(row, column)
 	if math.IsInf(x, 1) && column.Unit != "ms" {
@@ -105,6 +105,9 @@ func Value(row *results.Trial, column *results.Column) float64 {
 // did not end. Otherwise a share would lose exactly the worst trials.
 func Rank(row *results.Trial, column *results.Column) float64 {
 	x := float64(row.Value(column.Name).(results.Number))
+	if math.IsNaN(x) && fallsOnFailure(row, column.Name) {
+		return math.Inf(1)
+	}
 	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
 		return x
 	}
@@ -118,6 +121,24 @@ func Rank(row *results.Trial, column *results.Column) float64 {
 		return math.Inf(1)
 	}
 	return x // the election ended, so NaN means that the system lacks this column
+}
+
+// leastForP99 is the number of operations that a trial needs for a 99th percentile.
+const leastForP99 = 1000
+
+// fallsOnFailure reports whether an empty quantile of the latency has enough operations, so that it must be a failed one.
+func fallsOnFailure(row *results.Trial, column string) bool {
+	switch reads, writes := row.Reads+row.ReadsFailed, row.Writes+row.WritesFailed; column {
+	case "read_p50_ms":
+		return reads > 0
+	case "commit_p50_ms":
+		return writes > 0
+	case "read_p99_ms":
+		return reads >= leastForP99
+	case "commit_p99_ms":
+		return writes >= leastForP99
+	}
+	return false
 }
 
 // Sample returns the values of a numeric column, one for each trial that measures it.

@@ -15,9 +15,7 @@ var corrections = []struct {
 	affects func(c *results.Cell, s *stored.Settings) bool
 }{
 	{[]string{"join_ms"}, func(*results.Cell, *stored.Settings) bool { return true }},
-	{[]string{"stale_time_ms", "k_max", "k_p99"}, func(c *results.Cell, s *stored.Settings) bool {
-		return c.System == "consul-server" || s.Declared != nil && s.Declared.Client == "consul"
-	}},
+	{[]string{"stale_time_ms", "k_max", "k_p99"}, func(c *results.Cell, _ *stored.Settings) bool { return c.System == "consul-server" }},
 	{[]string{"detect_ms", "vote_ms"}, func(c *results.Cell, s *stored.Settings) bool {
 		return c.Protocol() == "zab" && s.Cluster.Observers+s.Cluster.Spare > 0
 	}},

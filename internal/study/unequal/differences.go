@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-var differences = []difference{timeouts, writers, leader, readersAtLeader, probes, sessions, spares, following}
+var differences = []difference{timeouts, writers, leader, successor, readersAtLeader, probes, backlog, isolatedLeader, sessions, spares, following}
 
 // columnsLike returns a function for the field affects. The pattern must match the whole name of a column.
 func columnsLike(pattern string) func(*cell, string) bool {
@@ -58,7 +58,7 @@ var timeouts = difference{
 		if len(c.Faults) == 0 && c.Observe != "" {
 			return c.Network.Loss > 0 && isOfElections(c, column)
 		}
-		return anyMeasure(c, column)
+		return anyMeasure(c, column) && (len(c.Faults) == 0 || slices.ContainsFunc(c.Faults, mayHitLeader))
 	},
 	note: func(g groups) string {
 		values := "between the systems"
@@ -67,6 +67,12 @@ var timeouts = difference{
 		}
 		return "The timeouts differ " + values + `; timeouts = "matched" makes them equal`
 	},
+}
+
+// mayHitLeader reports whether a fault can end a leadership, or needs a timeout to be noticed.
+func mayHitLeader(f stored.Fault) bool {
+	return !slices.Contains([]string{"start", "add", "restart", "resume", "heal"}, f.Kind) &&
+		(f.Kind != "crash" && f.Kind != "stop" && f.Kind != "remove" || !slices.Contains([]string{"follower", "observer", "spare", "down"}, f.Target))
 }
 
 // timeout returns the range of the time for which a follower waits for a silent leader. It is 0 if it is unknown.
@@ -159,6 +165,44 @@ var probes = difference{
 	},
 }
 
+// backlog concerns the entries that the probes write while a server is away.
+var backlog = difference{
+	class: func(c *cell) string {
+		interval, w := duration(c.Probe.Interval), &c.Workload
+		if interval == 0 || float64(c.Cluster.Voters-1)/interval.Seconds() < w.Rate*(1-w.Reads)/10 { // they add less than a tenth
+			return ""
+		}
+		if c.Forwards() {
+			return "forwarded"
+		}
+		return notForwarded
+	},
+	affects: columnsLike(`join_ms|change_ms|snapshots_installed`),
+	note: func(g groups) string {
+		return fmt.Sprintf("All servers accept probes in %s, but only the leader does in %s, so a server misses more entries in the former; "+
+			"a longer probe.interval reduces this", g.names("forwarded"), g.names(notForwarded))
+	},
+}
+
+var isolatedLeader = difference{
+	class: func(c *cell) string {
+		cuts := func(f stored.Fault) bool {
+			return slices.Contains([]string{"isolate", "partition", "cut", "flap", "chaos"}, f.Kind) && f.Target != "follower" && f.Target != "observer"
+		}
+		switch {
+		case !slices.ContainsFunc(c.Faults, cuts) || c.Own != nil:
+			return ""
+		case c.Protocol() == "raft" && c.Raft.CheckQuorum != nil && !*c.Raft.CheckQuorum:
+			return "stays in office"
+		}
+		return "steps down"
+	},
+	affects: columnsLike(`writes_failed|reads_failed|throughput_ops_s|commit_p\d+_ms|resume_\w+|stale|stale_time_ms|k_max|k_p99|t_max_ms|t_p99_ms`),
+	note: func(g groups) string {
+		return "A leader without a majority " + g.String() + "; raft.check_quorum = true makes this equal"
+	},
+}
+
 var sessions = difference{
 	class: func(c *cell) string {
 		switch w := &c.Workload; {
@@ -171,7 +215,7 @@ var sessions = difference{
 	},
 	affects: columnsLike(`reads_failed|stale|stale_time_ms|k_max|k_p99|t_max_ms|t_p99_ms|monotonic_violations`),
 	note: func(g groups) string {
-		return "A client that changes its server " + g.String() + "; workload.monotonic makes this equal"
+		return "A client that changes its server " + g.String() + "; workload.monotonic = false makes this equal"
 	},
 }
 
@@ -206,8 +250,6 @@ func (c *cell) addsRunningSpare() bool {
 var following = difference{
 	class: func(c *cell) string {
 		switch {
-		case !slices.Contains(c.Columns, "follow_ms"):
-			return ""
 		case duration(c.Probe.Interval) == 0 && c.Workload.Clients == 0: // there is nothing to catch up with
 			return ""
 		case c.Protocol() == "zab":

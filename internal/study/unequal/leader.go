@@ -23,6 +23,23 @@ var leader = difference{
 	note:    func(g groups) string { return g[0].cells[0].asymmetry() + leaderRemedy(g) },
 }
 
+// successor concerns the leader after a failover, which no key places.
+var successor = difference{
+	class: func(c *cell) string {
+		switch {
+		case c.Cluster.Leader == "" || !slices.ContainsFunc(c.Faults, mayHitLeader) || !c.placesDiffer():
+			return ""
+		case c.Protocol() == "zab":
+			return "mostly has the greatest number"
+		}
+		return "can be any server"
+	},
+	affects: anyMeasure,
+	note: func(g groups) string {
+		return "The next leader " + g.String() + ", and the servers differ in their place; try another order of the servers, or split a figure by leader"
+	},
+}
+
 // readersAtLeader concerns the share of reads that the leader answers. These reads are never stale.
 var readersAtLeader = difference{
 	class: func(c *cell) string {

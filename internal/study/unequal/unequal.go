@@ -69,7 +69,7 @@ func (d *difference) groupsOf(cells []*cell, columns []string) (g groups) {
 	var relevant []*cell
 	var classes []string
 	for _, c := range cells {
-		if class := d.class(c); class != "" && slices.ContainsFunc(columns, func(name string) bool { return d.affects(c, name) }) {
+		if class := d.class(c); class != "" && slices.ContainsFunc(columns, func(name string) bool { return c.mayHave(name) && d.affects(c, name) }) {
 			relevant, classes = append(relevant, c), append(classes, class)
 		}
 	}
@@ -83,6 +83,11 @@ func (d *difference) groupsOf(cells []*cell, columns []string) (g groups) {
 		}
 	}
 	return g
+}
+
+// mayHave reports false for an optional column that the cell does not ask for.
+func (c *cell) mayHave(column string) bool {
+	return results.ColumnOf(column).Group != "columns" || slices.Contains(c.Columns, column)
 }
 
 // isComparedWith reports whether two cells have different systems or modes, and the same values of the case and the sweep.
