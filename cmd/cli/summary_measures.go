@@ -17,7 +17,6 @@ import (
 type measure struct {
 	expression string // for a column with texts, its name
 	heading    string // the same in words, with the unit
-	requested  bool   // the key columns names its column
 	required   bool   // it is printed even if it needs a further table
 	attached   bool   // it stays beside the previous measure
 }
@@ -99,7 +98,7 @@ func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
 		if i := slices.IndexFunc(drawn, func(m measure) bool { return strings.HasSuffix(m.expression, "("+name+")") }); i >= 0 {
 			m = drawn[i]
 		}
-		m.requested, m.required = true, true
+		m.required = true
 		all = append(all, m)
 	}
 	return all

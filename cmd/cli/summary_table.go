@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -91,7 +92,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 		sizes = append(sizes, make([]int, len(t.rows)))
 		for i := range t.rows {
 			cell := &scope.Cells[i]
-			if set := &t.rows[i].Spec.Settings; notObservable != nil && set.Observe > 0 && !x.requested || hasNoMeaning(text, &set.Workload) {
+			if set := &t.rows[i].Spec.Settings; notObservable != nil && set.Observe > 0 && !x.required || hasNoMeaning(text, &set.Workload) {
 				continue
 			}
 			v, err := storedMedian(text, summaries[t.rows[i].Key()])
@@ -103,7 +104,10 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 				continue
 			}
 			c.texts[i] = withModesSign(formatEstimate(v.X, v.Interval), v.Warning)
-			n[i], censored[i] = max(n[i], v.N+v.Unfinished), max(censored[i], v.Censored, v.Unfinished)
+			n[i] = max(n[i], v.N+v.Unfinished)
+			if x.required || !latencyColumn.MatchString(text) { // the failures of requests would seem to concern the other columns
+				censored[i] = max(censored[i], v.Censored, v.Unfinished)
+			}
 			sizes[len(all)][i] = v.N
 		}
 		mean := x.asMean()
@@ -118,6 +122,8 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	}
 	return append(t.countColumns(all, n, censored, sizes), all...)
 }
+
+var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
 
 // countColumns returns the columns that count the trials of each cell. It also marks each number in all that only
 // some trials have. The argument sizes holds the number of these trials, by column and row.
@@ -239,7 +245,7 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 		switch text := columnNotes[c.header]; {
 		case c.empty():
 		case text != "":
-			fmt.Fprintf(out, "%s: %s\n", c.header, text)
+			printWrapped(out, c.header+": "+text)
 		default:
 			names = append(names, wordPattern.FindAllString(c.expression, -1)...)
 		}

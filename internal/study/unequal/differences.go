@@ -177,7 +177,9 @@ var backlog = difference{
 		}
 		return notForwarded
 	},
-	affects: columnsLike(`join_ms|change_ms|snapshots_installed`),
+	affects: func(c *cell, column string) bool {
+		return column == "join_ms" || column == "snapshots_installed" || column == "change_ms" && slices.ContainsFunc(c.Faults, adds)
+	},
 	note: func(g groups) string {
 		return fmt.Sprintf("All servers accept probes in %s, but only the leader does in %s, so a server misses more entries in the former; "+
 			"a longer probe.interval reduces this", g.names("forwarded"), g.names(notForwarded))
@@ -237,6 +239,8 @@ var spares = difference{
 	},
 }
 
+func adds(f stored.Fault) bool { return f.Kind == "add" }
+
 func (c *cell) addsRunningSpare() bool {
 	members, running := c.Cluster.Voters+c.Cluster.Observers, c.Cluster.Spare
 	for _, id := range c.Cluster.Absent {
@@ -244,7 +248,7 @@ func (c *cell) addsRunningSpare() bool {
 			running--
 		}
 	}
-	return running > 0 && slices.ContainsFunc(c.Faults, func(f stored.Fault) bool { return f.Kind == "add" })
+	return running > 0 && slices.ContainsFunc(c.Faults, adds)
 }
 
 var following = difference{
