@@ -83,7 +83,7 @@ func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
 	late := []results.Trial{newRow(results.OK, false, 100, none, 2), newRow(results.Censored, true, 900, none, 5)}
 	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
 	wantLines(t, table(ok, ok, late), "system  n  censored  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  3  1  100  110  0.333",
-		"censored: trials that reached the time limit; their times count as longer than all others")
+		"censored: trials that reached the time limit, or whose latency falls on a failed request; their")
 	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored n=1  censored n=1  censored n=1") // the other trials report no phases
 	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
 	wantLines(t, table(live, live), "system  n  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  2  400  410  0")

@@ -144,7 +144,8 @@ var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]*$`)
 // compileMeasure is like verdict.CompileMeasure, but says so if the key observe is the reason for an error.
 func compileMeasure(text string, s verdict.Scope) (*verdict.Measure, error) {
 	m, err := verdict.CompileMeasure(text, s)
-	if s.Watched = false; err != nil {
+	if err != nil {
+		s.Watched = false
 		if _, errWithout := verdict.CompileMeasure(text, s); errWithout == nil {
 			return nil, fmt.Errorf("%s would leave out the trials in which observe ends first; remove observe, or draw for instance down_ms or leader_changes", text)
 		}

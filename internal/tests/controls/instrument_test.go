@@ -85,7 +85,8 @@ func (d *draw) compareMeans(a, b file, system string, trials int, resolution tim
 			continue
 		}
 		if moreX == nil {
-			if moreX, moreY, err = measure(moreTrials*trials, d.seed+1<<32); err != nil {
+			moreX, moreY, err = measure(moreTrials*trials, d.seed+1<<32)
+			if err != nil {
 				return err
 			}
 		}

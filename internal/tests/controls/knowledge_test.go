@@ -30,7 +30,8 @@ func checkKnowledge(d *draw) error {
 	for i, kind := range []string{"power-off", "isolate"} {
 		files[i] = f.with(file{"fault": []table{{"kind": kind, "target": node(silent), "at": silentAt}, next}})
 		var err error
-		if steps[i], err = stepsOfOthers(files[i]); err != nil {
+		steps[i], err = stepsOfOthers(files[i])
+		if err != nil {
 			return err
 		}
 	}
