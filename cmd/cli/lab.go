@@ -31,6 +31,7 @@ import (
 var labFiles embed.FS
 
 func labCommand() *cobra.Command {
+	stories := page.Stories()
 	var out, story string
 	cmd := &cobra.Command{
 		Use:   "lab",
@@ -46,8 +47,8 @@ file and works offline. It runs the same code as the experiments. Without --out 
 raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if story != "" && !slices.Contains(page.Stories(), story) {
-				return exit.Errorf(exit.Usage, "--story: there is no story %q; write one of %s", story, strings.Join(page.Stories(), ", "))
+			if story != "" && !slices.Contains(stories, story) {
+				return exit.Errorf(exit.Usage, "--story: there is no story %q; write one of %s", story, strings.Join(stories, ", "))
 			}
 			var text bytes.Buffer
 			if err := writeLab(&text, story, nil); err != nil {
@@ -67,8 +68,8 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "write the page to this `file`, and do not open it")
-	cmd.Flags().StringVar(&story, "story", "", "begin with this `story`: "+fmt.Sprint(page.Stories()))
-	registerCompletion(cmd, "story", cobra.FixedCompletions(page.Stories(), cobra.ShellCompDirectiveNoFileComp))
+	cmd.Flags().StringVar(&story, "story", "", "begin with this `story`: "+fmt.Sprint(stories))
+	registerCompletion(cmd, "story", cobra.FixedCompletions(stories, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 

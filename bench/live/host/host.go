@@ -93,6 +93,9 @@ type Config[M Message] struct {
 	Commands   io.Reader
 	Happenings io.Writer
 
+	// Reports selects the kinds of message that the node reports, if its parent listens to messages. Nil selects all.
+	Reports func(kind uint8) bool
+
 	Log func(string) // receives diagnostic messages; may be nil
 }
 

@@ -188,7 +188,7 @@ func (h *host[M]) queueMessage(m *protocols.Envelope[M]) {
 		}
 		p.chunk = content
 	}
-	if h.listen.Sent && h.reporter != nil {
+	if h.listen.Sent && h.reporter != nil && (h.cfg.Reports == nil || h.cfg.Reports(m.Msg.Kind())) {
 		h.sent = append(h.sent, wire.Sent{At: h.batchTimestamp(), To: m.To, Kind: m.Msg.Kind(), Size: uint64(size + len(p.chunk))})
 	}
 	l.pending = append(l.pending, p)

@@ -130,7 +130,7 @@ func timerFact() Fact {
 	slices.Sort(late)
 	median := late[len(late)/2]
 	f.State = fmt.Sprintf("a wait of %v ends %v late (median), at most %v (of %d)", timerWait, median.Round(time.Microsecond), late[len(late)-1].Round(time.Microsecond), len(late))
-	if median > wakeEarly {
+	if median > maxLead {
 		f.Remedy = "use a kernel with CONFIG_HIGH_RES_TIMERS, stop other programs, or use delays of 5 ms and more"
 	}
 	return f

@@ -15,7 +15,7 @@ import (
 // A packetSwitch carries packets between machines. Each machine has a reader goroutine on its own thread. If
 // a packet has no delay, the reader delivers it directly. Otherwise the reader queues the packet, and the
 // dispatcher goroutine delivers it when it is due. A sleeping processor wakes late, so the dispatcher sets
-// its timer early and spins for the remaining time.
+// its timer early by the median of this lateness, and spins for the remaining time.
 type packetSwitch struct {
 	links    *linkTable
 	ports    []port // indexed by NodeID; port 0 belongs to the clients
@@ -28,6 +28,7 @@ type packetSwitch struct {
 	// armed is the time at which the timer fires. It holds the constant never if no timer is set, and the
 	// constant awake while the dispatcher runs.
 	armed   int64
+	lead    int64        // the timer fires this many ns before a packet is due
 	first   atomic.Int64 // arrival time of the first queued packet; the dispatcher reads it while spinning
 	timer   int          // timerfd
 	closing bool
@@ -43,13 +44,14 @@ type port struct {
 }
 
 const (
-	wakeEarly = 100_000 // the dispatcher wakes this many ns before a packet is due
-	never     = int64(1<<63 - 1)
-	awake     = int64(-1)
+	maxLead  = 100_000
+	leadStep = 1000
+	never    = int64(1<<63 - 1)
+	awake    = int64(-1)
 )
 
 func newSwitch(ls *linkTable) (*packetSwitch, error) {
-	s := &packetSwitch{links: ls, ports: make([]port, ls.machines), armed: awake, ended: make(chan struct{})}
+	s := &packetSwitch{links: ls, ports: make([]port, ls.machines), armed: awake, lead: maxLead / 2, ended: make(chan struct{})}
 	s.first.Store(never)
 	var err error
 	s.timer, err = unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC)
@@ -64,18 +66,32 @@ func newSwitch(ls *linkTable) (*packetSwitch, error) {
 // numThreads returns the number of threads that the switch uses.
 func (s *packetSwitch) numThreads() int { return len(s.ports) + 1 }
 
-var procsMu sync.Mutex
+// procs counts the GOMAXPROCS slots for the threads of all switches.
+var procs struct {
+	sync.Mutex
+	needed, added int
+}
 
-// addProcs changes GOMAXPROCS by the given amount. A thread of the switch needs a free GOMAXPROCS slot
+// addProcs changes the number of threads that need a GOMAXPROCS slot. A thread of the switch needs a free slot
 // whenever it returns from a system call. Without extra slots, all slots may belong to other threads that are
-// waiting for a core.
+// waiting for a core. Each change of GOMAXPROCS stops all switches, so slots are added in growing steps, and
+// removed only with the last switch.
 //
 // In one measurement, this process had two busy goroutines, and the load average was 17 on two cores. A round
 // trip with 10 ms of delay took 34 ms (median) without extra slots. With extra slots it took 10.1 to 10.3 ms.
 func addProcs(by int) {
-	procsMu.Lock()
-	defer procsMu.Unlock()
-	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + by)
+	procs.Lock()
+	defer procs.Unlock()
+	procs.needed += by
+	change := -procs.added
+	switch {
+	case procs.needed > procs.added:
+		change = max(procs.needed-procs.added, procs.added/2)
+	case procs.needed > 0:
+		return
+	}
+	procs.added += change
+	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + change)
 }
 
 // plug connects a machine to a port and starts its reader.
@@ -159,8 +175,8 @@ func (s *packetSwitch) scheduleWakeup() {
 		head = never
 	}
 	s.first.Store(head)
-	if s.armed != awake && ok && head-wakeEarly < s.armed {
-		s.arm(head - wakeEarly)
+	if s.armed != awake && ok && head-s.lead < s.armed {
+		s.arm(head - s.lead)
 	}
 }
 
@@ -194,7 +210,7 @@ func (s *packetSwitch) dispatch() {
 			s.mu.Lock()
 			s.inflight.release(p)
 			s.scheduleWakeup()
-		case some && head-now <= wakeEarly:
+		case some && head-now <= s.lead:
 			s.mu.Unlock()
 			for clock.Monotonic() < s.first.Load() {
 			}
@@ -202,15 +218,25 @@ func (s *packetSwitch) dispatch() {
 		default:
 			s.armed = never
 			if some {
-				s.arm(head - wakeEarly)
+				s.arm(head - s.lead)
 			}
 			s.mu.Unlock()
 			unix.Read(s.timer, expirations[:]) // an interrupted read is harmless: the loop checks again
 			s.mu.Lock()
+			s.adaptLead(clock.Monotonic() - s.armed)
 			s.armed = awake
 		}
 	}
 	s.mu.Unlock()
+}
+
+// adaptLead moves the lead towards the median time that the dispatcher needs to wake. The caller holds s.mu.
+func (s *packetSwitch) adaptLead(needed int64) {
+	if needed > s.lead {
+		s.lead = min(s.lead+leadStep, maxLead)
+	} else {
+		s.lead = max(s.lead-leadStep, 0)
+	}
 }
 
 // deliver writes a packet to the device of its destination.
