@@ -67,7 +67,7 @@ var (
 	Added = columnNames(func(c Column) bool { return c.Added })
 
 	// OnlyLive lists the columns that only the files of live trials have.
-	OnlyLive = []string{"boot", "safety", "checked_ops"}
+	OnlyLive = []string{"boot", "safety", "checked_ops", "core_wait_ms", "clusters"}
 
 	// OfClients lists the columns of a scenario with [workload].
 	OfClients = ColumnsIn("workload")

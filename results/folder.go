@@ -74,7 +74,7 @@ func Open(dir string) (*Folder, error) {
 }
 
 // tempFileName matches the temporary files that a killed run leaves.
-var tempFileName = regexp.MustCompile(`^((trials|reads|regions|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
+var tempFileName = regexp.MustCompile(`^((trials|replaced|reads|regions|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
 
 // TrialsName returns the name of the trials file of a system in a mode.
 func TrialsName(mode, system string) string { return trialsPrefix + mode + "-" + system + ".csv" }
@@ -82,6 +82,12 @@ func TrialsName(mode, system string) string { return trialsPrefix + mode + "-" +
 // Trials creates the trials file of a system in a mode. The file has the requested optional columns.
 func (f *Folder) Trials(mode, system string, swept []string, requested ...string) (*Writer[Trial], error) {
 	return addWriter[Trial](f, TrialsName(mode, system), mode, system, swept, requested...)
+}
+
+// Replaced creates the file for the disturbed attempts of a live system's trials. It has the columns of the trials file. Place
+// removes the file if it has no rows.
+func (f *Folder) Replaced(system string, swept []string, requested ...string) (*Writer[Trial], error) {
+	return addWriter[Trial](f, replacedPrefix+"live-"+system+".csv", "live", system, swept, requested...)
 }
 
 // Reads creates the reads file of a system in a mode.
@@ -138,7 +144,7 @@ func (f *Folder) Close() error {
 // Place also stores an interrupted run, for which m.Interrupted is set. The files then hold the finished
 // trials, and the journal is kept.
 func (f *Folder) Place(m Manifest, r Run) error {
-	m.Schema, m.Files, r.Files = Schema, []File{}, nil
+	m.Schema, m.Files, r.Files, r.Replaced = Schema, []File{}, nil, nil
 	sum := sha256.Sum256([]byte(m.Text))
 	m.SHA256 = hex.EncodeToString(sum[:])
 	if r.Ended.IsZero() {
@@ -152,7 +158,15 @@ func (f *Folder) Place(m Manifest, r Run) error {
 			return err
 		}
 		file.Repeat = f.repeats[i]
-		if file.Repeat != Bytes {
+		switch isReplaced := strings.HasPrefix(file.Name, replacedPrefix); {
+		case isReplaced && file.Rows == 0:
+			if err := f.files().Remove(file.Name + partialSuffix); err != nil {
+				return err
+			}
+			continue
+		case isReplaced:
+			r.Replaced = append(r.Replaced, file)
+		case file.Repeat != Bytes:
 			r.Files = append(r.Files, file)
 			file.SHA256 = ""
 		}
@@ -217,6 +231,7 @@ func (f *Folder) removeOthers(earlier *Data, names []string) error {
 // Name prefixes of the data files.
 const (
 	trialsPrefix     = "trials-"
+	replacedPrefix   = "replaced-"
 	readsPrefix      = "reads-"
 	regionsPrefix    = "regions-"
 	windowsPrefix    = "windows-"

@@ -22,6 +22,7 @@ type Data struct {
 	Manifest Manifest
 	Run      Run
 	Trials   []Trial      // rows of the files in the manifest, then of the files in run.json
+	Replaced []Trial      // disturbed attempts of live trials, which no statistic counts
 	Reads    []Reads      // ordered like Trials
 	Regions  []Region     // ordered like Trials
 	Windows  []Window     // ordered like Trials
@@ -139,6 +140,8 @@ func (d *Data) Read(dir string, files []File) error {
 			return fmt.Errorf("reading results: %w", err)
 		}
 		switch {
+		case strings.HasPrefix(file.Name, replacedPrefix):
+			err = appendRows(&d.Replaced, path, text)
 		case strings.HasPrefix(file.Name, readsPrefix):
 			err = appendRows(&d.Reads, path, text)
 		case strings.HasPrefix(file.Name, regionsPrefix):
@@ -190,7 +193,7 @@ func (d *Data) warnUnknownCells() {
 // one of the two lists records it.
 func (d *Data) Files() []File {
 	files := slices.Clone(d.Manifest.Files)
-	for _, f := range d.Run.Files {
+	for _, f := range slices.Concat(d.Run.Files, d.Run.Replaced) {
 		i := slices.IndexFunc(files, func(g File) bool { return g.Name == f.Name })
 		if i < 0 {
 			files = append(files, f)

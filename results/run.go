@@ -29,6 +29,7 @@ type Run struct {
 	Load        string            `json:"load,omitempty"` // load averages at the start
 	Cells       []CellRun         `json:"cells"`
 	Files       []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
+	Replaced    []File            `json:"replaced,omitempty"` // files with the disturbed attempts of live trials
 	LeftOut     []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
 	Compared    []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
 	Observed    []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
@@ -64,6 +65,7 @@ type CellRun struct {
 type LiveRun struct {
 	Spoilt   int       `json:"spoilt"`             // disturbed attempts that were repeated
 	Kept     int       `json:"kept"`               // trials that were disturbed in every attempt, and accepted anyway
+	Clusters int       `json:"clusters,omitempty"` // greatest number of clusters that ran at once
 	Lateness *Lateness `json:"lateness,omitempty"` // lateness of packets, also in repeated trials; nil if no packet was delayed
 }
 

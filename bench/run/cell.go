@@ -66,6 +66,9 @@ type Cell struct {
 	// among the boots. Zero means one boot.
 	Boots int
 
+	// LiveJobs is the number of live clusters that may run side by side, or AutoJobs. Zero means one. Some kinds of cell always run alone.
+	LiveJobs int `json:",omitzero"`
+
 	Seed     uint64
 	Settings Settings
 
@@ -87,15 +90,8 @@ type Cell struct {
 	// These fields pass the Options of the same names to a live worker.
 	recorded   func(*safety.Record)
 	unmeasured bool
-}
 
-// bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers. The
-// index is always 0 if each trial starts new servers anyway.
-func (c *Cell) bootIndex(trial int) int {
-	if c.Settings.hasFreshServers() {
-		return 0
-	}
-	return trial * c.Boots / c.Trials
+	stats *liveStats // what the cell's live clusters have reported
 }
 
 // String returns the name of the cell, for use in error messages and notes.

@@ -11,8 +11,10 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/trial/disturbance"
+	"raftzab/bench/random"
+	"raftzab/internal/trial/admission"
 	"raftzab/internal/trial/safety"
+	"raftzab/internal/trial/schedstat"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -24,34 +26,40 @@ type liveCluster interface {
 	Ready(ctx context.Context, timeout time.Duration) error // waits until all servers are active and have the same leader
 }
 
-// A liveWorker runs trials on real processes in real time. Cell.Boots determines how often the worker starts
-// the servers. Several cells may share one worker; see Turns.
-//
-// After each trial the worker repairs the remaining faults. In some cells it starts new servers with empty
-// disks for each trial; see Settings.hasFreshServers.
+// A liveWorker runs trials in real time, on one boot of real processes. Several cells may share one worker; see Turns. After each
+// trial the worker repairs the remaining faults.
 type liveWorker struct {
-	ctx               context.Context
-	cell              *Cell
-	protocol          string
-	handler           trialHandler
-	network           lan.Network
-	servers           liveCluster
-	start             starter
-	dir               string          // has the servers' data and logs
-	used              bool            // whether a trial has run on the servers
-	firstTrial        map[*Cell]int   // number of each cell's first trial since the last boot
-	seesMessages      bool            // whether the servers report the messages that they send
-	serverNotes       func() []string // returns the servers' notes for run.json; may be nil
-	onTrialEnd        func()          // is called when a trial's measurements are complete; may be nil
-	violation         *Violation      // a violation that clients saw, not yet reported
-	notes             []string        // notes on the machine and the servers, not yet reported
-	pendingViolations []*Violation    // violations found at the end of a boot, not yet reported
+	placement
+	ctx          context.Context
+	cell         *Cell
+	protocol     string
+	handler      trialHandler
+	network      lan.Network
+	processes    schedstat.Group
+	servers      liveCluster
+	dir          string          // has the servers' data and logs
+	warm         map[*Cell]bool  // the cells that have had their unmeasured trial
+	leavePhase   func()          // nil outside of a phase
+	seesMessages bool            // whether the servers report the messages that they send
+	serverNotes  func() []string // returns the servers' notes for run.json; may be nil
+	onTrialEnd   func()          // is called when a trial's measurements are complete; may be nil
+	violation    *Violation      // a violation that clients saw, not yet reported
 
 	// The function wantSettings returns the settings that the servers of a product must report. It is nil for
 	// this project's nodes.
 	wantSettings func(*Settings) map[string]string
+}
 
-	statsByCell map[*Cell]*liveStats
+// A placement describes one boot among the others of a run.
+type placement struct {
+	boot       int               // number of its first trial, which chooses its random streams
+	neighbours neighbours        // nil if there are none
+	phases     *admission.Phases // nil if the servers may start at any time
+}
+
+type neighbours interface {
+	// countClusters returns a function that returns the most clusters that have run at once since this call.
+	countClusters() (most func() int)
 }
 
 // switchCell makes the worker run another cell on the same servers. Both cells must have the same server
@@ -72,16 +80,13 @@ type starter func() (s liveCluster, dir string, err error)
 // after the leader was unreachable.
 const readyTimeout = 3 * time.Minute
 
-// maxTries is how often a disturbed trial is attempted. The last attempt is always accepted.
-var maxTries = 3 // this package's tests set maxTries to 1, because they do not check timing
-
 // newLiveNetwork creates the network of a live cell and applies the CPU quota.
-func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
+func newLiveNetwork(cell *Cell, boot int) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
 		n, err = lan.Loopback(s.serverCount())
 	} else {
-		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: cell.Seed})
+		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: random.TrialSeed(cell.Seed, boot)})
 	}
 	if err != nil || s.CPU.Quota == 0 {
 		return n, err
@@ -93,64 +98,45 @@ func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	return limited, nil
 }
 
-// boot starts the servers of a cell for the first time.
-func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
-	w.ctx, w.cell, w.protocol, w.wantSettings, w.start = ctx, cell, system.electionProtocol(), system.wantSettings, start
-	return w.reboot()
-}
-
-// reboot stops any running servers, creates a network and starts new servers on it. The first call also
-// measures the machine's latencies. If reboot fails, it leaves no server or network running.
-func (w *liveWorker) reboot() (err error) {
-	if err := w.stop(); err != nil {
-		return err
-	}
+// boot creates a network, and starts the servers of a cell on it. If boot fails, it leaves no server or network running.
+func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at placement, start starter) (err error) {
+	w.ctx, w.cell, w.protocol, w.wantSettings = ctx, cell, system.electionProtocol(), system.wantSettings
+	w.placement, w.warm = at, map[*Cell]bool{}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, w.close())
 		}
 	}()
-	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, isElectionMessage: func(uint8) bool { return false }}}
-	w.handler.safety = newSafetyMeter(w.cell)
-	w.network, err = newLiveNetwork(w.cell)
+	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: w.protocol, isElectionMessage: func(uint8) bool { return false }}}
+	w.handler.safety = newSafetyMeter(cell)
+	w.enter(admission.Preparing)
+	network, err := newLiveNetwork(cell, at.boot)
 	if err != nil {
 		return err
 	}
-	w.servers, w.dir, err = w.start()
-	if err != nil {
+	w.network = watchedNetwork{network, &w.processes}
+	if w.servers, w.dir, err = start(); err != nil {
 		return err
 	}
-	if w.firstTrial == nil && !w.cell.unmeasured {
-		if err := w.measureMachine(w.dir); err != nil {
-			return err
-		}
-	}
-	w.firstTrial = map[*Cell]int{}
 	if err := w.waitReady(); err != nil {
 		return err
 	}
 	return w.warmUp()
 }
 
-// prepareServers reboots the servers if the trial belongs to another boot than the previous trial. Before a
-// cell's first trial on a boot, it also runs one unmeasured trial to warm up the servers' code.
-func (w *liveWorker) prepareServers(trial int) error {
-	first, known := w.firstTrial[w.cell]
-	if known && w.cell.bootIndex(trial) != w.cell.bootIndex(first) {
-		if err := w.reboot(); err != nil {
-			return err
-		}
-		known = false
+// enter waits until the worker may begin a phase.
+func (w *liveWorker) enter(phase admission.Phase) {
+	w.leave()
+	if w.phases != nil {
+		w.leavePhase = w.phases.Enter(w.ctx, phase)
 	}
-	if !known && !w.cell.unmeasured && !w.cell.Settings.ChangesMembers() { // such trials have new servers anyway
-		if _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
-			return err
-		}
+}
+
+func (w *liveWorker) leave() {
+	if w.leavePhase != nil {
+		w.leavePhase()
+		w.leavePhase = nil
 	}
-	if !known || w.cell.Settings.hasFreshServers() { // each trial then has its own boot
-		w.firstTrial[w.cell] = trial
-	}
-	return nil
 }
 
 // whyNetworkMissing returns the reason why this machine cannot provide a network for live cells. It returns
@@ -184,20 +170,6 @@ func (w *liveWorker) waitReady() error {
 		}
 	}
 	return w.inject(w.cell.Settings.clockFaults())
-}
-
-// replaceServers stops the servers and starts new ones on the same network.
-func (w *liveWorker) replaceServers() (err error) {
-	if err := w.servers.Close(); err != nil {
-		return err
-	}
-	w.servers, w.dir, err = w.start()
-	if err != nil {
-		return err
-	}
-	w.handler.resetSequences()
-	w.handler.safety = newSafetyMeter(w.cell)
-	return w.waitReady()
 }
 
 // warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
@@ -235,9 +207,13 @@ func (w *liveWorker) between(d Time, f func(now Time)) error {
 	return w.servers.Run(action(f), w.servers.Now()+d)
 }
 
-// stop collects the servers' notes and then stops the servers. A later call of reboot can start new servers.
+// stop collects the servers' notes and then stops the servers.
 func (w *liveWorker) stop() error {
-	w.collectNotes()
+	var notes []string
+	if w.serverNotes != nil {
+		notes = w.serverNotes()
+	}
+	w.cell.stats.addBoot(w.cell, notes)
 	return w.close()
 }
 
@@ -250,27 +226,18 @@ func (w *liveWorker) close() error {
 		errs = append(errs, w.network.Close())
 	}
 	w.servers, w.network = nil, nil
+	w.leave()
 	return errors.Join(errs...)
 }
 
 func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	s := &w.cell.Settings
-	rule := disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
-	err = w.prepareServers(trial)
-	for try := 1; err == nil; try++ {
-		row, err = w.runOnce(trial, probed)
-		reason := rule.Reason(&row)
-		if err != nil || reason == "" || w.cell.unmeasured || w.ctx.Err() != nil {
-			break
-		}
-		w.cellStats().reason = reason
-		if try == maxTries {
-			w.cellStats().accepted++
-			break
-		}
-		w.cellStats().repeated++
+	if !w.warm[w.cell] && w.cell.needsWarmupTrial() {
+		w.warm[w.cell] = true
+		_, err = w.runOnce(-1, probed)
 	}
-	row.Boot = results.Number(w.firstTrial[w.cell])
+	if err == nil {
+		row, err = w.runOnce(trial, probed)
+	}
 	return row, 0, w.takeViolation(&row, trial), err
 }
 
@@ -278,25 +245,35 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-// runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations.
-func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err error) {
-	if w.used && w.cell.Settings.hasFreshServers() {
-		if err := w.replaceServers(); err != nil {
-			return row, err
-		}
-	}
-	w.used = true
+// prepare waits until the servers are ready for a trial, have its first leader, and have settled.
+func (w *liveWorker) prepare(trial int) error {
 	if err := w.waitVerified(); err != nil {
-		return row, err
+		return err
 	}
 	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" {
 		if err := w.installLeader(want); err != nil {
-			return row, err
+			return err
 		}
 	}
+	for end := w.servers.Now() + w.cell.waitBeforeTrial(); trial >= 0 && w.servers.Now() < end && w.ctx.Err() == nil; {
+		if err := w.between(min(settlePoll, end-w.servers.Now()), func(Time) {}); err != nil {
+			return err
+		}
+	}
+	w.enter(admission.Measuring)
+	return w.servers.Ready(w.ctx, readyTimeout)
+}
+
+// settlePoll is how soon settling servers notice an interruption.
+const settlePoll = Time(100 * time.Millisecond)
+
+// runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations.
+func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err error) {
+	if err := w.prepare(trial); err != nil {
+		return row, err
+	}
 	h := &w.handler
-	before, measured := live.ReadPressure()
-	w.network.Reset()
+	stopWatching := w.watchMachine()
 	h.hidesMessages = !w.seesMessages
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	h.record = &safety.Record{Trial: trial, Begin: h.base}
@@ -307,23 +284,21 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		}
 		return row, err
 	}
-	after, _ := live.ReadPressure()
-	late := w.network.Lateness()
+	machine := stopWatching()
 	if err := w.verifyAfterTrial(); err != nil {
 		return row, err
 	}
+	w.enter(admission.Preparing)
 	if err := w.inject(h.scheduler.state.Repairs()); err != nil {
 		return row, err
 	}
 	row = h.resultRow()
-	if measured {
-		row.Pressure = results.Number(after.Since(before))
-	}
-	if late.Count > 0 {
-		row.LateMS = results.Number(float64(late.P99) / 1e6)
-	}
-	if trial >= 0 {
-		w.cellStats().late = w.cellStats().late.Plus(late)
+	machine.report(&row)
+	if stats := w.cell.stats; trial >= 0 {
+		stats.update(func() {
+			stats.late = stats.late.Plus(machine.late)
+			stats.clusters = max(stats.clusters, machine.clusters)
+		})
 	}
 	if w.onTrialEnd != nil {
 		w.onTrialEnd()

@@ -51,12 +51,12 @@ type declaredWorker struct {
 // timeouts.
 const minStartTimeout = 30 * time.Second
 
-func bootDeclared(ctx context.Context, system *System, cell *Cell) (worker, error) {
+func bootDeclared(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
 	w := &declaredWorker{program: system.declared}
 	if !w.program.Allowed() {
 		return nil, declared.ErrNotAllowed
 	}
-	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+	err := w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		s := &w.cell.Settings
 		cfg := adapter.Config{Ensemble: live.Default(), Declared: w.program, NeedsLeader: s.whyLeaderIsNeeded(),
 			StartTimeout: minStartTimeout + 10*time.Duration(s.Raft.ElectionTimeout.Max)}
@@ -148,5 +148,3 @@ func (w *declaredWorker) clientRows(row *results.Trial) TrialResult {
 	}
 	return rows
 }
-
-func (w *declaredWorker) programVersions() []Version { return declaredVersions(w.program) }

@@ -72,7 +72,7 @@ func bootServers(t *testing.T, cell *Cell) liveCluster {
 	}
 	NeedSystem(t, cell)
 	w := &liveWorker{cell: cell}
-	w.network, err = newLiveNetwork(cell)
+	w.network, err = newLiveNetwork(cell, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

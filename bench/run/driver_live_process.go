@@ -22,6 +22,7 @@ import (
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
 	"raftzab/protocols"
+	"raftzab/zab"
 )
 
 // A Process holds the configuration for one start of a node that runs as its own process. The parent process
@@ -31,6 +32,8 @@ type Process struct {
 	Scenario Settings
 	host.Settings
 	Durable []NodeID `json:",omitempty"` // used only by the system "mixed"; see zookeepermember.Config.Durable
+
+	reports func(kind uint8) bool // selects the messages that the meters count
 }
 
 // All nodes use the same ports, because each node has its own address.
@@ -47,14 +50,14 @@ const (
 
 // bootNodes starts the servers of a cell and returns their worker. Each server runs this program or the
 // program of a product.
-func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
-	w := &processWorker{system: system}
-	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+func bootNodes(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
+	w := &liveWorker{}
+	err := w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		w.handler.hidesApplied = system.product != nil
 		if system.isElectionMessage != nil {
 			w.seesMessages, w.handler.failover.isElectionMessage = true, system.isElectionMessage
 		}
-		cfg, err := liveConfig(system, cell, &w.liveWorker)
+		cfg, err := liveConfig(system, cell, w)
 		if err != nil {
 			return nil, "", err
 		}
@@ -66,19 +69,6 @@ func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) 
 		return e, e.Dir(), nil
 	})
 	return w, err
-}
-
-// A processWorker is a liveWorker whose servers run this program or the program of a product.
-type processWorker struct {
-	liveWorker
-	system *System
-}
-
-func (w *processWorker) programVersions() []Version {
-	if w.system.product == nil {
-		return nil
-	}
-	return w.system.product.programVersions()
 }
 
 // liveConfig returns the configuration of a cell's live cluster.
@@ -109,7 +99,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	cfg.Program = func(id NodeID, incarnation uint64, dir string) *exec.Cmd {
 		p := p
 		p.ID, p.Dir, p.Scenario.Raft = id, dir, cell.Settings.forNode(id).Raft
-		_, p.Seed = random.Key(cell.Seed, 0, random.Replica, uint64(id)<<32|incarnation)
+		_, p.Seed = random.Key(cell.Seed, w.placement.boot, random.Replica, uint64(id)<<32|incarnation)
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {
@@ -152,11 +142,17 @@ func Serve(text string) error {
 		return fmt.Errorf("%s has no nodes of this program", p.System)
 	}
 	signal.Reset(syscall.SIGTERM) // a node has nothing to do before it exits
+	p.reports = system.countsMessage
 	return system.serve(&p)
 }
 
+// countsMessage reports whether a meter counts a kind of message. Reports of the other messages would only cost processor time.
+func (s *System) countsMessage(kind uint8) bool {
+	return s.isElectionMessage(kind) || s.electionProtocol() == "zab" && zab.MessageType(kind) == zab.Refused
+}
+
 func serve[M host.Message](p *Process, newReplica func(protocols.Recovered, *rand.Rand) protocols.Replica[M], parse func([]byte) (M, error)) error {
-	return host.Serve(context.Background(), host.Config[M]{Settings: p.Settings, New: newReplica, Parse: parse,
+	return host.Serve(context.Background(), host.Config[M]{Settings: p.Settings, New: newReplica, Parse: parse, Reports: p.reports,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings"),
 		Log: func(text string) { fmt.Fprintln(os.Stderr, text) }})
 }

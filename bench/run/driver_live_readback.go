@@ -41,7 +41,7 @@ func (w *liveWorker) readBack(when string, members protocols.Members, counts fun
 		if found := all[id].Differences(want); found != nil {
 			return true, fmt.Errorf("%s, server %d reports %s: %w", when, id, strings.Join(found, ", and "), errOtherCluster)
 		}
-		w.cellStats().reported = all[id]
+		w.cell.stats.update(func() { w.cell.stats.reported = all[id] })
 	}
 	return len(all) > 0, err
 }

@@ -25,7 +25,8 @@ func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	}
 	NeedSystem(t, c)
 	system.Complete(&c.Settings)
-	w, err := system.openWorker(t.Context(), c)
+	c.stats = &liveStats{}
+	w, err := system.boot(t.Context(), system, c, placement{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +34,7 @@ func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	if e, ok := w.(*zookeeperWorker); ok {
 		return w, &e.liveWorker
 	}
-	return w, &w.(*processWorker).liveWorker
+	return w, w.(*liveWorker)
 }
 
 // The test starts the servers with one scenario. Then it compares the reported configuration with a different
@@ -75,8 +76,8 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 		t.Errorf("the trial ends with %v", err)
 	}
 	c.Settings.Zab.JVM = []string{flag}
-	if err := p.waitVerified(); err != nil || !slices.Equal(p.cellStats().reported.Observers, []NodeID{4}) {
-		t.Errorf("the servers report %v: %v", p.cellStats().reported, err)
+	if err := p.waitVerified(); err != nil || !slices.Equal(c.stats.reported.Observers, []NodeID{4}) {
+		t.Errorf("the servers report %v: %v", c.stats.reported, err)
 	}
 }
 

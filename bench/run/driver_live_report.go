@@ -4,7 +4,10 @@ package run
 
 import (
 	"fmt"
+	"os"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"raftzab/bench/live/lan"
@@ -12,98 +15,123 @@ import (
 	"raftzab/results"
 )
 
-// A liveStats records how much other load on the machine disturbed the trials of one cell.
+// A liveStats collects what all clusters of a cell report of the machine and of their servers.
 type liveStats struct {
+	mu sync.Mutex
+
 	// These fields count the disturbed attempts. An attempt is repeated, unless it is the last of maxTries.
 	repeated, accepted int
 	reason             string // why the last of these attempts counts as disturbed
 
-	late     lan.Lateness
-	reported effective.Config // the configuration that the product's servers reported last
+	boots      int
+	clusters   int // the most that ran at once
+	late       lan.Lateness
+	reported   effective.Config // the configuration that the product's servers reported last
+	notes      []string
+	violations []*Violation // those that were found when servers stopped
+	zookeeper  zookeeperStats
 }
 
-// cellStats returns the statistics of the current cell.
-func (w *liveWorker) cellStats() *liveStats {
-	t := w.statsByCell[w.cell]
-	if t == nil {
-		t = &liveStats{}
-		if w.statsByCell == nil {
-			w.statsByCell = map[*Cell]*liveStats{}
+// update calls a function that may use the fields.
+func (t *liveStats) update(f func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	f()
+}
+
+func (t *liveStats) countDisturbed(reason string, repeats bool) {
+	t.update(func() {
+		t.reason = reason
+		if repeats {
+			t.repeated++
+		} else {
+			t.accepted++
 		}
-		w.statsByCell[w.cell] = t
-	}
-	return t
+	})
 }
 
-// measureMachine measures the fsync latency in dir. For a cell on loopback it also measures the network
-// delay. It adds the results to w.notes.
-func (w *liveWorker) measureMachine(dir string) error {
-	fsync, err := FsyncLatency(dir)
+func (t *liveStats) addNote(note string) {
+	t.update(func() {
+		if !slices.Contains(t.notes, note) {
+			t.notes = append(t.notes, note)
+		}
+	})
+}
+
+// addBoot adds the notes of servers that stop. Only the first boots keep their counts of packets and reports.
+func (t *liveStats) addBoot(cell *Cell, notes []string) {
+	var isFirst bool
+	t.update(func() {
+		t.boots++
+		isFirst = t.boots <= results.LeastForInterval
+	})
+	for _, note := range notes {
+		if isFirst || strings.HasPrefix(note, "warning: ") || strings.Contains(note, "queue full") {
+			t.addNote(fmt.Sprintf("%s: %s", cell, note))
+		}
+	}
+}
+
+// measureMachine measures the fsync latency, and for cells on loopback the network delay, while no cluster runs.
+func (p *livePool) measureMachine() error {
+	cells := slices.DeleteFunc(slices.Clone(p.cells), func(c *pooledCell) bool { return len(c.todo) == 0 || c.cell.unmeasured })
+	if len(cells) == 0 {
+		return nil
+	}
+	fsync, err := FsyncLatency(os.TempDir())
 	if err != nil {
-		return err
+		return fmt.Errorf("measuring the disk: %w", err)
 	}
-	w.notes = append(w.notes, fmt.Sprintf("%s: fsync of the servers' disk took %v", w.cell, fsync))
-	if fsync.Median < 20*time.Microsecond {
-		w.notes = append(w.notes, "warning: that is no disk: being durable costs nothing here; set TMPDIR to a folder on one")
-	}
-	if w.cell.Loopback {
-		delay, err := LoopbackDelay()
-		if err != nil {
-			return err
+	p.fsync = fsync.Median
+	loopback := sync.OnceValues(LoopbackDelay)
+	for _, c := range cells {
+		c.cell.stats.addNote(fmt.Sprintf("%s: fsync of the servers' disk took %v", c.cell, fsync))
+		if fsync.Median < 20*time.Microsecond {
+			c.cell.stats.addNote("warning: that is no disk: being durable costs nothing here; set TMPDIR to a folder on one")
 		}
-		w.notes = append(w.notes, fmt.Sprintf("%s: one way over loopback took %v", w.cell, delay))
+		if c.cell.Loopback {
+			delay, err := loopback()
+			if err != nil {
+				return err
+			}
+			c.cell.stats.addNote(fmt.Sprintf("%s: one way over loopback took %v", c.cell, delay))
+		}
 	}
 	return nil
 }
 
-// collectNotes adds the servers' notes to w.notes. It must run before the servers stop.
-func (w *liveWorker) collectNotes() {
-	if w.serverNotes == nil {
+// report completes the summary of a cell whose clusters have all stopped.
+func (c *pooledCell) report() {
+	t := c.cell.stats
+	if t.boots == 0 {
 		return
 	}
-	for _, line := range w.serverNotes() {
-		line = fmt.Sprintf("%s: %s", w.cell, line)
-		if !slices.Contains(w.notes, line) {
-			w.notes = append(w.notes, line)
-		}
-	}
-	w.serverNotes = nil
+	c.sum.Versions, c.sum.Observed, c.sum.Live = InstalledFor(c.cell), t.describe(c.cell), t.disturbances()
+	c.sum.Breaches = append(c.sum.Breaches, t.violations...)
 }
 
-// takeNotes returns the notes on the machine and the network for the current cell. It clears w.notes.
-func (w *liveWorker) takeNotes() []string {
-	w.collectNotes()
-	t, notes := w.cellStats(), w.notes
-	w.notes = nil
+// describe returns the notes on the machine, the network and the servers of a cell.
+func (t *liveStats) describe(cell *Cell) []string {
+	notes := t.notes
 	if t.reported.Voters != nil {
-		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", w.cell, t.reported))
+		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", cell, t.reported))
 	}
-	if !w.cell.Loopback {
-		notes = append(notes, fmt.Sprintf("%s: the switch: %v", w.cell, t.late))
+	if !cell.Loopback {
+		notes = append(notes, fmt.Sprintf("%s: the switch: %v", cell, t.late))
 	}
 	if t.repeated > 0 {
-		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", w.cell, t.repeated, t.reason))
+		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", cell, t.repeated, t.reason))
 	}
 	if t.accepted > 0 {
 		notes = append(notes, fmt.Sprintf("warning: %s: the machine was busy in every attempt of %d of the trials: %s; stop other programs and run again",
-			w.cell, t.accepted, t.reason))
+			cell, t.accepted, t.reason))
 	}
-	return notes
+	return append(notes, t.zookeeper.describe(cell)...)
 }
 
-func (w *liveWorker) takeViolations() []*Violation {
-	violations := w.pendingViolations
-	w.pendingViolations = nil
-	return violations
-}
-
-// programVersions returns nil, because a plain liveWorker runs no external program.
-func (w *liveWorker) programVersions() []Version { return nil }
-
-// disturbanceReport returns the number of repeated trials of the current cell, and how late its packets were.
-func (w *liveWorker) disturbanceReport() *results.LiveRun {
-	t := w.cellStats()
-	d := &results.LiveRun{Spoilt: t.repeated, Kept: t.accepted}
+// disturbances returns the number of repeated trials, and how late the packets were.
+func (t *liveStats) disturbances() *results.LiveRun {
+	d := &results.LiveRun{Spoilt: t.repeated, Kept: t.accepted, Clusters: t.clusters}
 	if t.late.Count > 0 {
 		ms := func(t time.Duration) float64 { return float64(t) / float64(time.Millisecond) }
 		d.Lateness = &results.Lateness{Count: t.late.Count, P50: ms(t.late.P50), P99: ms(t.late.P99), Max: ms(t.late.Max)}

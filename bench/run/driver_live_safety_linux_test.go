@@ -45,7 +45,7 @@ func restartCell() *Cell {
 // runUnwarmed runs a trial without the warm-up trial before it.
 func runUnwarmed(t *testing.T, w *liveWorker) (results.Trial, *Violation) {
 	t.Helper()
-	w.firstTrial[w.cell] = 0
+	w.warm[w.cell] = true
 	row, _, violation, err := w.runPass(0, w.cell.Settings.Probe.Interval > 0)
 	if err != nil {
 		t.Fatal(err)

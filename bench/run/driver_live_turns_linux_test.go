@@ -200,12 +200,6 @@ func TestFailedServersEndOnlyTheirOwnCells(t *testing.T) {
 }
 
 func TestCellsShareServersIfOnlyTheirRequestsDiffer(t *testing.T) {
-	one := &turnRunner{runner: newRunner(t.Context(), liveCell("zab", 1000*ms), Options{})}
-	other := func(change func(c *Cell)) *turnRunner {
-		c := liveCell("zab", 1000*ms)
-		change(c)
-		return &turnRunner{runner: newRunner(t.Context(), c, Options{})}
-	}
 	for name, c := range map[string]struct {
 		change func(c *Cell)
 		shared bool
@@ -220,7 +214,9 @@ func TestCellsShareServersIfOnlyTheirRequestsDiffer(t *testing.T) {
 		"network": {func(c *Cell) { c.Loopback = true }, false},
 		"flags":   {func(c *Cell) { c.Settings.Zab.JVM = []string{"-Xmx1g"} }, false},
 	} {
-		if got := other(c.change).findHost([]*turnRunner{one}) != nil; got != c.shared {
+		other := liveCell("zab", 1000*ms)
+		c.change(other)
+		if got := other.canShareServers(liveCell("zab", 1000*ms)); got != c.shared {
 			t.Errorf("another %s: shared is %t", name, got)
 		}
 	}

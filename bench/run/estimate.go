@@ -18,7 +18,7 @@ func Jobs() int { return runtime.GOMAXPROCS(0) }
 // trials and measures their duration.
 //
 // For a live cell, Estimate computes the time from the settings. Each trial needs the warm-up, the observed
-// time, an election and the repair of its faults. Each boot adds the start-up time and one unmeasured trial.
+// time, an election and the repair of its faults. Each boot adds the start-up time. Clusters may run side by side.
 func Estimate(cell *Cell) time.Duration {
 	d, _ := EstimateContext(context.Background(), cell)
 	return d
@@ -54,9 +54,9 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 // estimateLive computes the time of a live cell from its settings. The constants were measured on two cores.
 func estimateLive(cell *Cell) time.Duration {
 	s := &cell.Settings
-	boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
-	if s.hasFreshServers() {
-		boots, uncounted = 1+cell.Trials, 1
+	boots, uncounted := max(1, cell.bootCount()), 0
+	if cell.needsWarmupTrial() {
+		uncounted = boots
 	}
 	restart := 100 * time.Millisecond // until a server serves again
 	if catalog.Of(cell.System).Product == catalog.Of("zookeeper").Product {
@@ -87,10 +87,16 @@ func estimateLive(cell *Cell) time.Duration {
 	}
 	const hops = 15 // one-way delays in an election and in the checks after a trial
 	all := time.Duration(cell.Trials+uncounted) * (each + hops*time.Duration(s.Network.Delay.Mean()))
+	all += time.Duration(cell.Trials) * time.Duration(cell.waitBeforeTrial())
 	if cell.Turns { // cells that take turns share their servers
 		return all
 	}
-	return all + time.Duration(boots)*(election+2*restart) + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
+	all += time.Duration(boots) * (election + 2*restart + time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup))
+	if cell.company() == noCompany {
+		return all
+	}
+	clusters := newController(cell).Expected(cell.demand(), all/time.Duration(boots))
+	return time.Duration(float64(all) / clusters)
 }
 
 // Boot is the time in which five ZooKeeper servers start on two cores.

@@ -8,8 +8,14 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"slices"
 	"time"
+
+	"raftzab/bench/live"
+	"raftzab/bench/live/lan"
+	"raftzab/internal/trial/schedstat"
+	"raftzab/results"
 )
 
 // A Latency summarizes N timings of an operation on this machine. Most is the maximum.
@@ -32,7 +38,9 @@ func (l Latency) String() string {
 const Fsyncs = 200
 
 // FsyncLatency measures how long it takes to write and sync a small record in dir.
-func FsyncLatency(dir string) (l Latency, err error) {
+func FsyncLatency(dir string) (l Latency, err error) { return measureFsyncs(dir, Fsyncs) }
+
+func measureFsyncs(dir string, n int) (l Latency, err error) {
 	f, err := os.CreateTemp(dir, "fsync-*")
 	if err != nil {
 		return l, err
@@ -40,7 +48,7 @@ func FsyncLatency(dir string) (l Latency, err error) {
 	defer os.Remove(f.Name())
 	defer f.Close()
 	var took []time.Duration
-	for range Fsyncs {
+	for range n {
 		start := time.Now()
 		if _, err := f.Write(make([]byte, 512)); err != nil {
 			return l, err
@@ -107,4 +115,73 @@ func roundTrips(c io.ReadWriter) (took []time.Duration, err error) {
 		took = append(took, time.Since(start))
 	}
 	return took, nil
+}
+
+// A watchedNetwork adds the processes that it starts to a group.
+type watchedNetwork struct {
+	lan.Network
+	processes *schedstat.Group
+}
+
+func (n watchedNetwork) Unwrap() lan.Network { return n.Network }
+
+func (n watchedNetwork) Start(id NodeID, cmd *exec.Cmd) error {
+	err := n.Network.Start(id, cmd)
+	if err == nil {
+		n.processes.Add(cmd.Process.Pid)
+	}
+	return err
+}
+
+// A machineLoad describes what else the machine did during a trial.
+type machineLoad struct {
+	pressure, coreWait results.Number
+	late               lan.Lateness
+	clusters           int
+}
+
+// watchMachine begins to measure the load of the machine. The returned function ends the measurement.
+func (w *liveWorker) watchMachine() (stop func() machineLoad) {
+	clusters := func() int { return 1 }
+	if w.neighbours != nil {
+		clusters = w.neighbours.countClusters()
+	}
+	threads := w.processes.Read()
+	before, hasPressure := live.ReadPressure()
+	w.network.Reset()
+	return func() machineLoad {
+		m := machineLoad{pressure: results.None, late: w.network.Lateness(), clusters: clusters()}
+		if after, _ := live.ReadPressure(); hasPressure {
+			m.pressure = results.Number(after.Since(before))
+		}
+		m.coreWait = results.Number(w.processes.Read().WaitSince(threads, m.clusters))
+		if w.cell.Settings.CPU.Quota > 0 { // the servers mostly wait for their quota
+			m.coreWait = results.None
+		}
+		return m
+	}
+}
+
+func (m *machineLoad) report(row *results.Trial) {
+	row.Pressure, row.CoreWait, row.Clusters = m.pressure, m.coreWait, results.Number(m.clusters)
+	if m.late.Count > 0 {
+		row.LateMS = results.Number(float64(m.late.P99) / 1e6)
+	}
+}
+
+// A diskWatch notices when the fsyncs of many clusters slow each other.
+type diskWatch struct {
+	idle   time.Duration // median on the idle disk
+	recent []time.Duration
+}
+
+// isSlow measures one more fsync. It reports whether most of the recent ones were clearly slower than on the idle disk.
+func (d *diskWatch) isSlow() bool {
+	const window, margin = 8, 500 * time.Microsecond
+	l, err := measureFsyncs(os.TempDir(), 3)
+	if err != nil { // the servers report a broken disk
+		return false
+	}
+	d.recent = append(d.recent[max(0, len(d.recent)-window+1):], l.Median)
+	return len(d.recent) == window && latencyOf(slices.Clone(d.recent)).Median > d.idle+d.idle/2+margin
 }

@@ -17,7 +17,7 @@ import (
 
 // Options control how a cell is run.
 type Options struct {
-	Jobs int // number of parallel trials; 0 means one per core
+	Jobs int // number of parallel simulated trials; 0 means one per core
 
 	// Shard divides the trials among several processes. Shard[0] is the index of this process, and Shard[1]
 	// is the number of processes. With the zero value this process runs all trials.
@@ -86,13 +86,13 @@ func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+	if cell.Mode == Live {
+		return runLive(ctx, cell, o)
+	}
 	start := time.Now()
 	jobs := o.Jobs
 	if jobs < 1 {
 		jobs = runtime.GOMAXPROCS(0)
-	}
-	if cell.Mode == Live {
-		jobs = 1 // a live cluster needs the whole machine
 	}
 	watched, stop := limit.WatchMemory(ctx)
 	defer stop()
@@ -168,44 +168,41 @@ func (r *runner) work(system *System) (err error) {
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.cell, err)
 	}
-	defer func() {
-		if d, ok := w.(machineReporter); ok { // no lock is needed: a live cell has one worker
-			r.sum.report(d)
-		}
-		err = errors.Join(err, w.close())
-	}()
+	defer func() { err = errors.Join(err, w.close()) }()
 	for r.ctx.Err() == nil {
 		next := int(r.next.Add(1)) - 1
 		if next >= len(r.todo) {
 			return nil
 		}
-		if err := r.runTrial(w, r.todo[next]); err != nil {
+		result, err := r.measure(w, r.options.trialNumber(r.todo[next]))
+		if result != nil {
+			r.finish(r.todo[next], result)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// runTrial runs all passes of this process's i-th trial on the worker w.
-func (r *runner) runTrial(w worker, i int) error {
-	trial := r.options.trialNumber(i)
+// measure runs all passes of a trial on the worker w. The result is nil if the trial was stopped. An error ends the cell.
+func (r *runner) measure(w worker, trial int) (*TrialResult, error) {
 	result := &TrialResult{}
 	for _, probed := range r.cell.Passes() {
 		row, checksum, violation, err := w.runPass(trial, probed)
 		if r.ctx.Err() != nil {
-			return nil // an interrupted trial has no row
+			return nil, nil // an interrupted trial has no row
 		}
 		if errors.Is(err, limit.ErrWork) {
 			r.stopAt(trial, err)
-			return nil
+			return nil, nil
 		}
 		if violation != nil {
 			result.Breaches = append(result.Breaches, violation)
 		}
 		if err != nil { // the driver failed, so add a row for the failure and end the cell
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
-			r.finish(i, result)
-			return fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
+			return result, fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
 		}
 		pass := w.clientRows(&row)
 		pass.Rows = append(pass.Rows, row)
@@ -214,8 +211,7 @@ func (r *runner) runTrial(w worker, i int) error {
 			result.Checksum = combineChecksums(result.Checksum, trial, probed, checksum)
 		}
 	}
-	r.finish(i, result)
-	return nil
+	return result, nil
 }
 
 // stopAt records that a trial has too much work. The workers finish their trials and start no further ones.
@@ -226,20 +222,6 @@ func (r *runner) stopAt(trial int, err error) {
 	if r.tooLong == nil || trial < r.tooLongTrial {
 		r.tooLong, r.tooLongTrial = fmt.Errorf("%s, trial %d: %w", r.cell, trial, err), trial
 	}
-}
-
-// A machineReporter is a worker that reports on the machine and the servers. Every live worker implements it.
-type machineReporter interface {
-	programVersions() []Version
-	takeNotes() []string
-	disturbanceReport() *results.LiveRun
-	takeViolations() []*Violation
-}
-
-// report copies a live worker's reports into the summary.
-func (s *Summary) report(d machineReporter) {
-	s.Versions, s.Observed, s.Live = d.programVersions(), d.takeNotes(), d.disturbanceReport()
-	s.Breaches = append(s.Breaches, d.takeViolations()...)
 }
 
 // maxViolations is the largest number of violations that a summary takes from the trials' results.

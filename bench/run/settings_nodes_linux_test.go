@@ -15,7 +15,7 @@ func TestEachProcessGetsItsTimeout(t *testing.T) {
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}
 	w := &liveWorker{cell: cell}
 	var err error
-	w.network, err = newLiveNetwork(cell)
+	w.network, err = newLiveNetwork(cell, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

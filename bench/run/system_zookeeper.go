@@ -120,23 +120,19 @@ func whyZooKeeperMissing() string {
 type zookeeperWorker struct {
 	liveWorker
 	servers *zookeeper.Ensemble
-	inst    zookeeper.Installation
-
-	steps [len(stepNames)][]float64 // for each election step, its duration in ms in every measured trial
-	logs  zookeeper.Comparison
-	lost  int // number of writes that the servers have lost since their boot
+	lost    int // number of writes that the servers have lost since their boot
 
 	hindrances zookeeper.Hindrances // what the servers had logged at the end of the last trial
 }
 
-func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
+func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
 	inst, err := findZooKeeper()
 	if err != nil {
 		return nil, err
 	}
-	w, cfg := &zookeeperWorker{inst: inst}, zookeeperConfig(&cell.Settings)
+	w, cfg := &zookeeperWorker{}, zookeeperConfig(&cell.Settings)
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
-	err = w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+	err = w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		cfg.Network, w.handler.hidesApplied, w.handler.hidesCommits = w.network, true, true
 		var err error
 		if system.serve != nil {
@@ -149,10 +145,10 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 		if err != nil {
 			return nil, "", err
 		}
-		w.serverNotes, w.lost = w.compareLogs, 0
+		w.serverNotes = w.compareLogs
 		return w.servers, w.servers.Dir(), nil
 	})
-	w.notes = append(w.notes, "flags of the servers' JVMs: "+strings.Join(cfg.JVMFlags(), " "))
+	cell.stats.addNote("flags of the servers' JVMs: " + strings.Join(cfg.JVMFlags(), " "))
 	return w, err
 }
 
@@ -181,7 +177,8 @@ func (w *zookeeperWorker) recordSteps() {
 	won := m.nodes[m.winner].electedAt
 	for i, x := range [...][2]Time{{m.t0, logged.Noticed}, {logged.Noticed, m.detectedAt}, {won, logged.Listening}, {won, logged.Connected}, {logged.Connected, logged.Quorum}, {logged.Quorum, m.activeAt}} {
 		if x[0] != 0 && x[1] >= x[0] {
-			w.steps[i] = append(w.steps[i], float64(milliseconds(x[1]-x[0])))
+			steps := &w.cell.stats.zookeeper.steps[i]
+			w.cell.stats.update(func() { *steps = append(*steps, float64(milliseconds(x[1]-x[0]))) })
 		}
 	}
 }
@@ -193,10 +190,13 @@ func (w *zookeeperWorker) compareLogs() []string {
 	if err != nil {
 		return []string{"warning: the logs were not compared: " + err.Error()}
 	}
-	w.logs.Add(c)
-	if w.cell.System == "mixed" && w.cell.Settings.isOurDefect(c) {
-		w.pendingViolations = append(w.pendingViolations, &Violation{w.cell, w.handler.trial, w.handler.probed, "the logs differ: " + c.String()})
-	}
+	stats := w.cell.stats
+	stats.update(func() {
+		stats.zookeeper.logs.Add(c)
+		if w.cell.System == "mixed" && w.cell.Settings.isOurDefect(c) {
+			stats.violations = append(stats.violations, &Violation{w.cell, w.handler.trial, w.handler.probed, "the logs differ: " + c.String()})
+		}
+	})
 	return nil
 }
 
@@ -208,29 +208,26 @@ func (w *zookeeperWorker) reportLostWrites(row *results.Trial) error {
 	return err
 }
 
-func (w *zookeeperWorker) programVersions() []Version { return versionsOf(w.inst) }
-
-func versionsOf(i zookeeper.Installation) []Version {
-	return []Version{{"java", i.JavaVersion}, {"zookeeper", i.ZooKeeperVersion}}
+// zookeeperStats has what the logs of a cell's ZooKeeper servers show.
+type zookeeperStats struct {
+	steps [len(stepNames)][]float64 // for each election step, its duration in ms in every measured trial
+	logs  zookeeper.Comparison
 }
 
-func (w *zookeeperWorker) takeNotes() []string {
+func (z *zookeeperStats) describe(cell *Cell) (notes []string) {
 	var parts []string
-	for i, took := range w.steps {
+	for i, took := range z.steps {
 		if len(took) > 0 {
 			parts = append(parts, fmt.Sprintf("%s %.1f ms (n = %d)", stepNames[i], metric.NewSample(took).Median(), len(took)))
 		}
 	}
-	clear(w.steps[:])
-	notes := w.liveWorker.takeNotes()
-	if w.logs.Transactions > 0 {
-		notes = append(notes, fmt.Sprintf("%s: %v", w.handler.cell, w.logs))
-		w.logs = zookeeper.Comparison{}
+	if z.logs.Transactions > 0 {
+		notes = append(notes, fmt.Sprintf("%s: %v", cell, z.logs))
 	}
 	if len(parts) == 0 {
 		return notes
 	}
-	return append(notes, fmt.Sprintf("%s: medians of steps, by the logs: %s", w.handler.cell, strings.Join(parts, ", ")))
+	return append(notes, fmt.Sprintf("%s: medians of steps, by the logs: %s", cell, strings.Join(parts, ", ")))
 }
 
 // zookeeperVersions returns the versions of the installed Java and ZooKeeper, or nil.
@@ -239,5 +236,5 @@ func zookeeperVersions() []Version {
 	if err != nil {
 		return nil
 	}
-	return versionsOf(inst)
+	return []Version{{"java", inst.JavaVersion}, {"zookeeper", inst.ZooKeeperVersion}}
 }

@@ -2,12 +2,17 @@ package run
 
 import (
 	"context"
+	"errors"
 
 	"raftzab/internal/system/declared"
 )
 
 // liveSupport is empty, because a browser has no processes.
 type liveSupport struct{}
+
+type liveStats struct{}
+
+func runLive(context.Context, *Cell, Options) (*Summary, error) { return nil, errors.ErrUnsupported }
 
 func declaredSupport(*declared.Program) liveSupport { return liveSupport{} }
 

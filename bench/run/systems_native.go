@@ -15,7 +15,7 @@ import (
 // liveSupport describes how a system runs as real processes.
 type liveSupport struct {
 	whyMissing func() string // returns why the system's programs are unavailable, or ""
-	boot       func(ctx context.Context, s *System, cell *Cell) (worker, error)
+	boot       func(ctx context.Context, s *System, cell *Cell, at placement) (worker, error)
 	serve      func(p *Process) error // runs one node in this process; nil if the nodes are external
 	product    *product               // program that the nodes run; nil means this program
 
@@ -43,12 +43,9 @@ func (s *System) Missing(w World) string {
 	return whyNetworkMissing(w.Loopback)
 }
 
-// openWorker returns a new worker for the trials of a cell.
+// openWorker returns a new worker for the trials of a cell that is not live.
 func (s *System) openWorker(ctx context.Context, cell *Cell) (worker, error) {
-	switch cell.Mode {
-	case Live:
-		return s.boot(ctx, s, cell)
-	case Conversation:
+	if cell.Mode == Conversation {
 		return conversationWorker{cell}, nil
 	}
 	return s.open(ctx, cell, nil)

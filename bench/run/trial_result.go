@@ -18,6 +18,7 @@ type TrialResult struct {
 	Windows  []results.Window
 	Moments  []results.Moment
 	Visible  []results.Visibility // histograms; only their sums over the cell are written to files
+	Replaced []results.Trial      `json:",omitempty"` // live: the earlier attempts, which were disturbed
 	Checksum uint64               // checksum of the events; Summary.Checksum is the sum over all trials
 	Breaches []*Violation
 }

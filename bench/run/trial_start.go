@@ -19,6 +19,8 @@ type startGate struct {
 	waits    bool // whether the gate postpones the schedule
 	giveUpAt Time // end of the trial, if the gate stays closed
 
+	settle Time // how long the first leader must lead before a fault; 0 after the schedule allows for it
+
 	placer leaderPlacer
 	leader NodeID         // the leader when the gate opened
 	short  results.Number // the column warmup_short
@@ -47,6 +49,9 @@ func (g *startGate) reset(h *trialHandler) {
 	if g.closed {
 		g.at = h.firstUse()
 	}
+	if g.waits && h.cell.remembersElections() {
+		g.settle = h.cell.settleTime()
+	}
 }
 
 // firstUse returns when the first client or fault of a trial needs a leader. Single requests during the warm-up need none. Nor do
@@ -72,6 +77,9 @@ func (h *trialHandler) firstUse() Time {
 func (g *startGate) wake(now Time, h *trialHandler) Time {
 	g.leader = h.commonLeader()
 	serves, poll := g.leader != protocols.None, startPoll
+	if serves && g.settle > 0 && (g.placer.want == protocols.None || g.placer.want == g.leader) {
+		g.leaveTimeToSettle(now, h)
+	}
 	if g.placer.want != protocols.None {
 		g.placer.step(now, g.leader, h)
 		serves, poll = g.leader == g.placer.want && now >= g.at, pollInterval
@@ -90,6 +98,16 @@ func (g *startGate) wake(now Time, h *trialHandler) Time {
 		return 0
 	}
 	return min(now+poll, g.at)
+}
+
+// leaveTimeToSettle postpones the schedule if the first fault would come too soon after the first election.
+func (g *startGate) leaveTimeToSettle(now Time, h *trialHandler) {
+	if missing := now + g.settle - h.base - h.scheduler.Next(); missing > 0 {
+		delay := (missing/startStep + 1) * startStep
+		g.at, g.giveUpAt = g.at+delay, g.giveUpAt+delay
+		h.postpone(delay)
+	}
+	g.settle = 0
 }
 
 // commonLeader returns the leader that all running members follow, or None.

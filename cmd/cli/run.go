@@ -20,7 +20,7 @@ func runCommand() *cobra.Command {
 	var flags scenarioFlags
 	var cluster slurmFlags
 	var out, shard string
-	var jobs int
+	var jobs, liveJobs int
 	var force, keepLive, allowCommands, verbose, withReport bool
 	var asJSON *bool
 	cmd := &cobra.Command{
@@ -71,13 +71,16 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 			if err := checkJobs(cmd, jobs); err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("live-jobs") && liveJobs < 1 {
+				return tooSmallError("live-jobs", liveJobs)
+			}
 			if out == "" {
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
 			if withReport && (*asJSON || cluster.printScript) {
 				return exit.Errorf(exit.Usage, "--report cannot be combined with --json or --print-script; run raftzab report afterwards")
 			}
-			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			config := runner.Config{Out: out, Jobs: jobs, LiveJobs: liveJobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
 			if cluster.printScript {
 				cluster.Run = config
 				return slurm.PrintScript(cmd.Context(), cmd.OutOrStdout(), scenarios, cluster.Config)
@@ -100,6 +103,7 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 	f := cmd.Flags()
 	f.StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")
+	f.IntVar(&liveJobs, "live-jobs", 0, "number of live clusters that run side by side (default: it follows the cores, the memory and the load)")
 	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
 	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
 	f.BoolVar(&allowCommands, "allow-commands", false,

@@ -74,9 +74,6 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	if cell.Trials == 0 {
 		return true
 	}
-	if cell.Mode == run.Live {
-		cell.Boots = e.bootCount(cell.Trials)
-	}
 	x.finishCell(&cell, tree, e, path, s)
 	return true
 }
@@ -145,6 +142,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 		cell.Settings.Writers, cell.Settings.Readers = run.Side{Attach: cell.Settings.Writers.Attach}, run.Side{Attach: cell.Settings.Readers.Attach}
 	}
 	if cell.Mode == run.Live {
+		cell.Boots = e.bootCount(cell)
 		cell.Settings.Disk, cell.Settings.CPU = run.Disk{}, run.CPU{Quota: cell.Settings.CPU.Quota}
 	} else {
 		cell.Settings.CPU.Quota = 0

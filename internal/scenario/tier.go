@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"raftzab/bench/run"
+	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 
@@ -31,14 +32,24 @@ func (x *expansion) trialCount(e *runSpec, cell *run.Cell) int {
 	return n
 }
 
-// bootCount returns how many times the servers of a live cell start. The default is the smallest number of
-// starts that gives a confidence interval. If the cell has too few trials for an interval, the default is 1.
-func (e *runSpec) bootCount(trials int) int {
+// trialsPerBoot is the default for servers whose start is expensive.
+const trialsPerBoot = 10
+
+// bootCount returns how many times the servers of a live cell start. By default, each trial has new servers if these start quickly
+// and need no warm-up. Otherwise there are enough starts for a confidence interval, or one if there are too few trials for that.
+func (e *runSpec) bootCount(cell *run.Cell) int {
+	live, w := catalog.Of(cell.System).Live, &cell.Settings.Workload
+	startsQuickly := live != nil && live.Runtime == catalog.OwnProgram && cell.Settings.Declared == nil
+	measuresThroughput := w.Clients > 0 && w.Rate == 0
 	switch {
 	case e.Boots != nil:
-		return min(*e.Boots, trials)
-	case trials < results.LeastForInterval:
+		return min(*e.Boots, cell.Trials)
+	case startsQuickly && !e.Turns && !measuresThroughput && w.Warmup == 0:
+		return cell.Trials
+	case cell.Trials < results.LeastForInterval:
 		return 1
+	case e.Turns || measuresThroughput:
+		return results.LeastForInterval
 	}
-	return results.LeastForInterval
+	return max(results.LeastForInterval, cell.Trials/trialsPerBoot)
 }

@@ -30,7 +30,7 @@ var floors = [][]string{
 		"internal/tests/need", "internal/tests/alone"},
 	{"internal/system/logentry", "internal/text/formula", "internal/tools/instructions", "internal/tools/testrun",
 		"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
-		"internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+		"internal/trial/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
 	{"internal/system/catalog", "internal/trial/faultstate", "internal/system/zkmodel", "internal/trial/tcp"},
 	{"results", "internal/system/declared"},

@@ -90,10 +90,14 @@ type Dialer interface {
 	Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error)
 }
 
-// DialerOf returns the Dialer of a session's site. Sessions of one site have equal Dialers.
+// DialerOf returns the Dialer of a session's site. Sessions of one site have equal Dialers. A network that wraps another one
+// must have the method Unwrap.
 func DialerOf(n Network, session uint32) Dialer {
-	if sites, ok := n.(interface{ dialerOf(uint32) Dialer }); ok {
-		return sites.dialerOf(session)
+	switch n := n.(type) {
+	case interface{ Unwrap() Network }:
+		return DialerOf(n.Unwrap(), session)
+	case interface{ dialerOf(uint32) Dialer }:
+		return n.dialerOf(session)
 	}
 	return n
 }

@@ -159,7 +159,7 @@ func (l *limitedNetwork) Observed() []string {
 	return lines
 }
 
-func (l *limitedNetwork) dialerOf(session uint32) Dialer { return DialerOf(l.Network, session) }
+func (l *limitedNetwork) Unwrap() Network { return l.Network }
 
 func (l *limitedNetwork) Close() error { return errors.Join(l.Network.Close(), l.removeCgroups()) }
 

@@ -35,6 +35,7 @@ type cellRun struct {
 	index    int // index of the cell in the scenario
 	system   *run.System
 	rows     *analysis.Cell
+	replaced []results.Trial
 	finished *finishedTrials
 	outputs  *outputs
 	base     int // position of the cell's first trial in the data files
@@ -135,6 +136,11 @@ func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
 		s := &c.cell.Settings
 		c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
 	}
+	if c.cell.Mode == run.Live && len(c.finished.trials) < c.total { // kept trials have brought their warnings
+		for _, text := range c.rows.Dependence(c.replaced) {
+			sr.warn(fmt.Sprintf("%s: %s", c.cell, text))
+		}
+	}
 	sr.runInfo.Violated += sum.Counts[results.Violated]
 	sr.measured = append(sr.measured, Cell{c.cell, c.rows})
 	sr.violations = append(sr.violations, sum.Breaches...)
@@ -190,6 +196,7 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 	for i := range result.Rows {
 		c.rows.Add(&result.Rows[i])
 	}
+	c.replaced = append(c.replaced, result.Replaced...)
 	sr.rowBytes += resultMemory(result)
 	sr.data.Add(result.Rows...)
 	sr.data.AddReads(result.Reads...)

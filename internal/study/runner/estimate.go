@@ -24,6 +24,7 @@ const (
 // unless a trial seems to pass a limit on work or memory. It then continues that trial, and returns its error.
 func Estimate(ctx context.Context, s *scenario.Scenario) (map[*run.Cell]time.Duration, error) {
 	j := newJob(ctx, Config{})
+	j.setLiveJobs(s)
 	times, risky, err := j.expectedTimes(s, OwnResults, sampleScenario, func(*run.Cell) bool { return true })
 	if len(risky) > 0 {
 		cell := *risky[0]
@@ -91,7 +92,11 @@ func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell) (d time.Duratio
 		}
 		trials, took := ran.Rows/len(was.Passes()), ran.Seconds*float64(time.Second)
 		if cell.Mode == run.Live {
-			return time.Duration(took * float64(liveTime(cell, j.trialsOf(cell))) / float64(max(1, liveTime(was, trials)))), true
+			then := *was
+			if ran.Live != nil && ran.Live.Clusters > 1 {
+				then.LiveJobs = run.AutoJobs
+			}
+			return time.Duration(took * float64(liveTime(cell, j.trialsOf(cell))) / float64(max(1, liveTime(&then, trials)))), true
 		}
 		return time.Duration(took) / waves(trials, old.Run.Machine.Cores) * j.waves(cell), true
 	}

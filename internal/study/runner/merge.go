@@ -184,6 +184,10 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Rows = append(t.Rows, r)
 		}
+		for _, r := range s.Replaced {
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t.Replaced = append(t.Replaced, r)
+		}
 		for _, r := range s.Reads {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Reads = append(t.Reads, r)

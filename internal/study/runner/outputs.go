@@ -50,6 +50,7 @@ func dataFiles(s *scenario.Scenario) (names []string) {
 	kinds := map[string]bool{"trials": true, "reads": s.Reads(), "regions": s.Regions(),
 		"windows": s.Windows(), "timeline": s.Timeline(), "histograms": s.Histograms()}
 	for _, c := range s.Cells {
+		kinds["replaced"] = c.Mode == run.Live
 		for kind, has := range kinds {
 			if name := kind + fileSuffix(&c); has && !slices.Contains(names, name) {
 				names = append(names, name)
@@ -75,6 +76,13 @@ func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (
 		return nil, err
 	}
 	w := &outputs{files: []output{rowFile[results.Trial]{writer: trials, rows: func(t *run.TrialResult) *[]results.Trial { return &t.Rows }}}}
+	if cell.Mode == run.Live {
+		to, err := folder.Replaced(system, keys, asked...)
+		if err != nil {
+			return nil, err
+		}
+		w.files = append(w.files, rowFile[results.Trial]{writer: to, rows: func(t *run.TrialResult) *[]results.Trial { return &t.Replaced }})
+	}
 	if s.Reads() {
 		to, err := folder.Reads(mode, system, keys)
 		if err != nil {

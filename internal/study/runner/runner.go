@@ -36,6 +36,7 @@ var (
 type Config struct {
 	Out      string           // parent folder of the scenarios' results folders
 	Jobs     int              // number of parallel simulated trials; 0 means one per core
+	LiveJobs int              // number of live clusters that run side by side; 0 means that it follows the load
 	Shard    string           // "i/n" runs only part i of n
 	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
 	Force    bool             // run scenarios even if their results are up to date
@@ -176,6 +177,9 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 	if err := ReserveMemory(scenarios, j.Jobs, j.shard); err != nil {
 		return err
 	}
+	for _, s := range scenarios {
+		j.setLiveJobs(s)
+	}
 	done, err := prepareLive(scenarios)
 	if err != nil {
 		return err
@@ -215,6 +219,12 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 		}
 	}
 	return errs
+}
+
+func (j *job) setLiveJobs(s *scenario.Scenario) {
+	for i := range s.Cells {
+		s.Cells[i].LiveJobs = cmp.Or(j.LiveJobs, run.AutoJobs)
+	}
 }
 
 // dirOf returns the folder for the results of a scenario.

@@ -54,7 +54,7 @@ func readStored(dir string) *storedResults {
 		return cells
 	})
 	o.damaged = sync.OnceValue(func() (names []string) {
-		for _, f := range d.Run.Files {
+		for _, f := range slices.Concat(d.Run.Files, d.Run.Replaced) {
 			if sum, err := owned.Dir(dir).SHA256(f.Name); err != nil || sum != f.SHA256 {
 				names = append(names, f.Name)
 			}

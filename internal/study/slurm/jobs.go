@@ -70,6 +70,9 @@ func (s *study) shardJob(shards []int) job {
 	if s.config.Run.AllowCommands {
 		flags = append(flags, "--allow-commands")
 	}
+	if n := s.config.Run.LiveJobs; n > 0 {
+		flags = append(flags, "--live-jobs="+strconv.Itoa(n))
+	}
 	if s.Live {
 		options = append(options, "--exclusive")
 	}

@@ -57,9 +57,15 @@ func signalDescendants(pid int, s unix.Signal) {
 	}
 }
 
-// descendants returns the children of a process, their children, and so on. It returns nil if /proc belongs
-// to another PID namespace, because the numbers in /proc would name other processes.
+// descendants returns the children of a process, their children, and so on.
 func descendants(pid int) []int {
+	all := Tree(pid)
+	return all[min(1, len(all)):]
+}
+
+// Tree returns a process and its descendants. It returns nil if /proc belongs to another PID namespace, because the numbers in
+// /proc would name other processes.
+func Tree(pid int) []int {
 	if self, _ := os.Readlink("/proc/self"); self != strconv.Itoa(os.Getpid()) {
 		return nil
 	}
@@ -76,7 +82,7 @@ func descendants(pid int) []int {
 			}
 		}
 	}
-	return all[1:]
+	return all
 }
 
 // reapTimeout is how long killed processes may take to exit.

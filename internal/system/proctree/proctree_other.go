@@ -13,6 +13,9 @@ var errUnsupported = errors.New("proctree: programs run on Linux only")
 // Prepare does nothing, because supervisors need Linux.
 func Prepare(*exec.Cmd) {}
 
+// Tree returns nil.
+func Tree(int) []int { return nil }
+
 // Pause returns an error, because supervisors need Linux.
 func Pause(int) error { return errUnsupported }
 

@@ -11,9 +11,10 @@ import (
 	"raftzab/results"
 )
 
-// The limits of the columns late_ms and cpu_pressure. docs/live.md derives them from the reference results.
+// The limits of the columns late_ms, core_wait_ms and cpu_pressure. docs/live.md derives them from the reference results.
 const (
 	maxLateMS   = 6
+	maxWaitMS   = 0.25
 	maxPressure = 0.6
 )
 
@@ -34,6 +35,8 @@ func (r Rule) Reason(row *results.Trial) string {
 	case r.untimed:
 	case row.LateMS > maxLateMS:
 		return fmt.Sprintf("one packet in 100 was more than %d ms late", maxLateMS)
+	case row.CoreWait > maxWaitMS && !r.closedLoop:
+		return fmt.Sprintf("other work made the servers wait for a core, for more than %g ms on average", maxWaitMS)
 	case math.IsNaN(float64(row.LateMS)) && row.Pressure > maxPressure && !r.closedLoop:
 		return fmt.Sprintf("processes waited for a core during more than %.0f %% of the time", 100*maxPressure)
 	}

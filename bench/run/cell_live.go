@@ -1,0 +1,157 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/admission"
+	"raftzab/internal/trial/limit"
+)
+
+// This file says what the live trials of a cell need: how often their servers start, and beside which other clusters they run.
+
+// AutoJobs is the value of Cell.LiveJobs with which the number of clusters follows the cores, the memory and the load.
+const AutoJobs = -1
+
+// bootCount returns how often the servers of the cell start.
+func (c *Cell) bootCount() int {
+	if c.Settings.hasFreshServers() {
+		return c.Trials
+	}
+	return max(c.Boots, 1)
+}
+
+func (c *Cell) bootsForEachTrial() bool { return c.bootCount() >= c.Trials }
+
+// bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers.
+func (c *Cell) bootIndex(trial int) int { return trial * c.bootCount() / c.Trials }
+
+// needsWarmupTrial reports whether an unmeasured trial follows each boot. A JVM must compile its code, and a measurement of
+// throughput needs grown heaps and buffers. If servers have several trials, the first one then has a predecessor too.
+func (c *Cell) needsWarmupTrial() bool {
+	s := &c.Settings
+	return !c.unmeasured && !s.hasFreshServers() && (!c.bootsForEachTrial() || c.runtime() == catalog.JVM || s.hasClosedLoop())
+}
+
+func (s *Settings) hasClosedLoop() bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }
+
+func (c *Cell) runtime() catalog.Runtime {
+	if live := c.facts().Live; live != nil {
+		return live.Runtime
+	}
+	return catalog.OwnProgram
+}
+
+// settleTime returns how long a cluster must have served before a fault, so that the fault does not depend on what came before.
+func (c *Cell) settleTime() Time {
+	switch s := &c.Settings; {
+	case len(s.Faults) == 0 || c.unmeasured:
+		return 0
+	case c.facts().Protocol == "zab":
+		return s.Zab.Tick.Time()
+	case c.remembersElections():
+		return 2 * s.Raft.ElectionTimeout.Max.Time()
+	default:
+		return s.Raft.ElectionTimeout.Min.Time()
+	}
+}
+
+// remembersElections reports whether the system is hashicorp/raft. Its timers begin together after an election, and no heartbeat
+// restarts them. So they need several periods to drift apart.
+func (c *Cell) remembersElections() bool { return c.facts().Heartbeat == catalog.HeartbeatDerived }
+
+// waitBeforeTrial returns the part of the settleTime that does not fit between the start of a trial and its first fault.
+func (c *Cell) waitBeforeTrial() (wait Time) {
+	for i := range c.Settings.Faults {
+		wait = max(wait, c.settleTime()-c.Settings.Faults[i].At.Least())
+	}
+	return wait
+}
+
+// machineCores is read before a switch adds its threads.
+var machineCores = Jobs()
+
+func newController(c *Cell) *admission.Controller {
+	fixed := max(c.LiveJobs, 1)
+	if c.LiveJobs == AutoJobs {
+		fixed = 0
+	}
+	return admission.New(fixed, machineCores, limit.AvailableMemory())
+}
+
+// A company is a kind of clusters that may run side by side.
+type company int
+
+const (
+	lightClusters company = iota
+	jvmClusters           // they keep to admission.Phases
+	noCompany
+)
+
+// longWait is the least timeout with which a trial of ZooKeeper sleeps for longer than its JVMs need to restart.
+const longWait = Duration(10 * time.Second)
+
+// company returns the clusters beside which the cell's clusters may run. Without a number in LiveJobs, these are only the kinds of cell
+// whose results were shown to stay the same; see docs/live.md.
+func (c *Cell) company() company {
+	s := &c.Settings
+	isAsked, isJVM := c.LiveJobs > 1, c.runtime() == catalog.JVM
+	switch {
+	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, s.CPU.Quota > 0, s.hasClosedLoop(), c.demand().Cores > float64(machineCores)/2:
+		return noCompany
+	case isAsked && isJVM:
+		return jvmClusters
+	case isAsked:
+		return lightClusters
+	case c.System == "hashicorp" && len(s.Faults) > 0 && (s.Probe.Interval > 0 || s.Workload.Clients > 0):
+		return noCompany
+	case c.runtime() == catalog.OwnProgram && s.Declared == nil:
+		return lightClusters
+	case c.System == "zookeeper" && s.waitsForZabTimeout():
+		return jvmClusters
+	}
+	return noCompany
+}
+
+// waitsForZabTimeout reports whether a trial mostly waits for a long timeout, and starts no server.
+func (s *Settings) waitsForZabTimeout() bool {
+	isSilent := func(f FaultSpec) bool {
+		return f.Kind == fault.PowerOff && f.For == 0 || slices.Contains([]fault.Kind{fault.Pause, fault.Isolate, fault.Partition}, f.Kind)
+	}
+	return len(s.Faults) == 1 && isSilent(s.Faults[0]) && s.Workload.Clients == 0 && s.Zab.Tick*Duration(s.Zab.SyncLimit) >= longWait
+}
+
+// serverDemands has what one idle server needs. The values were measured on two cores.
+var serverDemands = map[catalog.Runtime]admission.Demand{
+	catalog.OwnProgram: {Cores: 0.002, Start: 20 * time.Millisecond, Memory: 30e6},
+	catalog.GoProgram:  {Cores: 0.02, Start: 200 * time.Millisecond, Memory: 200e6},
+	catalog.JVM:        {Cores: 0.01, Start: 100 * time.Millisecond, Memory: 300e6}, // their phases keep most of the start away from trials
+}
+
+// packetTime is the processor time that a message needs in its sender, in the switch and in its receiver.
+const packetTime = 140 * time.Microsecond
+
+// demand estimates what one cluster of the cell needs.
+func (c *Cell) demand() admission.Demand {
+	s, one := &c.Settings, serverDemands[c.runtime()]
+	servers := float64(s.serverCount())
+	requests, writes := s.Workload.Rate, s.Workload.Rate*(1-s.Workload.Reads)
+	if s.Probe.Interval > 0 {
+		probes := 1 / time.Duration(s.Probe.Interval).Seconds()
+		requests, writes = requests+probes*float64(s.Cluster.Voters), writes+probes
+		if c.facts().Forwards {
+			writes += probes * float64(s.Cluster.Voters-1)
+		}
+	}
+	heartbeat := max(s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min/10)
+	if c.facts().Protocol == "zab" {
+		heartbeat = s.Zab.Tick / 2
+	}
+	messages := 2*requests + (servers-1)*(3*writes+2/max(time.Duration(heartbeat).Seconds(), 0.001))
+	if s.Observe == 0 { // clients send only from the warm-up to the end of the failover
+		messages /= 2
+	}
+	return admission.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
+}

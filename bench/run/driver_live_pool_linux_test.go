@@ -1,0 +1,152 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/internal/system/declared"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/results"
+)
+
+// sideBySideCell returns a cell with a crash of the leader, a new cluster for each trial, and three clusters at once.
+func sideBySideCell(t *testing.T, trials int) *Cell {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	c := liveCell("raft", 300*ms)
+	c.Trials, c.Boots, c.LiveJobs, c.Settings.Limit = trials, trials, 3, 60_000*ms
+	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}}}
+	NeedSystem(t, c)
+	return c
+}
+
+func TestLiveClustersRunSideBySide(t *testing.T) {
+	newPIDs := watchChildren(t)
+	var clusters []results.Number
+	sum, err := Run(t.Context(), sideBySideCell(t, 6), Options{Ended: func(trial int, result *TrialResult) {
+		row := &result.Rows[0]
+		if row.Outcome != results.OK || row.Boot != results.Number(trial) || !(row.CoreWait >= 0) {
+			t.Errorf("trial %d has the outcome %s, the boot %v and a wait of %v ms; want ok, its own boot and a wait", trial, row.Outcome, row.Boot, row.CoreWait)
+		}
+		clusters = append(clusters, row.Clusters)
+	}})
+	if err != nil || sum.Rows != 6 || slices.Max(clusters) != 3 {
+		t.Errorf("the trials had %v clusters and the error %v, want 6 trials with up to 3 clusters", clusters, err)
+	}
+	if pids := newPIDs(); len(pids) > 0 {
+		t.Errorf("processes %q are left", pids)
+	}
+}
+
+func TestOneFailedClusterDoesNotEndItsCell(t *testing.T) {
+	cell, newPIDs, ok := sideBySideCell(t, 7), watchChildren(t), 0
+	ctx, cancel := context.WithCancel(t.Context())
+	killed := make(chan struct{})
+	go func() {
+		defer close(killed)
+		for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			if pids := newPIDs(); len(pids) > 0 {
+				pid, _ := strconv.Atoi(pids[0])
+				syscall.Kill(pid, syscall.SIGKILL)
+				return
+			}
+		}
+	}()
+	_, err := Run(ctx, cell, Options{Ended: func(_ int, result *TrialResult) {
+		if result.Rows[0].Outcome == results.OK {
+			ok++
+		}
+	}})
+	cancel()
+	<-killed
+	if err == nil || ok != 6 {
+		t.Errorf("%d trials succeeded, and the error is %v; want 6, and the error of the killed server", ok, err)
+	}
+}
+
+func TestAnInterruptionStopsAllClusters(t *testing.T) {
+	cell, newPIDs := sideBySideCell(t, 1000), watchChildren(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	sum, err := Run(ctx, cell, Options{Ended: func(int, *TrialResult) { cancel() }})
+	if pids := newPIDs(); !errors.Is(err, ErrInterrupted) || sum.Rows == 0 || len(pids) > 0 {
+		t.Errorf("%d rows, the error %v, and the processes %q; want a row, %v, and no process", sum.Rows, err, pids, ErrInterrupted)
+	}
+}
+
+// A scriptedWorker has no servers. The first attempt of trial 0 is disturbed.
+type scriptedWorker struct {
+	sharedWorker
+	attempts []int
+}
+
+func (w *scriptedWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
+	row := results.NewTrial()
+	row.Trial, row.Outcome = trial, results.OK
+	if len(w.attempts) == 0 {
+		row.CoreWait = 100
+	}
+	w.attempts = append(w.attempts, trial)
+	return row, 0, nil, nil
+}
+
+func (*scriptedWorker) clientRows(*results.Trial) TrialResult { return TrialResult{} }
+
+func TestADisturbedTrialIsRepeatedLaterAndKeepsItsFirstAttempt(t *testing.T) {
+	defer func(n int) { maxTries = n }(maxTries)
+	maxTries = 3
+	cell, ended := liveCell("raft", 300*ms), map[int]*TrialResult{}
+	cell.Trials, cell.Boots = 3, 3
+	p, w := &livePool{ctx: t.Context(), control: newController(cell)}, &scriptedWorker{}
+	p.queue = planShifts([]*pooledCell{p.newPooledCell(cell, Options{Ended: func(i int, r *TrialResult) { ended[i] = r }})})
+	for len(p.queue) > 0 {
+		s := p.queue[0]
+		s.pool, p.queue = p, p.queue[1:]
+		if err := s.attempt(s.turns[0], &sharedServers{sharedWorker: w, boots: map[*pooledCell]results.Number{}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want := []int{0, 1, 2, 0}; !slices.Equal(w.attempts, want) {
+		t.Fatalf("the attempts were those of trials %v, want %v", w.attempts, want)
+	}
+	if r := ended[0]; len(r.Replaced) != 1 || r.Replaced[0].CoreWait != 100 || (disturbance.Rule{}).Reason(&r.Rows[0]) != "" {
+		t.Errorf("trial 0 has the rows %v and the replaced attempts %v, want one of each, and only the latter disturbed", r.Rows, r.Replaced)
+	}
+}
+
+func TestSomeKindsOfCellRunAlone(t *testing.T) {
+	for name, c := range map[string]struct {
+		change      func(*Cell)
+		auto, asked bool // whether it has company by default, and with a number of jobs
+	}{
+		"light":       {func(*Cell) {}, true, true},
+		"loopback":    {func(c *Cell) { c.Loopback = true }, false, false},
+		"turns":       {func(c *Cell) { c.Turns = true }, false, false},
+		"quota":       {func(c *Cell) { c.Settings.CPU.Quota = 0.5 }, false, false},
+		"closed loop": {func(c *Cell) { c.Settings.Workload.Clients = 3 }, false, false},
+		"heavy load":  {func(c *Cell) { c.Settings.Workload = Workload{Clients: 3, Rate: 1e7} }, false, false},
+		"hashicorp's failover": {func(c *Cell) {
+			c.System, c.Settings.Faults, c.Settings.Probe.Interval = "hashicorp", []FaultSpec{{}}, 5*ms
+		}, false, true},
+		"etcd":     {func(c *Cell) { c.System = "etcd-server" }, false, true},
+		"declared": {func(c *Cell) { c.Settings.Declared = &declared.Program{Client: declared.Maelstrom} }, false, true},
+	} {
+		for jobs, want := range map[int]bool{AutoJobs: c.auto, 4: c.asked, 1: false} {
+			cell := liveCell("raft", 300*ms)
+			cell.LiveJobs = jobs
+			c.change(cell)
+			if got := cell.company() != noCompany; got != want {
+				t.Errorf("%s with LiveJobs %d: other clusters may run beside it: %t, want %t", name, jobs, got, want)
+			}
+		}
+	}
+}

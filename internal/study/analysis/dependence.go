@@ -1,0 +1,94 @@
+package analysis
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"raftzab/bench/metric"
+	"raftzab/results"
+)
+
+// mainTimes are the columns in which the controls of live trials look for a dependence.
+var mainTimes = []string{"outage_ms", "elect_ms", "down_ms", "join_ms", "follow_ms", "stale_time_ms", "commit_p50_ms", "read_p50_ms"}
+
+// A difference of two means matters from relevantShare of a mean on. It is no chance from significantScore standard errors on,
+// which a cell reaches in about one of a hundred runs, in any of its columns.
+const (
+	relevantShare    = 0.05
+	significantScore = 3.5
+)
+
+// Dependence returns a warning for each sign that the live trials of a cell depend on how they were run. The argument has the
+// disturbed attempts that later attempts have replaced.
+func (c *Cell) Dependence(replaced []results.Trial) (warnings []string) {
+	for _, control := range []func(*results.Column) string{
+		c.compareFirstWithLater, func(column *results.Column) string { return c.compareWithReplaced(column, replaced) },
+	} {
+		for _, name := range mainTimes {
+			if text := control(new(results.ColumnOf(name))); text != "" {
+				warnings = append(warnings, text)
+				break
+			}
+		}
+	}
+	return warnings
+}
+
+// compareFirstWithLater compares the first trial after each start of the servers with the later trials.
+func (c *Cell) compareFirstWithLater(column *results.Column) (warning string) {
+	var first, later metric.Sample
+	for _, row := range c.Select(true) {
+		switch x := Value(row, column); {
+		case math.IsNaN(x) || math.IsInf(x, 0):
+		case row.Boot == results.Number(row.Trial):
+			first = append(first, x)
+		default:
+			later = append(later, x)
+		}
+	}
+	if min(len(first), len(later)) < results.LeastForInterval {
+		return ""
+	}
+	// If the trials are independent, both groups have the same variance. The few first trials alone would estimate it badly.
+	variance := (squares(first) + squares(later)) / float64(len(first)+len(later)-2)
+	standardError := math.Sqrt(variance/float64(len(first)) + variance/float64(len(later)))
+	if difference := math.Abs(first.Mean() - later.Mean()); difference <= max(significantScore*standardError, relevantShare*later.Mean()) {
+		return ""
+	}
+	return fmt.Sprintf("the mean of %s is %.4g in the first trial after a start of the servers, but %.4g in later trials; "+
+		"for independent trials, write as many boots as trials", column.Name, first.Mean(), later.Mean())
+}
+
+// compareWithReplaced compares the mean with that of the first attempts. Long trials are disturbed more often, so repeating them
+// can shorten the mean.
+func (c *Cell) compareWithReplaced(column *results.Column, replaced []results.Trial) (warning string) {
+	firstAttempts := map[int]*results.Trial{}
+	for i := range slices.Backward(replaced) {
+		firstAttempts[replaced[i].Trial] = &replaced[i]
+	}
+	var reported, first metric.Sample
+	for _, row := range c.Select(true) {
+		x, y := Value(row, column), Value(row, column)
+		if attempt := firstAttempts[row.Trial]; attempt != nil {
+			y = Value(attempt, column)
+		}
+		if !math.IsNaN(x+y) && !math.IsInf(x, 0) {
+			reported, first = append(reported, x), append(first, y)
+		}
+	}
+	if len(reported) == 0 || math.Abs(first.Mean()-reported.Mean()) <= relevantShare*reported.Mean() {
+		return ""
+	}
+	return fmt.Sprintf("the mean of %s is %.4g, but %.4g with the disturbed attempts that were replaced; "+
+		"stop other programs, or use a lower --live-jobs, and run again", column.Name, reported.Mean(), first.Mean())
+}
+
+// squares returns the sum of the squared distances from the mean.
+func squares(s metric.Sample) (sum float64) {
+	mean := s.Mean()
+	for _, x := range s {
+		sum += (x - mean) * (x - mean)
+	}
+	return sum
+}

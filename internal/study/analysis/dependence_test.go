@@ -1,0 +1,46 @@
+package analysis
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"raftzab/results"
+)
+
+// liveTrials returns 60 trials on 6 boots. Those that follow another one on the same servers are slower by a factor.
+func liveTrials(seed uint64, factor float64) *Cell {
+	c, rng := &Cell{}, rand.New(rand.NewPCG(seed, 0))
+	for i := range 60 {
+		row := results.NewTrial()
+		row.Trial, row.Boot, row.Outcome, row.OutageMS = i, results.Number(i/10*10), results.OK, results.Number(2000+200*rng.NormFloat64())
+		if i%10 > 0 {
+			row.OutageMS *= results.Number(factor)
+		}
+		c.Add(&row)
+	}
+	return c
+}
+
+func TestLaterTrialsThatDifferFromTheFirstGetAWarning(t *testing.T) {
+	warned := map[float64]int{}
+	for seed := range uint64(100) {
+		for _, factor := range []float64{1, 1.3} {
+			warned[factor] += len(liveTrials(seed, factor).Dependence(nil))
+		}
+	}
+	if warned[1] > 1 || warned[1.3] < 90 {
+		t.Errorf("of 100 cells, %d independent ones and %d dependent ones got a warning; want at most 1 and at least 90", warned[1], warned[1.3])
+	}
+}
+
+func TestReplacedAttemptsThatChangeTheMeanGetAWarning(t *testing.T) {
+	for outage, want := range map[results.Number]bool{2500: false, 20_000: true} {
+		attempt := results.NewTrial()
+		attempt.Trial, attempt.Outcome, attempt.OutageMS = 3, results.OK, outage
+		warnings := liveTrials(1, 1).Dependence([]results.Trial{attempt})
+		if got := strings.Contains(strings.Join(warnings, ""), "replaced"); got != want {
+			t.Errorf("a replaced attempt of %v ms gives the warnings %q, want one: %t", outage, warnings, want)
+		}
+	}
+}

@@ -1,0 +1,119 @@
+// Package admission decides how many live clusters run side by side. It sees the load of the machine and whether trials were
+// disturbed, but never the result of a trial.
+package admission
+
+import (
+	"math"
+	"time"
+)
+
+// A Demand is what a cluster is expected to need.
+type Demand struct {
+	Cores  float64       // during a trial
+	Start  time.Duration // processor time for its start
+	Memory float64       // in bytes
+}
+
+// The shares of the cores that may be busy in all, and with starting servers. At this load, a server that wakes mostly finds an
+// idle core.
+const (
+	busyShare  = 0.4
+	startShare = 0.15
+)
+
+// clustersPerCore limits the threads and open files of this process.
+const clustersPerCore = 16
+
+// A Controller admits clusters. It is not safe for concurrent use.
+type Controller struct {
+	fixed  int // number of clusters, or 0 if it follows the load
+	cores  float64
+	memory float64
+
+	running   int
+	used      Demand    // sums over the running clusters
+	budget    float64   // limit of used.Cores
+	busy      float64   // moving average of the busy cores
+	nextStart time.Time // no cluster starts earlier, unless it runs alone
+	loweredAt time.Time
+}
+
+// New returns a controller for a machine with some cores and bytes of free memory. If the argument fixed is positive, that many
+// clusters run whatever the load is.
+func New(fixed, cores int, memory float64) *Controller {
+	return &Controller{fixed: fixed, cores: float64(cores), memory: memory, budget: busyShare * float64(cores)}
+}
+
+// Admits reports whether a further cluster may start. The first one always may.
+func (c *Controller) Admits(now time.Time, d Demand) bool {
+	switch {
+	case c.running == 0:
+		return true
+	case now.Before(c.nextStart), c.used.Memory+d.Memory > c.memory/2:
+		return false
+	case c.fixed > 0:
+		return c.running < c.fixed
+	}
+	return c.used.Cores+d.Cores <= c.budget && float64(c.running) < clustersPerCore*c.cores
+}
+
+// Begin records the start of a cluster.
+func (c *Controller) Begin(now time.Time, d Demand) {
+	c.running++
+	c.used.Cores, c.used.Memory = c.used.Cores+d.Cores, c.used.Memory+d.Memory
+	c.nextStart = now.Add(c.startInterval(d))
+}
+
+func (c *Controller) startInterval(d Demand) time.Duration {
+	return time.Duration(float64(d.Start) / (startShare * c.cores))
+}
+
+// End records that a cluster has stopped.
+func (c *Controller) End(d Demand) {
+	c.running--
+	c.used.Cores, c.used.Memory = c.used.Cores-d.Cores, c.used.Memory-d.Memory
+}
+
+// Running returns the number of running clusters.
+func (c *Controller) Running() int { return c.running }
+
+// Interval is the time between two calls of Observe.
+const Interval = 500 * time.Millisecond
+
+// After the budget was lowered, the running clusters need some time to end. It grows again only after a longer time.
+const (
+	lowerEvery = 3 * time.Second
+	growAfter  = 10 * time.Second
+)
+
+// Observe adapts the number of clusters to the number of cores that were busy in the last Interval, whatever has used them.
+func (c *Controller) Observe(now time.Time, busy float64) {
+	if math.IsNaN(busy) {
+		return
+	}
+	c.busy += (busy - c.busy) / 4
+	switch target := busyShare * c.cores; {
+	case c.busy > 1.1*target:
+		c.lower(now, target/c.busy)
+	case c.busy < 0.9*target && now.Sub(c.loweredAt) > growAfter:
+		c.budget = min(c.budget+target/40, max(c.budget, c.used.Cores+target/2)) // demands are only estimates
+	}
+}
+
+// Disturbed lowers the number of clusters, because a trial was disturbed or the disk has become slow.
+func (c *Controller) Disturbed(now time.Time) { c.lower(now, 0.7) }
+
+func (c *Controller) lower(now time.Time, factor float64) {
+	if now.Sub(c.loweredAt) >= lowerEvery {
+		c.budget, c.loweredAt = factor*min(c.budget, c.used.Cores), now
+	}
+}
+
+// Expected returns how many equal clusters run side by side on an idle machine, if each one runs for the given time.
+func (c *Controller) Expected(d Demand, each time.Duration) float64 {
+	n := min(c.budget/d.Cores, clustersPerCore*c.cores)
+	if c.fixed > 0 {
+		n = float64(c.fixed)
+	}
+	return max(1, min(n, c.memory/2/d.Memory, float64(each)/float64(c.startInterval(d))))
+}

@@ -1,0 +1,154 @@
+// Package schedstat reads from Linux how busy the cores are, and how long the threads of some processes wait for a core. On
+// other systems it has no readings.
+package schedstat
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"raftzab/internal/system/proctree"
+)
+
+// A Machine is a reading of the cores that this process may use.
+type Machine struct {
+	at    time.Time
+	cores int
+	idle  time.Duration // sum over the cores
+}
+
+// clockTick is the unit of the times in /proc.
+const clockTick = 10 * time.Millisecond
+
+// ReadMachine returns the current reading.
+func ReadMachine() Machine {
+	status, _ := os.ReadFile("/proc/self/status")
+	stat, _ := os.ReadFile("/proc/stat")
+	m := parseMachine(string(status), string(stat))
+	m.at = time.Now()
+	return m
+}
+
+func parseMachine(status, stat string) (m Machine) {
+	_, allowed, _ := strings.Cut(status, "Cpus_allowed_list:")
+	allowed, _, _ = strings.Cut(allowed, "\n")
+	for line := range strings.Lines(stat) {
+		var core int
+		var user, nice, system, idle, waitsForDisk int64
+		_, err := fmt.Sscanf(line, "cpu%d %d %d %d %d %d", &core, &user, &nice, &system, &idle, &waitsForDisk)
+		if err == nil && !strings.HasPrefix(line, "cpu ") && inList(allowed, core) {
+			m.cores++
+			m.idle += time.Duration(idle+waitsForDisk) * clockTick
+		}
+	}
+	return m
+}
+
+// inList reports whether a list such as "0-3,8" has a number.
+func inList(list string, n int) bool {
+	for part := range strings.SplitSeq(strings.TrimSpace(list), ",") {
+		var low, high int
+		if found, _ := fmt.Sscanf(part, "%d-%d", &low, &high); found > 0 && (n == low || low < n && n <= high) {
+			return true
+		}
+	}
+	return false
+}
+
+// BusySince returns the mean number of cores that were busy since an earlier reading. It returns NaN without readings.
+func (m Machine) BusySince(earlier Machine) float64 {
+	if m.cores == 0 || !m.at.After(earlier.at) {
+		return math.NaN()
+	}
+	return max(0, float64(m.cores)-float64(m.idle-earlier.idle)/float64(m.at.Sub(earlier.at)))
+}
+
+// A Group is a set of processes with their descendants. It is safe for concurrent use.
+type Group struct {
+	mu   sync.Mutex
+	pids []int
+}
+
+// Add adds a process.
+func (g *Group) Add(pid int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.pids = append(g.pids, pid)
+}
+
+// A thread holds the counters of /proc/PID/task/TID/schedstat.
+type thread struct {
+	ran, waited time.Duration
+	turns       int64 // how often it got a core
+}
+
+// A Reading has the counters of a group, of this process, and of the machine.
+type Reading struct {
+	machine Machine
+	own     time.Duration // processor time of this process
+	threads map[string]thread
+}
+
+// Read returns the current reading. It forgets the processes that have ended.
+func (g *Group) Read() Reading {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	r := Reading{threads: map[string]thread{}}
+	g.pids = slices.DeleteFunc(g.pids, func(pid int) bool {
+		before := len(r.threads)
+		for _, p := range proctree.Tree(pid) {
+			readThreads(p, r.threads)
+		}
+		return len(r.threads) == before
+	})
+	r.machine, r.own = ReadMachine(), ownTime()
+	return r
+}
+
+func readThreads(pid int, into map[string]thread) {
+	tasks := fmt.Sprintf("/proc/%d/task/", pid)
+	entries, _ := os.ReadDir(tasks) // the process may have ended
+	for _, e := range entries {
+		text, _ := os.ReadFile(tasks + e.Name() + "/schedstat")
+		var t thread
+		if _, err := fmt.Sscan(string(text), &t.ran, &t.waited, &t.turns); err == nil {
+			into[e.Name()] = t
+		}
+	}
+}
+
+func ownTime() (d time.Duration) {
+	const userTime, systemTime = 11, 12 // positions after the name of the program
+	text, _ := os.ReadFile("/proc/self/stat")
+	if fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:])); len(fields) > systemTime {
+		for _, field := range fields[userTime : systemTime+1] {
+			ticks, _ := strconv.Atoi(field)
+			d += time.Duration(ticks) * clockTick
+		}
+	}
+	return d
+}
+
+// WaitSince returns how long a thread of the group has waited for a core because of other work, on average each time that it
+// could run. The result is in milliseconds, or NaN without readings. This process has served the given number of groups.
+//
+// The kernel does not say who had the core. So the waits are divided between the group and all other work by their processor times.
+func (r Reading) WaitSince(earlier Reading, groups int) float64 {
+	var sum thread
+	for id, t := range r.threads {
+		before := earlier.threads[id]
+		sum.ran, sum.waited, sum.turns = sum.ran+t.ran-before.ran, sum.waited+t.waited-before.waited, sum.turns+t.turns-before.turns
+	}
+	if sum.turns <= 0 {
+		return math.NaN()
+	}
+	all := r.machine.BusySince(earlier.machine) * float64(r.machine.at.Sub(earlier.machine.at))
+	own := float64(sum.ran) + float64(r.own-earlier.own)/float64(groups)
+	others := max(0, all-own) / max(all, 1)
+	return others * float64(sum.waited) / float64(sum.turns) / float64(time.Millisecond)
+}
