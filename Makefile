@@ -168,12 +168,12 @@ live: setup ## the live systems in full: kills, measurements of the switch
 # These packages coordinate goroutines, and have short tests. The named tests of the command cover the other such code:
 # the parallel trials, the swarms, and a live failover of each system.
 CONCURRENT := ./bench/live ./bench/live/clock ./bench/live/guest ./bench/live/host ./bench/live/lan ./bench/load \
-	./bench/baseline/hashicorpnode ./internal/study/nemesis ./internal/system/adapter ./internal/trial/limit
-CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader
+	./bench/baseline/hashicorpnode ./internal/study/nemesis ./internal/system/adapter ./internal/trial/limit ./internal/trial/admission
+CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader|LiveClustersRunSideBySide|OneFailedClusterDoesNotEndItsCell
 
 test-race:
 	@$(RACE) -short $(CONCURRENT)
-	@$(RACE) -run '^Test($(CONCURRENT_TESTS))$$' ./cmd/cli
+	@$(RACE) -run '^Test($(CONCURRENT_TESTS))$$' ./cmd/cli ./bench/run
 
 race: ## tests of all that has goroutines, with the race detector
 	@$(RACE) -timeout 90m -skip "$(SKIPPED)" ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)

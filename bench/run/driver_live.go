@@ -115,7 +115,8 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at pl
 		return err
 	}
 	w.network = watchedNetwork{network, &w.processes}
-	if w.servers, w.dir, err = start(); err != nil {
+	w.servers, w.dir, err = start()
+	if err != nil {
 		return err
 	}
 	if err := w.waitReady(); err != nil {

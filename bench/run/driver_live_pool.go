@@ -31,7 +31,8 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 		p.cells, sums = append(p.cells, c), append(sums, c.sum)
 	}
 	p.queue = planShifts(p.cells)
-	if p.err = p.measureMachine(); p.err == nil {
+	p.err = p.measureMachine()
+	if p.err == nil {
 		p.run()
 	}
 	for _, c := range p.cells {

@@ -123,16 +123,20 @@ func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
 	}
 }
 
-func TestLiveCellsBootAsOftenAsAnIntervalNeeds(t *testing.T) {
+func TestLiveCellsBootForEachTrialOrAsOftenAsAnIntervalNeeds(t *testing.T) {
+	const warmup = "set = { observe = '2s', workload = { clients = 1, rate = 10, warmup = '1s' } }\n"
 	for _, c := range []struct {
-		boots  string
+		keys   string
 		trials int // value of --trials; 0 means the 50 trials of the file
 		want   int
-	}{{"", 0, 6}, {"", 6, 6}, {"", 5, 1}, {"boots = 1\n", 0, 1}, {"boots = 20\n", 0, 20}, {"boots = 20\n", 8, 8}} {
-		text := strings.Replace(tieredScenario, "mode = \"sim\"\n", "mode = \"live\"\n"+c.boots, 1)
+	}{
+		{"", 0, 50}, {"", 5, 5}, {"boots = 1\n", 0, 1}, {"boots = 20\n", 0, 20}, {"boots = 20\n", 8, 8},
+		{"turns = true\n", 200, 6}, {"turns = true\n", 5, 1}, {warmup, 0, 6}, {warmup, 200, 20},
+	} {
+		text := strings.Replace(tieredScenario, "mode = \"sim\"\n", "mode = \"live\"\n"+c.keys, 1)
 		for _, cell := range load(t, text, Options{Trials: c.trials}).Cells {
 			if cell.Mode == run.Live && cell.Boots != c.want || cell.Mode == run.Sim && cell.Boots != 0 {
-				t.Errorf("%q and %d trials: %s has %d boots, want %d", c.boots, c.trials, &cell, cell.Boots, c.want)
+				t.Errorf("%q and %d trials: %s has %d boots, want %d", c.keys, c.trials, &cell, cell.Boots, c.want)
 			}
 		}
 	}

@@ -55,9 +55,9 @@ func TestEarlierTimesAreScaledAndNeedTheSameSettings(t *testing.T) {
 	total := func(o scenario.Options) float64 {
 		return expectedTotal(t, loadLive(t, "stale-reads", o), referenceDir).Seconds()
 	}
-	full := total(scenario.Options{}) // 10 trials and 6 boots, each with a further trial
-	if part := total(scenario.Options{Trials: 3}) / full; !(part >= 1.0/6 && part <= 4.0/16) {
-		t.Errorf("3 trials on one boot take %.2f of the time", part)
+	full := total(scenario.Options{}) // 10 trials; the products have 6 boots, each with a further trial
+	if part := total(scenario.Options{Trials: 3}) / full; !(part >= 1.0/6 && part <= 3.0/10) {
+		t.Errorf("3 trials take %.2f of the time", part)
 	}
 	if factor := total(scenario.Options{Set: []string{"observe=12s"}}) / full; !(factor >= 4) {
 		t.Errorf("trials of eight times the length take %.1f times as long", factor)

@@ -4,6 +4,7 @@ package main
 // The text says what causes the difference, and which measurement has shown this. Do not enter guesses. After
 // a change, run make golden.
 var causes = map[string]string{
+	"blind-27": "The stored live trials depend on the isolations of earlier trials. With a new cluster for each trial, 40 more live trials took 928 ms.",
 	"cell-10": "Heartbeats wait behind large values, and longer in Linux: a live trial has 3.8 terms, a simulated one 1.4. " +
 		"`ss` shows two causes. The receive window can cost a round trip, and the cuts of earlier trials leave congestion windows below 30 packets. " +
 		"Clients resume in half of the simulated trials, and in 2 of 10 on newly started servers.",

@@ -63,11 +63,13 @@ func TestADisturbedTrialLowersTheNumber(t *testing.T) {
 func TestNoClusterMeasuresWhileAnotherPrepares(t *testing.T) {
 	var p Phases
 	leave := p.Enter(context.Background(), Preparing)
-	if p.waiting[Measuring]++; p.tryEnter(Measuring) {
+	p.waiting[Measuring]++
+	if p.tryEnter(Measuring) {
 		t.Error("a cluster measures while another prepares")
 	}
 	leave()
-	if p.waiting[Preparing]++; p.tryEnter(Preparing) {
+	p.waiting[Preparing]++
+	if p.tryEnter(Preparing) {
 		t.Error("a cluster prepares again, although another has waited to measure")
 	}
 	if !p.tryEnter(Measuring) || p.tryEnter(Preparing) {
