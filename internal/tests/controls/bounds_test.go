@@ -71,6 +71,8 @@ func checkJoinBound(d *draw) error {
 	case 0:
 		f["cluster.absent"], f["fault"] = []int{1}, []table{{"kind": "start", "target": node(1), "at": start}}
 	case 1:
+		// Until its first append is answered, etcd/raft resends the missed values at each heartbeat. These copies delay the change.
+		f["observe"], f["limit"] = 45*time.Second, time.Minute
 		f["cluster.spare"], f["cluster.absent"] = 1, []int{4}
 		f["fault"] = []table{{"kind": "start", "target": node(4), "at": start}, {"kind": "add", "target": node(4), "at": start, "ready": true}}
 	case 2:
