@@ -20,6 +20,9 @@ const maxHandovers = 5
 
 // installLeader makes a server the leader of a Zab ensemble that is ready.
 func (w *liveWorker) installLeader(want NodeID) error {
+	if w.handler.sys == nil { // no trial has run on these servers
+		w.handler.prepare(w.servers, -1, true, w.servers.Now())
+	}
 	for try := 0; w.ctx.Err() == nil; try++ {
 		var leader NodeID
 		if err := w.between(0, func(Time) { leader = w.handler.currentLeader() }); err != nil || leader == want {

@@ -82,6 +82,7 @@ func (s *shift) mayRun(t turn) bool {
 func (s *shift) attach(t turn, hosts []*sharedServers) []*sharedServers {
 	if i := slices.IndexFunc(hosts, func(h *sharedServers) bool { return t.cell.canShareServers(h.cells[0].cell) }); i >= 0 {
 		s.hosts[t.pooledCell], hosts[i].cells = hosts[i], append(hosts[i].cells, t.pooledCell)
+		t.cell.stats.addBoot(t.cell, nil) // the first cell gets the servers' notes
 		return hosts
 	}
 	at := placement{boot: t.trial(), neighbours: s}

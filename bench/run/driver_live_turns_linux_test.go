@@ -121,8 +121,8 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 		if n := totals[i]; !(n.reads >= 1 && n.writes >= 1 && n.modes >= 1 && n.failed <= n.reads+n.writes) {
 			t.Errorf("%s: totals = %+v, want reads, writes, read rows, and no more failures than successes", cells[i], n)
 		}
-		if boots := strings.Count(strings.Join(s.Observed, "\n"), "fsync of"); boots != 1-i%2 {
-			t.Errorf("%s: %d boots", cells[i], boots)
+		if notes := strings.Count(strings.Join(s.Observed, "\n"), "fsync of"); notes != 1 {
+			t.Errorf("%s: %d notes on the fsync time, want 1", cells[i], notes)
 		}
 	}
 	if pids := newPIDs(); len(pids) > 0 {
