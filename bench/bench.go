@@ -40,6 +40,7 @@ type Reply struct {
 
 	// Version is the number of writes to the key, like ZooKeeper's Stat.version. For a write, the count
 	// includes the write itself. For a read, the count ends with the write whose value was read.
+	// For a refused change of the members, a product can put a code for its reason here.
 	Version uint64
 
 	// Hops is the length of the chain of messages from the request to the reply. Both of them count as

@@ -15,7 +15,7 @@ type Column struct {
 	Summary         int    // position in summaries, from 1; 0 if the column is not summarized
 
 	// Group says which files have the column. All files have it if Group is empty. The groups are
-	// "columns" (the scenario names it), "observe", "workload", "phase", "live", "declared" and "added".
+	// "columns" (the scenario names it), "observe", "workload", "phase", "changes", "live", "declared" and "added".
 	Group string
 
 	Key      bool // the column identifies a row and is not a measure

@@ -81,6 +81,7 @@ var optionalGroups = []struct{ group, when string }{
 	{"phase", "Only with `cluster.behind`, or with `phase` in a fault"},
 	{"columns", "Only if the scenario names them in `columns`"},
 	{"observe", "Only with `observe`"},
+	{"changes", "Only with a fault of kind add or remove"},
 	{"workload", "Only with `[workload]`"},
 	{"live", "Only in live runs"},
 	{"declared", "Only in scenarios with a declared program"},

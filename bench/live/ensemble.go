@@ -304,7 +304,7 @@ func (e *Ensemble) handleImmediate(x *event, to listener) {
 	case eventError:
 		e.fail(x.err)
 	case eventReply:
-		if x.generation == x.session.generation && to.reply != nil {
+		if (x.session == nil || x.generation == x.session.generation) && to.reply != nil {
 			to.reply(x.at, x.reply)
 		}
 	case eventReady:
@@ -364,6 +364,9 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	}
 	s.submit(r)
 }
+
+// QueueReply passes a reply to the handler, for a request that another client has sent. Any goroutine may call it.
+func (e *Ensemble) QueueReply(r bench.Reply) { e.in.putImmediate(event{kind: eventReply, reply: r}) }
 
 // Disconnect implements bench.System. The client reconnects automatically.
 func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {

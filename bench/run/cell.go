@@ -89,6 +89,7 @@ type Cell struct {
 
 	// These fields pass the Options of the same names to a live worker.
 	recorded   func(*safety.Record)
+	preparing  func(step string)
 	unmeasured bool
 
 	stats *liveStats // what the cell's live clusters have reported

@@ -101,6 +101,8 @@ func (c *Cell) company() company {
 	switch {
 	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, s.CPU.Quota > 0, s.hasClosedLoop(), c.demand().Cores > float64(machineCores)/2:
 		return noCompany
+	case c.firstState().keys > 0: // loading fills the cores and the memory
+		return noCompany
 	case isAsked && isJVM:
 		return jvmClusters
 	case isAsked:
@@ -154,4 +156,25 @@ func (c *Cell) demand() admission.Demand {
 		messages /= 2
 	}
 	return admission.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
+}
+
+// A firstState describes the keys that a product's servers have at their first start. It reaches them as a snapshot in the product's
+// own format, as when an operator restores a backup.
+type firstState struct{ keys, size int }
+
+// fewZnodes is the most znodes that a ZooKeeper ensemble creates by transactions.
+const fewZnodes = 5000
+
+// firstState returns the zero value if the servers start without a snapshot. ZooKeeper always needs a znode for each key.
+func (c *Cell) firstState() firstState {
+	s := &c.Settings
+	keys := int(new(s.workloadConfig("")).Limit())
+	switch {
+	case c.Mode != Live:
+	case s.Workload.Preload:
+		return firstState{keys, s.Workload.ValueSize}
+	case c.System == "zookeeper" && keys > fewZnodes:
+		return firstState{keys, 8}
+	}
+	return firstState{}
 }

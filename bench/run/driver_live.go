@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
+	"raftzab/internal/system/stock"
 	"raftzab/internal/trial/admission"
 	"raftzab/internal/trial/safety"
 	"raftzab/internal/trial/schedstat"
@@ -32,9 +33,12 @@ type liveWorker struct {
 	placement
 	ctx          context.Context
 	cell         *Cell
+	system       *System
 	protocol     string
 	handler      trialHandler
 	network      lan.Network
+	snapshot     string        // the file with which the servers start, or ""
+	library      stock.Clients // nil outside of a trial with stock clients
 	processes    schedstat.Group
 	servers      liveCluster
 	dir          string          // has the servers' data and logs
@@ -101,7 +105,7 @@ func newLiveNetwork(cell *Cell, boot int) (n lan.Network, err error) {
 // boot creates a network, and starts the servers of a cell on it. If boot fails, it leaves no server or network running.
 func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at placement, start starter) (err error) {
 	w.ctx, w.cell, w.protocol, w.wantSettings = ctx, cell, system.electionProtocol(), system.wantSettings
-	w.placement, w.warm = at, map[*Cell]bool{}
+	w.system, w.placement, w.warm = system, at, map[*Cell]bool{}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, w.close())
@@ -110,19 +114,30 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at pl
 	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: w.protocol, isElectionMessage: func(uint8) bool { return false }}}
 	w.handler.safety = newSafetyMeter(cell)
 	w.enter(admission.Preparing)
+	w.snapshot, err = w.statePath()
+	if err != nil {
+		return err
+	}
 	network, err := newLiveNetwork(cell, at.boot)
 	if err != nil {
 		return err
 	}
 	w.network = watchedNetwork{network, &w.processes}
+	if err := w.startServers(start); err != nil {
+		return err
+	}
+	return w.warmUp()
+}
+
+func (w *liveWorker) startServers(start starter) (err error) {
+	if w.snapshot != "" {
+		defer w.announce("the servers start with " + w.cell.describeState())()
+	}
 	w.servers, w.dir, err = start()
 	if err != nil {
 		return err
 	}
-	if err := w.waitReady(); err != nil {
-		return err
-	}
-	return w.warmUp()
+	return w.waitReady()
 }
 
 // enter waits until the worker may begin a phase.
@@ -219,7 +234,8 @@ func (w *liveWorker) stop() error {
 }
 
 func (w *liveWorker) close() error {
-	var errs []error
+	_, err := w.closeLibrary()
+	errs := []error{err}
 	if w.servers != nil {
 		errs = append(errs, w.servers.Close())
 	}
@@ -261,6 +277,9 @@ func (w *liveWorker) prepare(trial int) error {
 			return err
 		}
 	}
+	if err := w.openLibrary(); err != nil {
+		return err
+	}
 	w.enter(admission.Measuring)
 	return w.servers.Ready(w.ctx, readyTimeout)
 }
@@ -286,6 +305,10 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	machine := stopWatching()
+	expired, err := w.closeLibrary()
+	if err != nil {
+		return row, err
+	}
 	if err := w.verifyAfterTrial(); err != nil {
 		return row, err
 	}
@@ -294,6 +317,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	row = h.resultRow()
+	row.SessionsExpired = expired
 	machine.report(&row)
 	if stats := w.cell.stats; trial >= 0 {
 		stats.update(func() {

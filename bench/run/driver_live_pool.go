@@ -38,6 +38,7 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 	for _, c := range p.cells {
 		c.reportVisibility()
 		c.report()
+		p.err = errors.Join(p.err, c.cell.stats.state.remove())
 	}
 	if ctx.Err() != nil {
 		return sums, errors.Join(p.err, ErrInterrupted)
@@ -189,6 +190,13 @@ func (p *livePool) newPooledCell(cell *Cell, o Options) *pooledCell {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			receive(r)
+		}
+	}
+	if report := o.Preparing; report != nil {
+		o.Preparing = func(step string) {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			report(step)
 		}
 	}
 	cell.stats = &liveStats{}

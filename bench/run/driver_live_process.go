@@ -31,7 +31,8 @@ type Process struct {
 	System   string
 	Scenario Settings
 	host.Settings
-	Durable []NodeID `json:",omitempty"` // used only by the system "mixed"; see zookeepermember.Config.Durable
+	Snapshot string   `json:",omitempty"` // file with the first state of a product's server
+	Durable  []NodeID `json:",omitempty"` // used only by the system "mixed"; see zookeepermember.Config.Durable
 
 	reports func(kind uint8) bool // selects the messages that the meters count
 }
@@ -95,6 +96,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		}
 	}
 	p := newProcess(system.Name, cell, w.network)
+	p.Snapshot = w.snapshot
 	p.Images, p.Start = cell.Settings.Cluster.SnapshotEntries, cfg.Clock.Start()
 	cfg.Program = func(id NodeID, incarnation uint64, dir string) *exec.Cmd {
 		p := p

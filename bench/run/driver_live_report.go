@@ -30,6 +30,7 @@ type liveStats struct {
 	notes      []string
 	violations []*Violation // those that were found when servers stopped
 	zookeeper  zookeeperStats
+	state      stateFile
 }
 
 // update calls a function that may use the fields.

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
+	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/safety"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -93,7 +94,8 @@ func (w *liveWorker) readLast() (complete bool, err error) {
 	}
 	h.safety.retireKeys()
 	r := &lastReader{trial: h, todo: h.safety.history.KeysToRead(), reading: map[protocols.RequestID]uint32{}, answeredAt: w.servers.Now(), timeout: firstTimeout}
-	if i := slices.IndexFunc(strongestReads, w.servers.SupportsRead); i >= 0 {
+	// ZooKeeper's library needs a round trip for each sync, one after the other. After the fence, local reads are as strong.
+	if i := slices.IndexFunc(strongestReads, w.servers.SupportsRead); i >= 0 && w.cell.runtime() != catalog.JVM {
 		r.mode = strongestReads[i]
 	}
 	patience := Time(min(max(time.Duration(w.cell.Settings.Limit), minPatience), readyTimeout))

@@ -170,6 +170,9 @@ func (c *Cell) canShareServers(o *Cell) bool {
 func (s *Settings) serverSettings() Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}
+	if s.Workload.Preload {
+		x.Workload.Preload, x.Workload.ValueSize = true, s.Workload.ValueSize
+	}
 	x.Writers.Attach, x.Readers.Attach = "", ""
 	return x
 }

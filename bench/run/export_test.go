@@ -28,7 +28,7 @@ func Effective(c *Cell) string {
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		text += fmt.Sprintf("%v %v %v %v %v %+v\n", f.At, f.Phase, f.Measure, f.OneWay, f.Spread, faultPlan(f, s))
-		for _, d := range []any{f.Every, f.Down, f.Up, f.Role, f.Order, f.Handover} {
+		for _, d := range []any{f.Every, f.Down, f.Up, f.Role, f.Order, f.Handover, f.CaughtUp} {
 			text += fmt.Sprintln(d)
 		}
 	}
@@ -45,7 +45,8 @@ func Effective(c *Cell) string {
 		}
 	}
 	if c.Mode == Live {
-		return text + fmt.Sprintln(s.CPU.Quota, s.Cluster.Absent, s.Cluster.SnapshotEntries)
+		return text + fmt.Sprintln(c.firstState(), s.Clients.Library, s.Clients.Deadline, s.Clients.SessionTimeout, s.Clients.Keepalive,
+			s.Clients.KeepaliveTimeout, s.CPU.Quota, s.Cluster.Absent, s.Cluster.SnapshotEntries)
 	}
 	if c.System == "hashicorp" {
 		cfg := hashicorpConfig(s, 1)

@@ -3,9 +3,11 @@ package run
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -26,6 +28,7 @@ type operator struct {
 
 	firstAt, committedAt Time
 	refused              int
+	reasons              []string // of the refusals, without repetitions
 }
 
 // changeColumns are the columns that the operator fills.
@@ -106,6 +109,9 @@ func (o *operator) onReply(now Time, r *bench.Reply) {
 	case r.Outcome == bench.Refused && protocols.Admission(r.Value).IsFinal():
 		o.steps = nil
 		o.refused++
+		if reason := catalog.RefusalReason(protocols.Admission(r.Value), r.Version); !slices.Contains(o.reasons, reason) {
+			o.reasons = append(o.reasons, reason)
+		}
 	default:
 		o.retryAt = now + operatorPause
 	}
@@ -118,6 +124,7 @@ func (o *operator) isDone(bool) bool {
 
 func (o *operator) report(row *results.Trial) {
 	row.ChangesRefused, row.Members = results.Number(o.refused), results.Number(len(o.trial.members().Voters))
+	row.Refusals = strings.Join(o.reasons, "; ")
 	switch {
 	case len(o.steps) > 0:
 		row.Outcome = results.Censored

@@ -27,6 +27,8 @@ type pendingPlan struct {
 	// random share of the heartbeat interval.
 	awaitsHeartbeat bool
 	share           float64
+
+	catchUp *catchUpWatch // nil unless the fault waits until all members have caught up
 }
 
 func (p *pendingPlan) dueAt() Time { return max(p.At, p.retryAt, 1) }
@@ -103,7 +105,7 @@ func (s *planSource) duePlan(now, sent Time, v fault.View) (pendingPlan, bool) {
 			continue
 		}
 		s.pickTogether(now, v)
-		f, ok := s.resolve(i, v)
+		f, ok := s.resolve(i, now, v)
 		if !ok {
 			p.retryAt = now + retryInterval
 			continue
@@ -113,6 +115,9 @@ func (s *planSource) duePlan(now, sent Time, v fault.View) (pendingPlan, bool) {
 		s.plans = slices.Delete(s.plans, i, i+1)
 		for j := range s.plans {
 			s.plans[j].retryAt = 0 // the plans that waited behind this one can try at once
+			if found.catchUp != nil && j >= i {
+				s.plans[j].At += now - found.At
+			}
 		}
 		return found, true
 	}
@@ -130,23 +135,29 @@ func (s *planSource) pickTogether(now Time, v fault.View) {
 	for i := range s.plans {
 		p := &s.plans[i]
 		p.picked = nil
-		waits = waits || p.At <= now && p.Ready && (halted || !s.targets.allServe(v))
+		waits = waits || p.At <= now && p.Ready && (halted || !s.isReady(p, now, v))
 		if !waits && p.At <= now && !p.awaitsHeartbeat && !s.awaitsChange(i) && !p.Fault.Kind.Has(fault.Repairs) {
 			due, halted = append(due, p), halted || halts(p.Fault.Kind)
 		}
+		waits = waits || p.catchUp != nil && p.At < now // it delays the later plans
 	}
 	if len(due) > 1 {
 		s.targets.pickTogether(due, v)
 	}
 }
 
+// isReady reports whether the members are as a plan with Ready needs them.
+func (s *planSource) isReady(p *pendingPlan, now Time, v fault.View) bool {
+	return s.targets.allServe(v) && (p.catchUp == nil || p.catchUp.isReached(now, s.targets.members, v))
+}
+
 // resolve chooses the targets of the i-th plan. It reports false if the plan must wait. All plans before
 // the i-th are waiting.
-func (s *planSource) resolve(i int, v fault.View) (fault.Fault, bool) {
+func (s *planSource) resolve(i int, now Time, v fault.View) (fault.Fault, bool) {
 	p := &s.plans[i]
 	behindReady := slices.ContainsFunc(s.plans[:i], func(o pendingPlan) bool { return o.Ready })
 	isRepair := (&faultstate.Event{Fault: p.Fault}).IsRepair()
-	if behindReady && !isRepair || s.awaitsChange(i) || p.Ready && !s.targets.allServe(v) {
+	if behindReady && !isRepair || s.awaitsChange(i) || p.Ready && !s.isReady(p, now, v) {
 		return fault.Fault{}, false
 	}
 	if p.picked != nil {

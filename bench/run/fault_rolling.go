@@ -25,6 +25,7 @@ type rollingSource struct {
 	done     []NodeID
 	next     Time // 0 at the end
 	giveUpAt Time
+	catchUp  catchUpWatch
 }
 
 type rollingStep uint8
@@ -60,7 +61,8 @@ func (s *rollingSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	}
 	s.next = now + retryInterval
 	switch leader := fault.LeaderOf(s.members, v); {
-	case s.step == choosing && leader != protocols.None:
+	case s.step == choosing && leader != protocols.None && (!s.spec.CaughtUp || s.catchUp.isReached(now, s.members, v)):
+		s.catchUp = catchUpWatch{}
 		return s.choose(now, leader)
 	case s.step == handingOver && (leader != s.server && leader != protocols.None || now >= s.giveUpAt):
 		return s.stop(now), true

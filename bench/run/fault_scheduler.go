@@ -68,6 +68,9 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 		if spec.Phase != "" {
 			p.awaitsHeartbeat, p.share = s.Cluster.Voters > 1, rng.Float64() // a single voter has no followers
 		}
+		if spec.CaughtUp && spec.Kind != fault.Rolling {
+			p.Ready, p.catchUp = true, new(catchUpWatch)
+		}
 		fs.plans.add(p)
 	}
 	fs.chosen = slices.IndexFunc(s.Faults, func(f FaultSpec) bool { return f.Measure })

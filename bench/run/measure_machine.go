@@ -117,7 +117,7 @@ func roundTrips(c io.ReadWriter) (took []time.Duration, err error) {
 	return took, nil
 }
 
-// A watchedNetwork adds the processes that it starts to a group.
+// A watchedNetwork adds the servers that it starts to a group.
 type watchedNetwork struct {
 	lan.Network
 	processes *schedstat.Group
@@ -127,7 +127,7 @@ func (n watchedNetwork) Unwrap() lan.Network { return n.Network }
 
 func (n watchedNetwork) Start(id NodeID, cmd *exec.Cmd) error {
 	err := n.Network.Start(id, cmd)
-	if err == nil {
+	if err == nil && id != lan.Clients {
 		n.processes.Add(cmd.Process.Pid)
 	}
 	return err

@@ -39,6 +39,9 @@ type Options struct {
 	// Recorded, if not nil, receives what happened in each live trial, also in the warm-up and in repeated attempts.
 	Recorded func(*safety.Record)
 
+	// Preparing, if not nil, receives the name of a long step before live trials, and again while the step lasts.
+	Preparing func(step string)
+
 	// Unmeasured is for live trials of which only the safety matters. They have no warm-up, and are never repeated.
 	Unmeasured bool
 }
@@ -137,7 +140,7 @@ func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 	}
 	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
 	if cell.Mode == Live {
-		cell.recorded, cell.unmeasured = o.Recorded, o.Unmeasured
+		cell.recorded, cell.preparing, cell.unmeasured = o.Recorded, o.Preparing, o.Unmeasured
 	}
 	for i := range o.Trials(cell) {
 		if before := o.Kept[i]; before != nil {

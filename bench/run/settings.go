@@ -97,10 +97,16 @@ type Node struct {
 	Term       int                `toml:"term" json:",omitzero" least:"1" most:"1000000" example:"1000" doc:"term on their disks at the first start; for simulated raft and etcd; default: 0"`
 }
 
-// Clients describes the links between clients and servers.
+// Clients describes the links between clients and servers, and the library of live clients.
 type Clients struct {
 	Delay  *random.Distribution `toml:"delay" doc:"one-way delay between a client and its server; default: as between servers; if [[link]] makes them differ, as on the median link of the client's server"`
 	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of the clients: their links are as those of the region's first server. Instead of delay."`
+
+	Library          string   `toml:"library" json:",omitzero" oneof:"own,stock" doc:"\"own\": raftzab's clients, which connect again within 2 ms, and so measure the servers. \"stock\": probes and workload use [the product's usual Go library](../live.md#clients), which knows all servers; for live zookeeper and etcd-server. Default: own."`
+	Deadline         Duration `toml:"deadline" json:",omitzero" least:"1ms" example:"\"1s\"" doc:"for stock clients: time after which a request fails; default: 5s, as in etcdctl"`
+	SessionTimeout   Duration `toml:"session_timeout" json:",omitzero" least:"1s" example:"\"6s\"" doc:"for stock clients of zookeeper: the session's timeout; a client leaves a silent server after two thirds of it; default: 18s, as in Kafka"`
+	Keepalive        Duration `toml:"keepalive" json:",omitzero" least:"10s" example:"\"10s\"" doc:"for stock clients of etcd-server: time after which gRPC pings a silent server; default: 30s, as in Kubernetes"`
+	KeepaliveTimeout Duration `toml:"keepalive_timeout" json:",omitzero" least:"1ms" example:"\"2s\"" doc:"for stock clients of etcd-server: time after which gRPC closes a connection whose ping or data are not acknowledged; default: 10s, as in Kubernetes"`
 }
 
 // Disk describes the simulated disks.
@@ -182,6 +188,7 @@ type Workload struct {
 	Keys       int      `toml:"keys" least:"1" most:"1000000" doc:"number of keys; default: 100"`
 	Skew       float64  `toml:"skew" example:"0.99" doc:"key i is chosen with a probability proportional to i^-skew (Zipf); default: all keys are equally likely"`
 	ValueSize  int      `toml:"value_size" least:"8" most:"1048576" doc:"size of a value in bytes; default: 128"`
+	Preload    bool     `toml:"preload" json:",omitzero" doc:"all keys exist from the start, with values of value_size; see [Live runs](../live.md#a-state-before-the-trial). For live zookeeper and etcd-server. Default: a key has no value until it is written."`
 	Timeout    Duration `toml:"timeout" least:"1ms" doc:"time after which a client gives up an operation and moves to another server; default: 1s"`
 	Monotonic  *bool    `toml:"monotonic" doc:"a session never reads older state than before: a server that has applied less rejects its request. Default: true for zab and always for zookeeper, otherwise false."`
 	Warmup     Duration `toml:"warmup" least:"1ms" example:"\"10s\"" doc:"live: before the first trial, clients work for this time without faults and measurements. Default: only one trial that does not count."`
@@ -201,6 +208,7 @@ type FaultSpec struct {
 	At        random.Distribution  `toml:"at" required:"true" example:"\"uniform(1s, 1.075s)\"" doc:"time of the fault from the start of the trial; with a distribution it varies, for instance over one heartbeat interval"`
 	Phase     string               `toml:"phase" oneof:"heartbeat" doc:"for a fault of the leader: the fault waits for the first heartbeat after its time, and occurs at a random moment before the next one. So its exact time does not matter. For raft and etcd"`
 	Ready     bool                 `toml:"ready" json:",omitzero" doc:"the fault waits until all servers serve, for instance until a server that crashed has rejoined; for crash, power-off, stop, pause and isolate. For add: the target gets its vote only when it has caught up, in Raft as a learner."`
+	CaughtUp  bool                 `toml:"caught_up" json:",omitzero" doc:"for add and stop: the fault waits until all members run and have what the leader has committed; later faults are delayed by as much. For rolling-restart: each stop waits for the running members in this way."`
 	Role      string               `toml:"role" json:",omitzero" oneof:"voter,observer" doc:"for add: \"observer\" adds a server without a vote, or demotes a voter; default: voter"`
 	Measure   bool                 `toml:"measure" json:",omitzero" doc:"failover and recovery are measured from this fault, and from no other. Default: the first fault that ends a leadership; see [Rules of faults](faults.md)."`
 	Kind      fault.Kind           `toml:"kind" required:"true" doc:"type of the fault. crash: the process ends, and its connections close. power-off: the machine stops and no server is informed (a silent failure). pause: the process stops but keeps its connections. isolate: all links of each target fail. cut: messages in one direction are lost, from the servers in from to those in to. restart: a server that crashed or was off starts again. chaos: a random sequence of all faults that the system supports, except reset; half of them hit the leader, and they are repaired about as often as they occur. start: start a server of cluster.absent. flap: links fail and recover repeatedly, either all links of target, or those from one side to the other. stall: servers pause and continue repeatedly, each by itself, as in garbage collection. reset: the connections between the servers in from and those in to close once, although the servers keep running. stop: the process gets SIGTERM. rolling-restart: [each member stops and starts in turn](faults.md#stops-and-rolling-restarts). add, remove: [change the members](faults.md#changes-of-the-members)."`

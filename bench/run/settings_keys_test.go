@@ -22,6 +22,7 @@ type sample struct {
 
 var (
 	clients            = []string{`observe = "5s"`, "workload.clients = 5"}
+	stockClients       = append([]string{`clients.library = "stock"`}, clients...)
 	readers            = append([]string{"workload.reads = 0.5"}, clients...)
 	fault              = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
 	link               = []string{"link.from = [1]", "link.to = [2]"}
@@ -67,6 +68,12 @@ var samples = map[string]sample{
 	"node.term":                     {"7", []string{"node.id = [1]"}},
 	"clients.delay":                 {`"1ms"`, clients},
 	"clients.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, clients...)},
+	"clients.library":               {`"stock"`, clients},
+	"clients.deadline":              {`"2s"`, stockClients},
+	"clients.session_timeout":       {`"6s"`, stockClients},
+	"clients.keepalive":             {`"11s"`, stockClients},
+	"clients.keepalive_timeout":     {`"2s"`, stockClients},
+	"fault.caught_up":               {"true", rolling},
 	"writers.attach":                {`"followers"`, clients},
 	"writers.delay":                 {`"1ms"`, clients},
 	"writers.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, clients...)},

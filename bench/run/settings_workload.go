@@ -59,7 +59,7 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 		Others:       uint32(s.possibleVoters()) + 1, // sessions of the probes and of the figure16Setup or the operator
 		Clients:      w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
-		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay,
+		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay, Unpinned: s.Clients.IsStock(),
 		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: isTrue(w.Monotonic),
 	}
 }

@@ -3,18 +3,23 @@
 package run
 
 import (
+	"bytes"
+	"context"
 	"fmt"
+	"os/exec"
 	"slices"
 	"time"
 
 	"raftzab/internal/system/effective"
+	"raftzab/internal/system/stock"
 )
 
 // etcdServerSystem is a cluster of real etcd servers.
 var etcdServerSystem = &System{
 	Notes:   etcdServerNotes,
 	ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
-	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings},
+	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings,
+		openLibrary: openEtcdClients, writeState: writeEtcdState},
 }
 
 func init() { register("etcd-server", etcdServerSystem) }
@@ -67,5 +72,29 @@ func etcdWantSettings(s *Settings) map[string]string {
 // etcdServerLiveNotes returns the notes on etcd, with an added note on the election timeout that etcd really
 // uses.
 func etcdServerLiveNotes(s *Settings) []string {
-	return append(slices.Clip(etcdServerNotes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s)))
+	notes := slices.Clone(etcdServerNotes)
+	if s.Clients.IsStock() {
+		notes[0] = "its clients are clientv3 over gRPC, in a process of their own; each knows all servers"
+	}
+	return append(notes, fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s)))
+}
+
+func openEtcdClients(w *liveWorker, cfg stock.Config) (stock.Clients, error) {
+	program, err := etcdServer.path()
+	if err != nil {
+		return nil, err
+	}
+	return stock.Etcd(cfg, program, newProcess(w.cell.System, w.cell, w.network).Peers)
+}
+
+func writeEtcdState(ctx context.Context, file string, state firstState) error {
+	program, err := etcdServer.path()
+	if err != nil {
+		return err
+	}
+	output, err := exec.CommandContext(ctx, program, "snapshot", file, fmt.Sprint(state.keys), fmt.Sprint(state.size)).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("%w: %s; after an upgrade of raftzab, run make servers", err, bytes.TrimSpace(output))
+	}
+	return nil
 }

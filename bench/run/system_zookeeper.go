@@ -4,22 +4,27 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"os"
 	"strings"
 	"sync"
 	"time"
 
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/metric"
+	"raftzab/internal/system/stock"
+	"raftzab/internal/system/znode"
 	"raftzab/results"
 )
 
 // zookeeperSystem is an ensemble of real ZooKeeper servers. In mode "sim" it is a model of them.
 var zookeeperSystem = &System{
 	Notes: zookeeperModelNotes, open: openZooKeeperModel,
-	check:       checkZooKeeper,
-	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
+	check: checkZooKeeper,
+	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings,
+		openLibrary: openZooKeeperClients, writeState: writeZooKeeperState},
 }
 
 func init() { register("zookeeper", zookeeperSystem) }
@@ -34,7 +39,9 @@ func zookeeperNotes(s *Settings) []string {
 	if len(s.Faults) > 0 {
 		notes = append(notes, "its phases are the instants at which its log lines \"Peer state changed\" arrive; a server that loses its leader closes its clients' connections, which must come back before a write counts")
 	}
-	if s.Workload.Clients > 0 {
+	if s.Clients.IsStock() {
+		notes = append(notes, "its clients are go-zookeeper/zk with its own choice of servers and its own pauses; each knows all servers")
+	} else if s.Workload.Clients > 0 {
 		notes = append(notes, "its clients are go-zookeeper/zk, in which each request has a goroutine that waits for it; the other systems have a client of this project")
 	}
 	return notes
@@ -80,6 +87,7 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	if s.Workload.Clients > 0 {
 		cfg.Keys = max(cfg.Keys, int(new(s.workloadConfig("zab")).Limit()))
 	}
+	cfg.ValueSize, cfg.SessionTimeout = s.Workload.ValueSize, time.Duration(s.Clients.SessionTimeout)
 	cfg.Properties = map[string]string{}
 	if x := time.Duration(s.Zab.MaxNotification); x != 60*time.Second {
 		cfg.Properties["zookeeper.fastleader.maxNotificationInterval"] = fmt.Sprint(x.Milliseconds())
@@ -116,6 +124,18 @@ func whyZooKeeperMissing() string {
 	return ""
 }
 
+func openZooKeeperClients(_ *liveWorker, cfg stock.Config) (stock.Clients, error) {
+	return stock.ZooKeeper(cfg)
+}
+
+func writeZooKeeperState(_ context.Context, file string, state firstState) error {
+	f, err := os.Create(file)
+	if err != nil {
+		return err
+	}
+	return errors.Join(znode.WriteSnapshot(f, state.keys, state.size), f.Sync(), f.Close())
+}
+
 // A zookeeperWorker is a liveWorker for a real or mixed ZooKeeper ensemble.
 type zookeeperWorker struct {
 	liveWorker
@@ -134,6 +154,9 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at placement
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		cfg.Network, w.handler.hidesApplied, w.handler.hidesCommits = w.network, true, true
+		if w.snapshot != "" {
+			cfg.Snapshot, cfg.Boot = w.snapshot, readyTimeout
+		}
 		var err error
 		if system.serve != nil {
 			cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion)

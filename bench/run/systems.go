@@ -158,11 +158,10 @@ func (s *System) Complete(x *Settings) {
 			f.Every = new(defaultChaosGap)
 		}
 	}
-	for _, name := range changeColumns {
-		if x.ChangesMembers() && !x.hasColumn(name) {
-			x.Columns = append(slices.Clip(x.Columns), name)
-		}
+	if x.ChangesMembers() {
+		x.addColumns(changeColumns)
 	}
+	s.completeLibrary(x)
 	x.Workload.complete(s.Protocol)
 	if s.complete != nil {
 		s.complete(x)

@@ -21,6 +21,7 @@ func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 	unsupported := append(s.checkSimulatorOnly(mode, x), s.checkOptions(mode, x)...)
 	unsupported = append(unsupported, s.checkWorkload(mode, x)...)
 	unsupported = append(unsupported, s.checkRequests(mode, x)...)
+	unsupported = append(unsupported, s.checkProductOnly(mode, x)...)
 	if s.check != nil {
 		unsupported = append(unsupported, s.check(mode, x)...)
 	}
@@ -69,6 +70,9 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 	for i := range x.Faults {
 		if x.Faults[i].Fail {
 			list = append(list, featureUse{fmt.Sprintf("fault[%d].fail", i), "fault.fail"})
+		}
+		if x.Faults[i].CaughtUp {
+			list = append(list, featureUse{fmt.Sprintf("fault[%d].caught_up", i), "fault.caught_up"})
 		}
 		if x.Faults[i].EmptyDisk {
 			list = append(list, featureUse{fmt.Sprintf("fault[%d].empty_disk", i), "fault.empty_disk"})

@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/stock"
 )
 
 // This file has the parts of System that a browser cannot run. The browser's version is in systems_js.go.
@@ -23,6 +24,10 @@ type liveSupport struct {
 	isElectionMessage func(kind uint8) bool             // recognizes election messages; nil if the nodes report no messages
 	wantSettings      func(*Settings) map[string]string // returns what the servers must report; nil for raft and zab
 	liveNotes         func(*Settings) []string          // replaces the system's notes in live cells; can be nil
+
+	// Only a system with catalog.System.Library has these functions.
+	openLibrary func(*liveWorker, stock.Config) (stock.Clients, error)
+	writeState  func(ctx context.Context, file string, state firstState) error
 }
 
 // Missing returns why the system cannot run on this machine, or "" if it can.

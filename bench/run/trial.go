@@ -46,6 +46,8 @@ type trialHandler struct {
 	hidesCommits  bool // whether its status has no commit index
 	err           error
 
+	sendByLibrary func(bench.Request) // nil unless the clients of the trial use a product's library
+
 	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // receives log changes; may be nil
 }
 
@@ -190,9 +192,13 @@ func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
 
 // post is like the method submit, but sends h.request without copying it.
 func (h *trialHandler) post(now Time, to NodeID) {
-	if h.poster != nil {
+	switch {
+	case h.poster != nil:
 		h.poster.Post(to, &h.request)
-	} else {
+	case h.sendByLibrary != nil && h.request.Op != protocols.OpReconfigure:
+		h.safety.onRequest(now, protocols.None, &h.request)
+		h.sendByLibrary(h.request)
+	default:
 		if h.safety != nil {
 			h.safety.onRequest(now, to, &h.request)
 		}

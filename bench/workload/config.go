@@ -61,6 +61,7 @@ type Config struct {
 	RoundTrips *RoundTrips        // needed to find the nearest server
 	Finding    Finding
 	Stay       bool // each client has one server for the whole trial; overrides Attach, Writers and Finding
+	Unpinned   bool // a library chooses the server of each request, and a successful reply names it
 	Keys       int
 	Skew       float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
 	ValueSize  uint32  // size of a written value in bytes

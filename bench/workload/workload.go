@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 
@@ -313,7 +314,9 @@ func (p *Population) Reply(now Time, r bench.Reply) {
 	now = p.now
 	s, f := &p.sessions[number], &p.pending[slot]
 	f.Hops += int(r.Hops)
-	if f.Node != r.Node {
+	if p.cfg.Unpinned {
+		f.Node = cmp.Or(r.Node, f.Node)
+	} else if f.Node != r.Node {
 		panic(fmt.Sprintf("workload: node %d answers request %v, which went to node %d", r.Node, r.ID, f.Node))
 	}
 	switch r.Outcome {

@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
+	"raftzab/internal/trial/limit"
 )
 
 func doctorCommand() *cobra.Command {
@@ -149,7 +150,7 @@ const minFreeSpace = 2 << 30
 
 func spaceFact(dir string) lan.Fact {
 	f := lan.Fact{Name: "free space in " + dir, Meaning: "for the logs of live servers; their files have 1 MB at first and later 64 MB"}
-	free, err := freeSpace(dir)
+	free, err := limit.FreeSpace(dir)
 	f.State = fmt.Sprintf("%.1f GB", float64(free)/1e9)
 	if err != nil {
 		f.State, f.Remedy = fmt.Sprintf("unknown: %v", err), "make sure that there are 2 GB"

@@ -151,6 +151,7 @@ func scenarioHeading(s *scenario.Scenario) string {
 func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
 	printShortWarmups(out, m, label)
 	printIdleFaults(out, m, label)
+	printRefusals(out, m, label)
 	n, example := 0, ""
 	for _, c := range slices.Backward(m.Cells) {
 		if k := len(c.Disagreeing()); k > 0 {
@@ -198,5 +199,21 @@ func printIdleFaults(out io.Writer, m *runner.Measurement, label string) {
 			printWrapped(out, fmt.Sprintf("%s: fault[%d] had no effect in %d of %d trials, for instance in %s. "+
 				"It found no target, other faults covered it, or the trial ended before it. See the column idle_faults", label, i, idle, total, example))
 		}
+	}
+}
+
+// printRefusals gives the reasons for which systems have refused changes of the members.
+func printRefusals(out io.Writer, m *runner.Measurement, label string) {
+	type refusal struct{ system, reason string }
+	var refusals []refusal
+	for _, c := range m.Cells {
+		for _, row := range c.Rows {
+			if r := (refusal{c.ID.System, row.Refusals}); r.reason != "" && !slices.Contains(refusals, r) {
+				refusals = append(refusals, r)
+			}
+		}
+	}
+	for _, r := range refusals {
+		printWrapped(out, fmt.Sprintf("%s: %s refused a change: %s", label, r.system, r.reason))
 	}
 }

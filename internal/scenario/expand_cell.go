@@ -84,6 +84,9 @@ func (x *expansion) affects(path string, c caseSpec, s *run.System, e *runSpec) 
 	if path == "cpu.quota" && run.Mode(e.Mode) == run.Sim { // The quota limits only the costs that know batches.
 		return slices.ContainsFunc(x.allAssignments(), func(a assignment) bool { return a.path == "cpu.request" || a.path == "cpu.entry" || a.path == "cpu.io" })
 	}
+	if protocol, ok := libraryKeys[path]; ok {
+		return x.usesStockClients() && (protocol == "" || protocol == s.Protocol)
+	}
 	if path != "raft.election_timeout" || run.Mode(e.Mode) == run.Conversation {
 		return affects(path, s, e)
 	}
@@ -141,7 +144,8 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	cell.Ignored, cell.AwaitsLeader = v.ignoredKeys, cell.Mode == run.Sim && !v.isSet("warmup")
 	s.Complete(&cell.Settings)
 	if e.Loopback {
-		cell.Settings.Network, cell.Settings.Links, cell.Settings.Clients = run.Network{}, nil, run.Clients{}
+		cell.Settings.Network, cell.Settings.Links = run.Network{}, nil
+		cell.Settings.Clients.Delay, cell.Settings.Clients.Region = nil, ""
 		cell.Settings.Writers, cell.Settings.Readers = run.Side{Attach: cell.Settings.Writers.Attach}, run.Side{Attach: cell.Settings.Readers.Attach}
 	}
 	if cell.Mode == run.Live {

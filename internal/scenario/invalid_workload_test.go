@@ -10,6 +10,12 @@ var badWorkloads = []invalidCase{
 rate = 100
 `,
 		`x.toml:10: workload.clients: is missing; write for instance clients = 10`},
+	{`stock clients of a system without a library`, `[clients]
+library = "stock"
+[probe]
+interval = "10ms"
+`,
+		`x.toml:11: clients.library: not supported by raft: it has no usual library when simulated; remove it, or use only mode "live" with zookeeper and etcd-server`},
 	{`a workload without end`, `[workload]
 clients = 10
 `,

@@ -82,6 +82,8 @@ func needsColumn(cell *run.Cell, c *results.Column) bool {
 		return s.Staged()
 	case "columns":
 		return slices.Contains(s.Columns, c.Name)
+	case "changes":
+		return s.ChangesMembers()
 	case "observe":
 		return s.Observe > 0
 	case "workload":

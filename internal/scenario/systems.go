@@ -71,7 +71,7 @@ func affects(path string, s *run.System, e *runSpec) bool {
 	case "zab":
 		return s.Protocol == section
 	case "network", "link", "clients":
-		return !(live && (e.Loopback || slices.Contains(simOnlyKeys, path)))
+		return isLibraryKey(path) || !(live && (e.Loopback || slices.Contains(simOnlyKeys, path)))
 	case "writers", "readers":
 		return !(live && e.Loopback) || strings.HasSuffix(path, ".attach")
 	case "disk":

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/bench/workload"
 	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
 )
@@ -127,6 +125,7 @@ func (v *validator) check() {
 	}
 	v.checkObserve()
 	v.checkWorkload()
+	v.checkLibrary()
 	v.checkColumns()
 	if z := s.Zab; valid("zab") && z.MaxNotification < z.MinNotification {
 		v.fail("zab.max_notification_interval", "%v is less than min_notification_interval (%v); write a longer time", z.MaxNotification, z.MinNotification)
@@ -171,7 +170,7 @@ func (v *validator) checkObserve() {
 	}
 	end := start + s.Observe.Time()
 	if w := s.Workload; w.Clients > 0 && v.d.isValid("workload") {
-		if timeout := cmp.Or(w.Timeout.Time(), workload.Default().Timeout); end <= s.Limit.Time() && end+timeout > s.Limit.Time() {
+		if timeout := s.WaitForReplies().Time(); end <= s.Limit.Time() && end+timeout > s.Limit.Time() {
 			v.fail("limit", "%v is not enough: observe may end as late as %v, and clients wait up to %v longer for their last answers; write a longer time", s.Limit, time.Duration(end), time.Duration(timeout))
 		}
 	}

@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench/fault"
@@ -18,7 +17,6 @@ func (v *validator) checkChanges(plan []scheduledFault) {
 		return
 	}
 	changes := slices.DeleteFunc(slices.Clone(plan), func(x scheduledFault) bool { return !x.spec.Kind.Has(fault.Changes) })
-	isOfSplitBrain := func(name string) bool { return strings.Contains(name, "ority_") || name == "level_ms" }
 	switch first := changes[0].path; {
 	case c.Servers() > protocols.MaxChangingServers:
 		v.fail(first, "changes a cluster of %d servers, but the limit for changes is %d; write fewer servers", c.Servers(), protocols.MaxChangingServers)

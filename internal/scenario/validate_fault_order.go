@@ -117,11 +117,13 @@ func (v *validator) checkAllStarted(plan []scheduledFault) {
 		v.fail("cluster.leader_first", "cannot be combined with absent or regions, which name particular servers; remove one of them")
 	}
 	for _, x := range plan {
-		if x.spec.Kind == fault.Add || !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
+		needsAll := x.spec.Ready && x.spec.Kind != fault.Add || x.spec.CaughtUp && x.spec.Kind != fault.Rolling
+		if !needsAll && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
 			continue
 		}
 		for _, id := range v.s.Cluster.Absent {
-			if !slices.ContainsFunc(plan, func(y scheduledFault) bool {
+			isNewcomer := x.spec.Kind == fault.Add && int(id) > v.s.Cluster.Voters+v.s.Cluster.Observers
+			if !isNewcomer && !slices.ContainsFunc(plan, func(y scheduledFault) bool {
 				return y.spec.Kind == fault.Start && slices.Contains(y.spec.Target.Named(), id) && y.latestStart < x.earliestStart
 			}) {
 				v.fail(x.path, "cannot be used while server %d is absent; add an earlier fault of kind start", id)

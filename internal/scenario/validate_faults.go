@@ -34,10 +34,10 @@ var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string
 	fault.Flapping:  {required: []string{"for", "down", "up"}, optional: []string{"to", "both"}, oneOf: []string{"target", "from"}},
 	fault.Stalling:  {required: []string{"for", "down", "up"}, optional: []string{"target"}},
 	fault.Reset:     {optional: []string{"to"}, oneOf: []string{"from", "target"}},
-	fault.Add:       {required: []string{"target"}, optional: []string{"role", "ready"}},
+	fault.Add:       {required: []string{"target"}, optional: []string{"role", "ready", "caught_up"}},
 	fault.Remove:    {required: []string{"target"}},
-	fault.Stop:      {required: []string{"target"}, optional: []string{"for", "ready", "empty_disk"}},
-	fault.Rolling:   {optional: []string{"order", "handover", "down", "up"}},
+	fault.Stop:      {required: []string{"target"}, optional: []string{"for", "ready", "caught_up", "empty_disk"}},
+	fault.Rolling:   {optional: []string{"order", "handover", "caught_up", "down", "up"}},
 }
 
 // A scheduledFault is a fault with the time ranges in which it can start and end.

@@ -91,6 +91,7 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 		c.addf("%s", strings.Join(where, ", "))
 	}
 	c.addLoad(f, cells)
+	c.addClients(f, cells)
 	c.addf("%s", figure.MatchedNote(placed))
 	c.addf("%s", figure.EtcdNote(placed))
 	for _, note := range figure.ChangeNotes(placed) {

@@ -4,6 +4,8 @@
 //
 // The only argument is JSON with the settings of the node. The command derives events from the log of etcd's
 // Raft library. The library writes each log line in the goroutine in which the event occurs.
+//
+// With other arguments, the command runs clients of clientv3 (clients.go), or writes a snapshot (snapshot.go).
 package main
 
 import (
@@ -22,17 +24,31 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/wal"
 
 	"raftzab/bench/live/guest"
+	"raftzab/internal/system/stock"
 	"raftzab/protocols"
 )
 
 func main() {
-	var p process
-	guest.Main(&p, p.start)
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) == 1 && args[0] == stock.EtcdCommand:
+		err = serveClients(os.Stdin, os.Stdout)
+	case len(args) == 4 && args[0] == "snapshot":
+		err = writeSnapshot(args[1:])
+	default:
+		var p process
+		guest.Main(&p, p.start)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
 }
 
 // A process holds the node settings that an etcd server needs. They are a subset of Process in bench/run.
 type process struct {
 	guest.Process
+	Snapshot string
 	Scenario struct {
 		Cluster struct{ Voters int }
 		Raft    struct {
@@ -47,6 +63,9 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	cfg, ids, err := p.newConfig()
 	if err != nil {
 		return nil, nil, err
+	}
+	if err := p.loadSnapshot(cfg); err != nil {
+		return nil, nil, fmt.Errorf("etcdserver: the first state: %w", err)
 	}
 	m := &member{id: p.ID, process: p, ids: ids, reporter: v}
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(m.newLogger())
@@ -84,9 +103,6 @@ func (m *member) boot(cfg *embed.Config) error {
 // clusterToken is the string from which etcd computes the member IDs.
 const clusterToken = "raftzab"
 
-// clientPort is etcd's standard client port. No client uses it here.
-const clientPort = 2379
-
 // newConfig returns etcd's default configuration with the scenario's timeouts. It also returns a map from
 // etcd's member IDs to node IDs. The keys are the hexadecimal strings that etcd logs.
 func (p *process) newConfig() (*embed.Config, map[string]protocols.NodeID, error) {
@@ -96,7 +112,7 @@ func (p *process) newConfig() (*embed.Config, map[string]protocols.NodeID, error
 	for id := range p.Peers {
 		ids[p.memberOf(id).ID.String()] = id
 	}
-	own, clients := *httpURL(p.Peers[p.ID]), *httpURL(netip.AddrPortFrom(p.Clients.Addr(), clientPort))
+	own, clients := *httpURL(p.Peers[p.ID]), *httpURL(netip.AddrPortFrom(p.Clients.Addr(), stock.EtcdPort))
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{own}, []url.URL{own}
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{clients}, []url.URL{clients}
 	var election, heartbeat time.Duration

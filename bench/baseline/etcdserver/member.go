@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
@@ -59,7 +58,7 @@ func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() benc
 var errLagging = errors.New("the session has seen a newer state")
 
 func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
-	s, ctx, key := m.server.Load(), context.Background(), fmt.Appendf(nil, "k%d", r.Key)
+	s, ctx, key := m.server.Load(), context.Background(), []byte(keyOf(r.Key))
 	if s == nil || uint64(s.KV().Rev()) < r.Seen.Index {
 		return reply, errLagging
 	}
@@ -67,30 +66,17 @@ func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 		return m.reconfigure(s, change.To)
 	}
 	if r.Op == kv.Put {
-		value := make([]byte, max(8, int(r.Size)))
-		binary.BigEndian.PutUint64(value, r.Value)
-		done, err := s.Put(ctx, &pb.PutRequest{Key: key, Value: value, PrevKv: true})
+		done, err := s.Put(ctx, &pb.PutRequest{Key: key, Value: valueOf(r), PrevKv: true})
 		if err != nil {
 			return reply, err
 		}
-		return bench.Reply{At: positionOf(done.Header), Value: r.Value, Version: uint64(done.PrevKv.GetVersion()) + 1}, nil
+		return replyToPut(r, done), nil
 	}
 	found, err := s.Range(ctx, &pb.RangeRequest{Key: key, Serializable: r.Mode == protocols.ReadLocal})
 	if err != nil {
 		return reply, err
 	}
-	reply.At = positionOf(found.Header)
-	if len(found.Kvs) > 0 {
-		reply.Value, reply.Version = binary.BigEndian.Uint64(found.Kvs[0].Value), uint64(found.Kvs[0].Version)
-		reply.Size = uint32(len(found.Kvs[0].Value))
-	}
-	return reply, nil
-}
-
-// positionOf returns the revision in a response header as an EntryID. The epoch is always 1, because
-// revisions keep increasing across leader changes.
-func positionOf(h *pb.ResponseHeader) protocols.EntryID {
-	return protocols.EntryID{Epoch: 1, Index: uint64(h.GetRevision())}
+	return replyToRange(found), nil
 }
 
 func (m *member) leader() protocols.NodeID {

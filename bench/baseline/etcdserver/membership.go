@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,9 +11,9 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/types"
 	"go.etcd.io/etcd/server/v3/etcdserver"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/membership"
-	failures "go.etcd.io/etcd/server/v3/etcdserver/errors"
 
 	"raftzab/bench"
+	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
 )
 
@@ -81,19 +80,8 @@ func (m *member) reconfigure(s *etcdserver.EtcdServer, to protocols.Configuratio
 	default: // etcd has no demotion, and refuses to promote a voter
 		_, err = s.PromoteMember(ctx, uint64(x.ID))
 	}
-	for refusal, admission := range refusals {
-		if errors.Is(err, refusal) {
-			return bench.Reply{Outcome: bench.Refused, Value: uint64(admission)}, nil
-		}
+	if admission, code, ok := catalog.RefusalOf(err); ok {
+		return bench.Reply{Outcome: bench.Refused, Value: uint64(admission), Version: code}, nil
 	}
 	return reply, err
-}
-
-var refusals = map[error]protocols.Admission{
-	failures.ErrLearnerNotReady:         protocols.CatchingUp,
-	failures.ErrUnhealthy:               protocols.NoQuorum,
-	failures.ErrNotEnoughStartedMembers: protocols.NoQuorum,
-	membership.ErrTooManyLearners:       protocols.InvalidChange,
-	membership.ErrMemberNotLearner:      protocols.InvalidChange,
-	membership.ErrIDRemoved:             protocols.InvalidChange,
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/bench/live/lan"
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -33,6 +34,10 @@ type Config struct {
 	Keys       int                // number of znodes that Start creates, for keys 0 to Keys-1
 	Dir        string             // data directory; if empty, a temporary directory that Close removes
 	Boot       time.Duration      // time limit for Start
+
+	ValueSize      int           // size of the largest value in bytes, for the size of the heap
+	Snapshot       string        // a snapshot that has the keys, with which the members start; "" if Start creates the keys
+	SessionTimeout time.Duration // the longest session timeout of other clients, if there are any
 
 	Programs map[protocols.NodeID]Program // servers that are not JVMs
 }
@@ -96,10 +101,27 @@ func (c Config) JVMFlags() []string {
 	if c.JVM != nil {
 		flags = slices.Clone(c.JVM)
 	}
+	if extra := c.extraHeap(); extra > 0 && (c.JVM == nil || !slices.ContainsFunc(c.JVM, setsHeap)) {
+		flags = append(slices.DeleteFunc(flags, setsHeap), fmt.Sprintf("-Xms%dm", 128+extra), fmt.Sprintf("-Xmx%dm", 128+extra))
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.Properties)) {
 		flags = append(flags, "-D"+name+"="+c.Properties[name])
 	}
 	return flags
+}
+
+func setsHeap(flag string) bool {
+	return strings.HasPrefix(flag, "-Xms") || strings.HasPrefix(flag, "-Xmx")
+}
+
+// extraHeap returns the megabytes that the znodes need, with as much room for garbage. It is 0 if they fit the small heap.
+func (c Config) extraHeap() int {
+	const bytesPerZnode, fits = 400, 32
+	megabytes := 2 * c.Keys * (bytesPerZnode + c.ValueSize) >> 20
+	if megabytes < fits {
+		return 0
+	}
+	return megabytes
 }
 
 const dataFolder = "data"
@@ -120,7 +142,14 @@ func (c Config) writeFiles(dir string, id protocols.NodeID, all []netip.Addr) (c
 			return "", err
 		}
 	}
-	return cfg, nil
+	if c.Snapshot == "" || int(id) > c.Voters+c.Observers { // a spare gets the keys from the leader
+		return cfg, nil
+	}
+	snapshots := filepath.Join(dir, dataFolder, "version-2")
+	if err := os.Mkdir(snapshots, 0o755); err != nil {
+		return "", err
+	}
+	return cfg, os.Link(c.Snapshot, filepath.Join(snapshots, znode.SnapshotName))
 }
 
 // formatZooCfg returns the contents of zoo.cfg for server id.
@@ -140,7 +169,7 @@ func (c Config) formatZooCfg(dir string, id protocols.NodeID, all []netip.Addr) 
 	// By default, ZooKeeper limits session timeouts to between 2 and 20 ticks. The limits are set explicitly,
 	// because a short tick would otherwise expire the clients' sessions.
 	set("minSessionTimeout", 1000)
-	set("maxSessionTimeout", 2*sessionTimeout.Milliseconds())
+	set("maxSessionTimeout", max(2*sessionTimeout, c.SessionTimeout).Milliseconds())
 	if c.Reconfig {
 		set("reconfigEnabled", true)
 		set("standaloneEnabled", false)

@@ -21,6 +21,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -98,6 +99,9 @@ func Start(ctx context.Context, inst Installation, cfg Config) (_ *Ensemble, err
 	if err != nil {
 		return nil, err
 	}
+	if cfg.Snapshot != "" {
+		return e, nil
+	}
 	return e, e.makeKeys(ctx)
 }
 
@@ -132,7 +136,7 @@ func (e *Ensemble) makeKeys(ctx context.Context) error {
 	for from := 0; from < e.cfg.Keys; from += 200 {
 		var creations []any
 		for key := from; key < min(from+200, e.cfg.Keys); key++ {
-			creations = append(creations, &zk.CreateRequest{Path: path(uint32(key)), Data: znodeData(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
+			creations = append(creations, &zk.CreateRequest{Path: znode.Path(uint32(key)), Data: znode.Data(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
 		}
 		if err := createZnodes(ctx, client.Multi, creations); err != nil {
 			return fmt.Errorf("zookeeper: create the znodes: %w", cmp.Or(context.Cause(ctx), err))
@@ -282,11 +286,11 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 	switch inc := x.incarnation; {
 	case x.err != nil:
 		e.fail(x.err)
-	case x.session != nil:
+	case x.isReply:
 		if x.reply.Outcome == bench.OK {
 			e.committed.add(x.reply.At)
 		}
-		if x.generation == x.session.generation {
+		if x.session == nil || x.generation == x.session.generation {
 			reply(x.reply)
 		}
 	case inc.killed || inc != inc.server.current:
@@ -340,6 +344,9 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	}
 	s.submit(r)
 }
+
+// QueueReply passes a reply to the handler, for a request that another client has sent. Any goroutine may call it.
+func (e *Ensemble) QueueReply(r bench.Reply) { e.in.put(inboxEvent{isReply: true, reply: r}) }
 
 // Disconnect implements bench.System. The client reconnects automatically.
 func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {

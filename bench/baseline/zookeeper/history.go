@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -38,7 +39,7 @@ var hashSeed = maphash.MakeSeed()
 
 // Add appends an encoded transaction to the log. The zxid starts at byte 12 of the transaction.
 func (h *History) Add(bytes []byte) {
-	h.log = append(h.log, transaction{splitZxid(int64(binary.BigEndian.Uint64(bytes[12:]))), maphash.Bytes(hashSeed, bytes)})
+	h.log = append(h.log, transaction{znode.SplitZxid(int64(binary.BigEndian.Uint64(bytes[12:]))), maphash.Bytes(hashSeed, bytes)})
 }
 
 // ReadHistory reads the data directory of a real ZooKeeper server. The server may be running.
@@ -55,7 +56,7 @@ func ReadHistory(data string) (h History, err error) {
 		switch {
 		case err != nil:
 		case kind == "snapshot":
-			h.Snapshots = append(h.Snapshots, splitZxid(int64(first)))
+			h.Snapshots = append(h.Snapshots, znode.SplitZxid(int64(first)))
 		case kind == "log":
 			logs[first] = filepath.Join(dir, f.Name())
 		}

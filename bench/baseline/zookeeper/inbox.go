@@ -9,13 +9,14 @@ import (
 )
 
 // An inboxEvent is a log record, a process exit, a reply or an error. Exactly one of the fields incarnation,
-// session and err is set.
+// isReply and err is set.
 type inboxEvent struct {
 	at          protocols.Time
 	incarnation *incarnation // process that logged the record or exited
 	record      logRecord
 	exited      bool
-	session     *session // session that the reply belongs to
+	isReply     bool
+	session     *session // session that the reply belongs to; nil for another client
 	generation  uint32   // session.generation when the request was submitted
 	reply       bench.Reply
 	err         error // failure of the test environment

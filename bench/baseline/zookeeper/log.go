@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -66,7 +67,7 @@ func parseLine(line string) (logRecord, bool) {
 		f := logRecord{kind: kindNewElection}
 		if m := proposedZxid.FindStringSubmatch(line); m != nil {
 			if z := int64(parseHex(m[1])); z != math.MinInt64 { // an observer proposes MinInt64, which is not a real zxid
-				f.last = splitZxid(z)
+				f.last = znode.SplitZxid(z)
 			}
 		}
 		return f, true
@@ -91,7 +92,7 @@ func parseLine(line string) (logRecord, bool) {
 	}
 	if strings.Contains(line, quorumText) {
 		if m := lastZxid.FindStringSubmatch(line); m != nil {
-			return logRecord{kind: kindQuorum, epoch: splitZxid(int64(parseHex(m[1]))).Epoch}, true
+			return logRecord{kind: kindQuorum, epoch: znode.SplitZxid(int64(parseHex(m[1]))).Epoch}, true
 		}
 	}
 	if strings.Contains(line, intervalText) {
@@ -112,11 +113,6 @@ func parseNodeID(digits string) protocols.NodeID {
 func parseHex(digits string) uint64 {
 	n, _ := strconv.ParseUint(digits, 16, 64)
 	return n
-}
-
-// splitZxid splits ZooKeeper's 64-bit zxid into epoch and counter.
-func splitZxid(z int64) protocols.EntryID {
-	return protocols.EntryID{Epoch: uint64(z) >> 32, Index: uint64(z) & 0xffffffff}
 }
 
 // A view is the state of one server process, as derived from the log lines read so far.

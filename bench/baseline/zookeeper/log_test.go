@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -220,7 +221,7 @@ func TestReadyRequiresTheSameLeaderOnAllServers(t *testing.T) {
 }
 
 func TestZxidIsEpochAndCounter(t *testing.T) {
-	if got, want := splitZxid(0x7_0000_002a), (protocols.EntryID{Epoch: 7, Index: 42}); got != want {
+	if got, want := znode.SplitZxid(0x7_0000_002a), (protocols.EntryID{Epoch: 7, Index: 42}); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

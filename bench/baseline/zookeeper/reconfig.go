@@ -3,9 +3,9 @@ package zookeeper
 import (
 	"fmt"
 
-	"github.com/go-zookeeper/zk"
-
 	"raftzab/bench"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -23,22 +23,15 @@ func (e *Ensemble) serverLines(c protocols.Configuration) (lines []string) {
 	return lines
 }
 
-// refusals has the errors with which ZooKeeper refuses a change. The library has no names for two of them.
-var refusals = map[string]protocols.Admission{
-	"unknown error: -13":       protocols.NoQuorum,      // NewConfigNoQuorum
-	"unknown error: -14":       protocols.ChangePending, // ReconfigInProgress
-	zk.ErrBadArguments.Error(): protocols.InvalidChange,
-}
-
 // reconfig sends the whole list of members, so a repetition is harmless. A removed leader often closes the connection
 // before it answers.
 func (s *session) reconfig(to protocols.Configuration) (bench.Reply, error) {
 	stat, err := s.client.Reconfig(s.serverLines(to), -1)
 	if err == nil {
-		return bench.Reply{At: splitZxid(stat.Mzxid)}, nil
+		return bench.Reply{At: znode.SplitZxid(stat.Mzxid)}, nil
 	}
-	if admission, ok := refusals[err.Error()]; ok {
-		return bench.Reply{Outcome: bench.Refused, Value: uint64(admission)}, nil
+	if admission, code, ok := catalog.RefusalOf(err); ok {
+		return bench.Reply{Outcome: bench.Refused, Value: uint64(admission), Version: code}, nil
 	}
 	return bench.Reply{}, err
 }

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/kv"
+	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 
@@ -159,33 +160,10 @@ func (a *pendingRequest) execute(before <-chan struct{}) {
 }
 
 func (a *pendingRequest) call() (bench.Reply, error) {
-	client, path := a.session.client, path(a.request.Key)
 	if change, ok := a.request.Change(); ok {
 		return a.session.reconfig(change.To)
 	}
-	if a.request.Op == kv.Put {
-		stat, err := client.Set(path, znodeData(&a.request.Command), -1)
-		if err != nil {
-			return bench.Reply{}, err
-		}
-		return bench.Reply{At: splitZxid(stat.Mzxid), Version: uint64(stat.Version)}, nil
-	}
-	if a.request.Mode == protocols.ReadSync {
-		if _, err := client.Sync(path); err != nil {
-			return bench.Reply{}, err
-		}
-	}
-	data, stat, err := client.Get(path)
-	if err != nil {
-		return bench.Reply{}, err
-	}
-	// The library does not expose the zxid of the response, so use the zxid of the key's last write. This is
-	// safe: the last write is not newer than the response, and the key has not changed since.
-	r := bench.Reply{At: splitZxid(stat.Mzxid), Version: uint64(stat.Version)}
-	if len(data) >= 8 {
-		r.Value = binary.BigEndian.Uint64(data)
-	}
-	return r, nil
+	return znode.Do(a.session.client, &a.request)
 }
 
 // finish sends the reply, unless the request already has one.
@@ -194,7 +172,7 @@ func (a *pendingRequest) finish(r bench.Reply) {
 		return
 	}
 	r.ID, r.Node = a.request.ID, a.session.node
-	a.session.in.put(inboxEvent{session: a.session, generation: a.generation, reply: r})
+	a.session.in.put(inboxEvent{isReply: true, session: a.session, generation: a.generation, reply: r})
 }
 
 // dropPending discards the replies to all requests in flight.
@@ -208,16 +186,6 @@ func (s *session) close() {
 	s.client.Close()
 	s.server.disconnect()
 	close(s.queue)
-}
-
-func path(key uint32) string { return fmt.Sprintf("/k%d", key) }
-
-// znodeData returns the data that the command c writes. The data is the value, padded with zeros to the
-// payload size.
-func znodeData(c *protocols.Command) []byte {
-	data := make([]byte, max(8, c.Size))
-	binary.BigEndian.PutUint64(data, c.Value)
-	return data
 }
 
 // A pinnedProvider is a zk.HostProvider that always returns the same server. With the default provider, the
@@ -237,7 +205,7 @@ type pinnedProvider struct {
 // connect creates the library's client. The optional callback onEvent receives the connection's events.
 func (p *pinnedProvider) connect(onEvent zk.EventCallback) (*zk.Conn, error) {
 	c, _, err := zk.Connect([]string{placeholderHost}, sessionTimeout, zk.WithHostProvider(p), zk.WithDialer(p.dial),
-		zk.WithEventCallback(onEvent), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
+		zk.WithEventCallback(onEvent), zk.WithLogger(znode.Quiet{}), zk.WithLogInfo(false))
 	return c, err
 }
 
@@ -322,7 +290,3 @@ func (w *trackedConn) Write(packet []byte) (int, error) {
 	}
 	return n, err
 }
-
-type discardLogger struct{}
-
-func (discardLogger) Printf(string, ...any) {}

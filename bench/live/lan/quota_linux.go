@@ -128,7 +128,7 @@ func (l *limitedNetwork) group(id NodeID, quota float64) error {
 
 // Start starts the process and immediately moves it into its node's cgroup.
 func (l *limitedNetwork) Start(id NodeID, cmd *exec.Cmd) error {
-	if err := l.Network.Start(id, cmd); err != nil {
+	if err := l.Network.Start(id, cmd); err != nil || id == Clients {
 		return err
 	}
 	err := os.WriteFile(filepath.Join(l.folder(id), "cgroup.procs"), []byte(strconv.Itoa(cmd.Process.Pid)), 0)

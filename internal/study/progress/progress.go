@@ -122,6 +122,18 @@ func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	p.bar.SetCurrent(int64(finished))
 }
 
+// Preparing prints a long step that comes before the trials of a cell.
+func (p *Display) Preparing(cell *run.Cell, step string) {
+	if p == nil {
+		return
+	}
+	out := p.out
+	if p.bar != nil {
+		out = p.bars // prints above the bar
+	}
+	fmt.Fprintln(out, escape.Line(fmt.Sprintf("%s%s: %s", p.scenarioPrefix(), cell, step)))
+}
+
 // TrialDone counts a finished trial.
 func (p *Display) TrialDone() {
 	if p == nil {

@@ -111,7 +111,8 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 // optionsFor returns the options that store the results of a cell. The function checkWrite gets the error of each write.
 func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Options {
 	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
-		Recorded: func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
+		Recorded:  func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
+		Preparing: func(step string) { sr.progress.Preparing(c.cell, step) },
 		Ended: func(i int, result *run.TrialResult) {
 			checkWrite(sr.recordTrial(c, i, result))
 			if sr.journal != nil && !trialFailed(result) {

@@ -169,6 +169,9 @@ func ReserveMemory(scenarios []*scenario.Scenario, jobs int, shard [2]int) error
 		rows := 0.0
 		for i := range s.Cells {
 			cell := &s.Cells[i]
+			if err := cell.CheckState(); err != nil {
+				return exit.Errorf(exit.Environment, "%s: %w", s.Path, err)
+			}
 			trials := options.Trials(cell)
 			rows += rowMemory(cell, trials)
 			n := min(jobs, trials)

@@ -41,6 +41,9 @@ type System struct {
 	Columns   []string  // columns that this system measures and some others do not
 	Look      Look
 
+	// Library is the usual Go library of the product's clients. Only a system with one has stock clients and a preloaded state.
+	Library string
+
 	// StaleReadIndex is true if reads of mode readindex can be stale, as with VerifyLeader of hashicorp/raft.
 	// Stale reads are then measured, and do not count as a violation.
 	StaleReadIndex bool

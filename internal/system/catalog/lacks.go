@@ -98,5 +98,6 @@ var DeclaredLacks = map[string]string{
 	"cluster.snapshot_entries": "it uses the program's own settings for snapshots",
 	"node":                     noNodes,
 	"fault.fail":               "its disks do not fail here",
+	"fault.caught_up":          "it does not report what it has committed",
 	"workload.monotonic":       "its clients do not tell a server what they have seen",
 }

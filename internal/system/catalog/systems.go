@@ -50,7 +50,7 @@ var systems = []*System{
 	{
 		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd, Lacks: etcdServerLacks,
 		Live:     &Live{Reads: reads{local, readIndex}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer)), Runtime: GoProgram},
-		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true,
+		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true, Library: "clientv3",
 		Look: Look{Orange, 1.2, []float64{4, 1.5, 1, 1.5}, "triangle down"},
 	},
 	{
@@ -72,7 +72,7 @@ var systems = []*System{
 		Sim: &Simulated{Reads: reads{local, sync}, Faults: machineFaults,
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withChanges(withProcessFaults(fault.Stop)), Runtime: JVM, Simulation: "zab"},
-		Defaults: zooSampleCfg, Forwards: true,
+		Defaults: zooSampleCfg, Forwards: true, Library: "go-zookeeper/zk",
 		Columns: []string{"connect_retries", "votes_unheard"},
 		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
 	},

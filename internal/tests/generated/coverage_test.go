@@ -17,6 +17,9 @@ var notDrawn = map[string][]string{
 	"selects cells or trials":       {"run[0].quick", "run[0].cases", "run[0].unsupported"},
 	"has tests of its own in bench": {"fault[0].one_way", "fault[0].spread", "zab.first_leader", "cluster.leader", "cluster.leader_first", "workload.stay"},
 	"is for live runs":              {"run[0].turns", "run[0].boots", "run[0].loopback", "cpu.quota", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup", "system[0]."},
+	"is for live products": {"clients.library", "clients.deadline", "clients.session_timeout", "clients.keepalive", "clients.keepalive_timeout",
+		"workload.preload"},
+	"is followed in ../operations":  {"fault[0].caught_up"},
 	"is for systems without replay": {"hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
 	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
 }

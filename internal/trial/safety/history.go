@@ -117,7 +117,7 @@ func (h *History) tick(now Time) Time {
 	return h.now
 }
 
-// Request records a write, or a read that promises linearizability.
+// Request records a write, or a read that promises linearizability. The server is None if the client's library chooses it.
 func (h *History) Request(now Time, to protocols.NodeID, r *bench.Request) {
 	kind := Write
 	if r.Op == kv.Get {
@@ -154,10 +154,15 @@ func (h *History) add(kind Kind, start Time, to protocols.NodeID, r *bench.Reque
 func (h *History) Reply(now Time, r *bench.Reply) {
 	a := attempt{r.ID, uint64(r.Node)}
 	op := h.pending[a]
+	if op == nil {
+		a.node = uint64(protocols.None)
+		op = h.pending[a]
+	}
 	if op == nil || h.full {
 		return
 	}
 	delete(h.pending, a)
+	op.Node = r.Node
 	if r.Outcome == bench.Unknown {
 		return
 	}

@@ -1,0 +1,57 @@
+//go:build !js
+
+package run
+
+import (
+	"time"
+
+	"raftzab/bench"
+	"raftzab/internal/system/stock"
+	"raftzab/results"
+)
+
+// A replyQueue is a cluster that passes the replies of other clients to its handler.
+type replyQueue interface{ QueueReply(bench.Reply) }
+
+// openLibrary connects the clients of the product's library, if the cell uses it. Each trial has new clients. Old ones would all be
+// at the servers that survived the last trial, or would still wait to dial a restarted server.
+func (w *liveWorker) openLibrary() error {
+	s := &w.cell.Settings
+	if !s.Clients.IsStock() {
+		return nil
+	}
+	probes, population := 0, s.workloadConfig("")
+	if s.Probe.Interval > 0 {
+		probes = s.possibleVoters()
+	}
+	c := s.Clients
+	clients, err := w.system.openLibrary(w, stock.Config{Network: w.network, Servers: s.serverCount(), Clients: probes + population.Clients,
+		Reply: w.servers.(replyQueue).QueueReply,
+		Options: stock.Options{Deadline: time.Duration(c.Deadline), SessionTimeout: time.Duration(c.SessionTimeout),
+			Keepalive: time.Duration(c.Keepalive), KeepaliveTimeout: time.Duration(c.KeepaliveTimeout)}})
+	if err != nil {
+		return err
+	}
+	w.library = clients
+	w.handler.sendByLibrary = func(r bench.Request) {
+		client := int(r.ID.Session) - 1
+		if r.ID.Session > population.Others { // the two sessions of a client share its connections
+			client = probes + int(r.ID.Session-population.Others-1)/2
+		}
+		clients.Submit(client, r)
+	}
+	return nil
+}
+
+// closeLibrary ends the clients of the library, if there are any. It returns the column sessions_expired.
+func (w *liveWorker) closeLibrary() (results.Number, error) {
+	if w.library == nil {
+		return results.None, nil
+	}
+	expired, err := w.library.Close()
+	w.library, w.handler.sendByLibrary = nil, nil
+	if expired < 0 {
+		return results.None, err
+	}
+	return results.Number(expired), err
+}

@@ -1,0 +1,76 @@
+package run
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// IsStock reports whether the clients use the product's usual library.
+func (c *Clients) IsStock() bool { return c.Library == "stock" }
+
+// The defaults of the settings that a library leaves to its caller. docs/live.md names their sources.
+const (
+	defaultDeadline         = Duration(5 * time.Second)  // etcdctl
+	defaultSessionTimeout   = Duration(18 * time.Second) // Kafka
+	defaultKeepalive        = Duration(30 * time.Second) // Kubernetes
+	defaultKeepaliveTimeout = Duration(10 * time.Second) // Kubernetes
+)
+
+// completeLibrary sets the defaults of the system's library, and clears the keys that the library does not have.
+func (s *System) completeLibrary(x *Settings) {
+	given := x.Clients
+	c := &x.Clients
+	*c = Clients{Delay: given.Delay, Region: given.Region}
+	if !given.IsStock() {
+		return
+	}
+	c.Library, c.Deadline = given.Library, cmp.Or(given.Deadline, defaultDeadline)
+	var columns []string
+	if x.Workload.Clients > 0 {
+		x.Workload.Attach, x.Workload.Timeout = "any", x.WaitForReplies()
+		columns = []string{"resume_p50_ms", "resume_max_ms"}
+	}
+	if s.Protocol == "zab" {
+		c.SessionTimeout = cmp.Or(given.SessionTimeout, defaultSessionTimeout)
+		columns = append(columns, "sessions_expired")
+	} else {
+		c.Keepalive, c.KeepaliveTimeout = cmp.Or(given.Keepalive, defaultKeepalive), cmp.Or(given.KeepaliveTimeout, defaultKeepaliveTimeout)
+	}
+	if len(x.Faults) > 0 {
+		x.addColumns(columns)
+	}
+}
+
+// WaitForReplies returns how long the clients of the workload wait for a reply. A library reports its own deadline before that time.
+func (x *Settings) WaitForReplies() Duration {
+	if x.Clients.IsStock() {
+		return cmp.Or(x.Clients.Deadline, defaultDeadline) + Duration(time.Second)
+	}
+	w := x.Workload
+	w.complete("")
+	return w.Timeout
+}
+
+func (x *Settings) addColumns(names []string) {
+	for _, name := range names {
+		if !x.hasColumn(name) {
+			x.Columns = append(slices.Clip(x.Columns), name)
+		}
+	}
+}
+
+// checkProductOnly returns the settings that need the library or the snapshots of a product, if the cell has no such product.
+func (s *System) checkProductOnly(mode Mode, x *Settings) (unsupported []Unsupported) {
+	if mode == Live && s.facts().Library != "" {
+		return nil
+	}
+	remedy := `; remove it, or use only mode "live" with zookeeper and etcd-server`
+	if x.Clients.IsStock() {
+		unsupported = append(unsupported, Unsupported{"clients.library", "it has no usual library when " + World{Mode: mode}.String() + remedy})
+	}
+	if x.Workload.Preload {
+		unsupported = append(unsupported, Unsupported{"workload.preload", "it starts without keys when " + World{Mode: mode}.String() + remedy})
+	}
+	return unsupported
+}

@@ -1,0 +1,55 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+)
+
+// libraryKeys are the keys of [clients] that only a product's library has, with the protocol of that product, or "" for both.
+var libraryKeys = map[string]string{"clients.deadline": "", "clients.session_timeout": "zab", "clients.keepalive": "raft", "clients.keepalive_timeout": "raft"}
+
+// isLibraryKey reports whether a key of [clients] describes the clients' library, and not their links.
+func isLibraryKey(path string) bool {
+	_, ok := libraryKeys[path]
+	return ok || path == "clients.library"
+}
+
+// usesStockClients reports whether any setting of the scenario chooses the products' libraries.
+func (x *expansion) usesStockClients() bool {
+	isStock := func(n *node) bool { return n.value == "stock" }
+	return slices.ContainsFunc(x.allAssignments(), func(a assignment) bool { return a.path == "clients.library" && isStock(a.value) }) ||
+		slices.ContainsFunc(x.sweep, func(w sweepSpec) bool { return w.path == "clients.library" && slices.ContainsFunc(w.values, isStock) })
+}
+
+// checkLibrary refuses the settings that need control over a client's server, which a library does not give.
+func (v *validator) checkLibrary() {
+	s := v.s
+	if !s.Clients.IsStock() {
+		return
+	}
+	if s.Workload.Clients == 0 && s.Probe.Interval == 0 && v.d.isValid("workload") && v.d.isValid("probe") {
+		v.fail("clients.library", "has no effect without clients; add a [workload] or a [probe]")
+	}
+	const conflict = `cannot be combined with clients.library = "stock", `
+	w := &s.Workload
+	for key, isSet := range map[string]bool{
+		"workload.attach": w.Attach != "" && w.Attach != "any", "workload.stay": w.Stay, "workload.find_leader": w.FindLeader != "",
+		"workload.monotonic": w.Monotonic != nil, "probe.timeline": s.Probe.Timeline > 0,
+		"writers": s.Writers != run.Side{}, "readers": s.Readers != run.Side{},
+		"columns": slices.ContainsFunc(s.Columns, isOfSplitBrain),
+	} {
+		if isSet {
+			v.fail(key, conflict+"because the library chooses the servers; remove one of them")
+		}
+	}
+	if w.Timeout > 0 {
+		v.fail("workload.timeout", conflict+"whose requests have a deadline; write clients.deadline instead")
+	}
+}
+
+// isOfSplitBrain reports whether a column needs clients on both sides of a partition.
+func isOfSplitBrain(column string) bool {
+	return strings.Contains(column, "ority_") || column == "level_ms"
+}

@@ -1,0 +1,79 @@
+package marks
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/system/catalog"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// dependsOnClients matches the columns that depend on how soon a client connects again.
+var dependsOnClients = regexp.MustCompile(`\b(outage_ms|recover_ms|resume_\w+|down_ms|up|writes_failed|reads_failed)\b`)
+
+// addClients says which clients the real servers of products had, and with which keys the servers started.
+func (c *caption) addClients(f *figure.Figure, cells []results.Cell) {
+	var own, stock, preloaded []results.Cell
+	for _, cell := range cells {
+		settings := settingsOf(&cell)
+		if settings["workload.preload"] != "" {
+			preloaded = append(preloaded, cell)
+		}
+		switch {
+		case settings["clients.library"] == "stock":
+			stock = append(stock, cell)
+		case cell.Mode == "live" && catalog.Of(cell.System).Library != "":
+			own = append(own, cell)
+		}
+	}
+	if own != nil && (stock != nil || dependsOnClients.MatchString(f.X+" "+f.Y+" "+strings.Join(f.Measures, " "))) {
+		c.add("Own clients are those of raftzab, which reconnect within 2 ms")
+	}
+	if stock != nil {
+		c.addf("Stock clients use %s", describeLibraries(stock))
+	}
+	keys, size := sharedSetting(preloaded, "workload.keys"), sharedSetting(preloaded, "workload.value_size")
+	keys, size = wholeNumber(keys), wholeNumber(size)
+	switch {
+	case keys != "" && size != "":
+		c.addf("The servers start with %s keys of %s bytes", keys, size)
+	case size != "":
+		c.addf("The servers start with all keys, of %s bytes each", size)
+	case keys != "":
+		c.addf("The servers start with %s keys", keys)
+	}
+}
+
+// describeLibraries names each library, with the settings that all its cells share.
+func describeLibraries(cells []results.Cell) string {
+	var libraries []string
+	for _, cell := range cells {
+		alike := slices.DeleteFunc(slices.Clone(cells), func(o results.Cell) bool { return o.System != cell.System })
+		var settings []string
+		for _, key := range []string{"deadline", "session_timeout", "keepalive", "keepalive_timeout"} {
+			if value := sharedSetting(alike, "clients."+key); value != "" {
+				settings = append(settings, strings.ReplaceAll(key, "_", " ")+" "+value)
+			}
+		}
+		text := catalog.Of(cell.System).Library
+		if settings != nil {
+			text = fmt.Sprintf("%s (%s)", text, strings.Join(settings, ", "))
+		}
+		if !slices.Contains(libraries, text) {
+			libraries = append(libraries, text)
+		}
+	}
+	return strings.Join(libraries, " and ")
+}
+
+// wholeNumber writes a number such as 1e+06 with all its digits. It keeps an empty text.
+func wholeNumber(text string) string {
+	if x, err := strconv.ParseFloat(text, 64); err == nil {
+		return strconv.FormatFloat(x, 'f', -1, 64)
+	}
+	return text
+}
