@@ -163,6 +163,9 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
 	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(SEED)
 
+operations: ## follow each piece of advice to operators with 200 drawn settings (from SEED=1); 7 minutes
+	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)
+
 advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
 	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -first $(SEED) -quick=false -real
 
@@ -251,4 +254,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers operations advice theory live clean FORCE
