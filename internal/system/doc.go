@@ -7,5 +7,7 @@
 //	proctree   pausing and ending all processes of a program; the times of its output
 //	effective  the voters and timeouts that a product really has
 //	logentry   how the replicas tell a change of the members from a command with the same Op
+//	stock      clients that use the usual Go library of ZooKeeper or etcd
+//	znode      how keys are stored in ZooKeeper, and a snapshot with many keys
 //	zkmodel    the simulated model of ZooKeeper
 package system

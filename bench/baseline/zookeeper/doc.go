@@ -3,7 +3,7 @@
 // network is either the loopback interface, or a network of separate machines that can inject faults.
 //
 //   - Requests use go-zookeeper/zk, with one client for each pair of session and server (session.go). Each
-//     key is one znode. A Put is a setData, and a Get is a getData.
+//     key is one znode. A client dials its server again every 2 ms, which an unchanged library does not do.
 //   - Events and Status come from the servers' logs (log.go). The time of an event is the arrival time of its
 //     log line. The line "Peer state changed" names Zab's phases. The line "LEADER ELECTION TOOK" is not
 //     used: it covers only fast leader election, and is sometimes wrong (ZOOKEEPER-3479).
