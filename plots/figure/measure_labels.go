@@ -70,7 +70,7 @@ func shortLabel(text string) string {
 	switch {
 	case label == "":
 		return text
-	case !strings.HasSuffix(m[2], "_p50_ms"):
+	case !strings.HasSuffix(m[2], "_p50_ms"), strings.Contains(label, "median"):
 		return label
 	case m[1] == "median" || m[1] == "mean":
 		return "median " + label
