@@ -94,7 +94,7 @@ func writeEtcdState(ctx context.Context, file string, state firstState) error {
 	}
 	output, err := exec.CommandContext(ctx, program, "snapshot", file, fmt.Sprint(state.keys), fmt.Sprint(state.size)).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("%w: %s; after an upgrade of raftzab, run make servers", err, bytes.TrimSpace(output))
+		return fmt.Errorf("%w: %s; if raftzab was upgraded, run make servers in its clone", err, bytes.TrimSpace(output))
 	}
 	return nil
 }

@@ -81,16 +81,31 @@ func TestTheReadmeHasTheFailoverTimesWithDefaultTimeouts(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, _ := committedReport(t)
-	_, f := r.figureOf("default-failover")
-	cells := map[string]string{} // by system
-	for _, row := range f.Table.Rows {
+	cells := map[string]string{} // by the first cell of the README's row
+	add := func(name string, row []string) {
 		if ms, err := strconv.ParseFloat(row[5], 64); err == nil && row[2] == "live" {
-			cells[row[3]] += fmt.Sprintf(" %.1f s |", ms/1000)
+			cells[name] += fmt.Sprintf(" %.1f s |", ms/1000)
 		}
 	}
-	for _, system := range []string{"Raft", "hashicorp/raft", "etcd", "Zab", "ZooKeeper"} {
-		if !regexp.MustCompile(`\n\| ` + system + ` \|[^|]*\|` + regexp.QuoteMeta(cells[system]) + `\n`).Match(readme) {
-			t.Errorf("README.md lacks the row of %s with%s", system, cells[system])
+	_, f := r.figureOf("default-failover")
+	for _, row := range f.Table.Rows {
+		add(row[3], row)
+	}
+	s, f := r.figureOf("application-failover")
+	for _, row := range f.Table.Rows {
+		if row[0] == "stock clients" && row[3] == "500000" {
+			add(row[1]+", 500,000 keys", row)
+		}
+	}
+	for _, row := range s.Figures[slices.IndexFunc(s.Figures, func(f Figure) bool { return f.Name == "clients" })].Table.Rows {
+		system, isStock := strings.CutSuffix(row[1], ", stock clients")
+		if isStock && row[0] == "median client (ms)" && (row[3] == "crash" || row[3] == "silent failure") {
+			add(system+", 1,000 keys", row)
+		}
+	}
+	for _, name := range []string{"Raft", "hashicorp/raft", "Zab", "etcd, 1,000 keys", "ZooKeeper, 1,000 keys", "ZooKeeper, 500,000 keys"} {
+		if cells[name] == "" || !regexp.MustCompile(`\n\| `+name+` \|[^|]*\|`+regexp.QuoteMeta(cells[name])).Match(readme) {
+			t.Errorf("README.md lacks the row of %s with%s", name, cells[name])
 		}
 	}
 }

@@ -59,7 +59,7 @@ func Etcd(cfg Config, program string, peers map[lan.NodeID]netip.AddrPort) (Clie
 	c.calls.Encode(EtcdSetup{cfg.Options, cfg.addresses(EtcdPort), peers, cfg.Clients}) // fails only if the program has ended
 	replies := gob.NewDecoder(output)
 	if replies.Decode(new(bench.Reply)) != nil {
-		return nil, fmt.Errorf("%w; after an upgrade of raftzab, run make servers", c.wait())
+		return nil, fmt.Errorf("%w; if raftzab was upgraded, run make servers in its clone", c.wait())
 	}
 	go c.forward(replies, cfg.Reply)
 	return c, nil
