@@ -87,7 +87,7 @@ func catchUp(s setting, more ...string) procedure {
 }
 
 func estimatedPause(s setting) time.Duration {
-	roundTrips := 10.0
+	roundTrips := 10 + s.logBytes()/256e3
 	if s.system == "hashicorp" {
 		roundTrips += s.entries() / 64
 	}
@@ -107,7 +107,9 @@ func removedServer(s setting, options string) procedure {
 
 func rollingRestart(s setting, waits bool) procedure {
 	keys := fmt.Sprintf("kind = \"rolling-restart\"\nhandover = true\ndown = %q\ncaught_up = %v", s.downtime, waits)
-	return procedure{"spare = 0", bothOptions, []step{{0, keys}}, time.Duration(s.voters) * (s.downtime*3/2 + 15*time.Second)}
+	s.age = s.downtime + 10*time.Second                       // what a server can miss
+	turn := s.downtime + 15*time.Second + 8*estimatedPause(s) // the clients write while a server catches up
+	return procedure{"spare = 0", bothOptions, []step{{0, keys}}, time.Duration(s.voters) * turn}
 }
 
 // addThenFail adds a server soon after a restart. Then the leader crashes while the newcomer has the longest log.

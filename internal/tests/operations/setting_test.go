@@ -109,9 +109,12 @@ func (s setting) entries() float64 {
 	return (s.rate + probes) * s.age.Seconds()
 }
 
+// logBytes returns the size of the log at the first step.
+func (s setting) logBytes() float64 { return s.rate * s.age.Seconds() * float64(s.size) }
+
 // transferTime returns the size of the log at the first step, divided by the bandwidth.
 func (s setting) transferTime() time.Duration {
-	return time.Duration(s.rate * s.age.Seconds() * float64(s.size) * 8 / s.bandwidth * float64(time.Second))
+	return time.Duration(s.logBytes() * 8 / s.bandwidth * float64(time.Second))
 }
 
 func (s setting) roundTrip() time.Duration { return 2*s.delay + s.fsync }
