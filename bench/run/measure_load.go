@@ -117,8 +117,7 @@ func (m *loadMeter) reset(h *trialHandler) bool {
 	if m == nil {
 		return false
 	}
-	from := h.base + h.cell.Settings.Warmup.Time()
-	m.from, m.to, m.acked, m.windows = from, 0, 0, m.windows[:0]
+	m.to, m.acked, m.windows = 0, 0, m.windows[:0]
 	m.ended, m.t0 = [2]int{}, 0
 	clear(m.resumed)
 	for _, list := range [][]operationStats{m.byKind[:], m.readsByRole[:]} {
@@ -134,9 +133,15 @@ func (m *loadMeter) reset(h *trialHandler) bool {
 	if m.visible != nil {
 		m.visible.Reset()
 	}
-	m.clientsStart = max(h.base, from-connectTime)
-	m.clients.Reset(h.cell.Seed, h.trial, m.clientsStart)
+	m.schedule(h)
 	return true
+}
+
+// schedule plans the start of the clients. It can be called again until they have begun.
+func (m *loadMeter) schedule(h *trialHandler) {
+	m.from = h.base + h.cell.Settings.Warmup.Time()
+	m.clientsStart = max(h.base, m.from-connectTime)
+	m.clients.Reset(h.cell.Seed, h.trial, m.clientsStart)
 }
 
 func (m *loadMeter) wake(now Time) Time               { return m.clients.Wake(now) }

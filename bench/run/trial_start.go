@@ -138,7 +138,9 @@ func (h *trialHandler) postpone(d Time) {
 	if p := &h.probes; p.sent == 0 {
 		p.reset(p.servers, p.interval, p.start+d)
 	}
-	h.load.reset(h)
+	if h.load != nil {
+		h.load.schedule(h)
+	}
 	h.timeline.reset(h)
 }
 
