@@ -163,6 +163,9 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
 	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(SEED)
 
+formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 drawn settings (from SEED=1)
+	@$(TEST) ./internal/system/theory -v -timeout 0 -settings 200 -first $(SEED)
+
 operations: ## follow each piece of advice to operators with 200 drawn settings (from SEED=1); 7 minutes
 	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)
 
@@ -254,4 +257,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers operations advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE

@@ -42,7 +42,8 @@ type Series struct {
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
 	Probed   bool            // prefer rows with probing clients; see package internal/study/analysis
-	Cell     json.RawMessage // settings of the first cell, used by split_votes()
+	Cell     json.RawMessage // settings of the first cell, for formulas such as split_votes()
+	Live     bool            // whether that cell is live
 }
 
 // A Value is a number with its 95 % interval.
@@ -255,7 +256,7 @@ func (s *Series) addColumns(env map[string]any, scope Scope, e *evaluation) {
 			s.addColumn(env, name, columns[name], scope, system)
 		}
 	}
-	env[theoryName] = func() (Statistic, error) { return splitVotes(s, e) }
+	s.addFormulas(env, e)
 }
 
 func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, system string) {

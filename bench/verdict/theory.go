@@ -1,20 +1,30 @@
 package verdict
 
 import (
-	"encoding/json"
+	"cmp"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/expr-lang/expr/ast"
+
+	"raftzab/bench/random"
+	"raftzab/internal/scenario/stored"
+	"raftzab/internal/system/theory"
+	"raftzab/protocols"
 )
 
-// theoryName is the name under which an environment stores the function split_votes. The name has
-// parentheses, because a column is also called split_votes.
-const theoryName = "split_votes()"
+// formulas has the functions that compute a value from the settings of a cell. docs/formulas.md derives them.
+var formulas = map[string]func(c *theoryCell) (float64, error){
+	"split_votes":   (*theoryCell).splitVotes,
+	"failover_time": (*theoryCell).failoverTime,
+	"outage_time":   (*theoryCell).outageTime,
+	"second_round":  (*theoryCell).secondRound,
+	"stale_time":    (*theoryCell).staleTime,
+}
 
-// theoryCalls rewrites each call of split_votes to use theoryName. This separates the function from the
-// column with the same name.
+// theoryCalls adds parentheses to the name in each call of a formula. This separates split_votes() from the column of that name.
 type theoryCalls struct{}
 
 func (theoryCalls) Visit(node *ast.Node) {
@@ -22,57 +32,147 @@ func (theoryCalls) Visit(node *ast.Node) {
 	if !ok {
 		return
 	}
-	if name, ok := call.Callee.(*ast.IdentifierNode); ok && name.Value == "split_votes" {
-		ast.Patch(&call.Callee, &ast.IdentifierNode{Value: theoryName})
+	if name, ok := call.Callee.(*ast.IdentifierNode); ok && formulas[name.Value] != nil {
+		ast.Patch(&call.Callee, &ast.IdentifierNode{Value: name.Value + "()"})
 	}
 }
 
-// splitVotes returns the theoretical probability of a split vote after the leader fails. Votes split if too
-// many election timers expire before the first RequestVote arrives. The model holds for Raft without
-// pre-vote, with constant delays and without loss.
-func splitVotes(series *Series, e *evaluation) (Statistic, error) {
-	if e.dry {
-		return Statistic{e: e, value: 1, noInterval: true}, nil
-	}
-	var s struct {
-		Cluster struct{ Voters int }
-		Network struct{ Delay string }
-		Links   []any
-		Raft    struct {
-			ElectionTimeout string
-			PreVote         bool
+// addFormulas adds the formulas to the environment of a series.
+func (s *Series) addFormulas(env map[string]any, e *evaluation) {
+	for name, formula := range formulas {
+		env[name+"()"] = func() (Statistic, error) {
+			if e.dry {
+				return Statistic{e: e, value: 1, noInterval: true}, nil
+			}
+			value, err := formula(&theoryCell{stored.Decode(s.Cell), s.System, s.Live})
+			return Statistic{e: e, text: name + "()", value: value, n: math.MaxInt, noInterval: true}, err
 		}
 	}
-	if err := json.Unmarshal(series.Cell, &s); err != nil {
-		return Statistic{}, &missingError{"the settings of the cell are unknown"}
-	}
-	if series.System != "raft" && series.System != "etcd" || s.Raft.PreVote {
-		return Statistic{}, &missingError{"theory is about raft and etcd without prevote"}
-	}
-	delay, err1 := time.ParseDuration(strings.TrimSuffix(strings.TrimPrefix(s.Network.Delay, "constant("), ")"))
-	low, high, _ := strings.Cut(s.Raft.ElectionTimeout, "-")
-	minTimeout, err2 := time.ParseDuration(low)
-	maxTimeout, err3 := time.ParseDuration(high)
-	if err1 != nil || err2 != nil || err3 != nil || maxTimeout <= minTimeout || len(s.Links) > 0 {
-		return Statistic{}, &missingError{"theory needs one constant delay for all links and a range of election timeouts"}
-	}
-	p := splitProbability(s.Cluster.Voters, float64(delay)/float64(maxTimeout-minTimeout))
-	return Statistic{e: e, text: "split_votes()", value: p, n: math.MaxInt, noInterval: true}, nil
 }
 
-// splitProbability returns the probability of a split vote after the leader of n servers fails. The argument
-// share is the message delay divided by the width of the timeout range.
-func splitProbability(n int, share float64) (p float64) {
-	if share >= 1 {
-		return 1
+// A theoryCell has the settings from which the formulas compute.
+type theoryCell struct {
+	stored.Settings
+	system string
+	live   bool
+}
+
+func inMilliseconds(text string) float64 {
+	d, _ := time.ParseDuration(text) // an unset key is 0
+	return float64(d) / float64(time.Millisecond)
+}
+
+// distributionOf returns the mean of a distribution, and the width of its range. The width is +Inf if the range has no end.
+func distributionOf(text string) (mean, width float64) {
+	var d random.Distribution
+	if d.UnmarshalText([]byte(cmp.Or(text, "0s"))) != nil {
+		return math.NaN(), math.Inf(1)
 	}
-	left := n - 1
-	ways := 1.0 // binomial coefficient: the number of ways to choose k of the surviving servers
-	for k := range left + 1 {
-		if k >= left-n/2 {
-			p += ways * math.Pow(share, float64(k)) * math.Pow(1-share, float64(left-k))
-		}
-		ways *= float64(left-k) / float64(k+1)
+	most, bounded := d.Most()
+	if !bounded {
+		most = protocols.Time(math.MaxInt64)
 	}
-	return p
+	return float64(d.Mean()) / 1e6, float64(most-d.Least()) / 1e6
+}
+
+// splitVotes returns the probability of a split vote as in Ongaro's dissertation, which has no disk.
+func (c *theoryCell) splitVotes() (float64, error) {
+	if c.system != "raft" && c.system != "etcd" || c.Raft.PreVote {
+		return 0, &missingError{"theory is about raft and etcd without prevote"}
+	}
+	r := c.raft(false)
+	if r.Jitter != 0 || r.Width <= 0 || len(c.Links) > 0 {
+		return 0, &missingError{"theory needs one constant delay for all links and a range of election timeouts"}
+	}
+	return theory.SplitProbability(r.Servers, r.Delay/r.Width), nil
+}
+
+// cluster returns the inputs of both protocols. Probes count as writes if they run in the measured trials.
+func (c *theoryCell) cluster(probed bool) theory.Cluster {
+	x := theory.Cluster{Servers: c.Cluster.Voters, Writes: c.Workload.Rate * (1 - c.Workload.Reads)}
+	x.Delay, x.Jitter = distributionOf(c.Network.Delay)
+	x.Fsync, _ = distributionOf(c.Disk.Fsync)
+	x.ClientDelay, _ = distributionOf(cmp.Or(c.Clients.Delay, c.Network.Delay))
+	if interval := inMilliseconds(c.Probe.Interval); interval > 0 && (probed || c.live || c.Observe != "") {
+		x.Writes += 1000 / interval
+	}
+	return x
+}
+
+func (c *theoryCell) raft(probed bool) theory.Raft {
+	low, high, _ := strings.Cut(c.Raft.ElectionTimeout, "-")
+	return theory.Raft{Cluster: c.cluster(probed), Timeout: inMilliseconds(low), Width: inMilliseconds(high) - inMilliseconds(low),
+		Heartbeat: inMilliseconds(c.Raft.Heartbeat), PreVote: c.Raft.PreVote}
+}
+
+func (c *theoryCell) zab(probed bool) theory.Zab {
+	tick := inMilliseconds(c.Zab.Tick)
+	return theory.Zab{Cluster: c.cluster(probed), Tick: tick, Timeout: tick * float64(c.Zab.SyncLimit),
+		FinalWait: inMilliseconds(c.Zab.FinalizeWait), ConnectRetry: inMilliseconds(c.Zab.ConnectRetry)}
+}
+
+// check returns an error if the formulas do not describe the cell.
+func (c *theoryCell) check() error {
+	x := c.cluster(false)
+	hasCosts := c.CPU.Request+c.CPU.Entry+c.CPU.IO+c.CPU.Message != ""
+	switch {
+	case c.system != "raft" && c.system != "zab":
+		return &missingError{"the formulas are for raft and zab"}
+	case x.Servers < 3, len(c.Links)+len(c.Nodes)+len(c.Cluster.Regions)+len(c.Cluster.Absent)+c.Cluster.Behind > 0:
+		return &missingError{"the formulas need three or more voters that are all alike"}
+	case c.Network.Loss > 0, !(x.Jitter <= x.Delay), hasCosts, c.Workload.Clients > 0 && c.Workload.Rate == 0:
+		return &missingError{"the formulas need a delay that varies by less than its mean, no loss, and servers that are not saturated"}
+	case c.system == "raft" && (c.Raft.Disconnect+c.Raft.CandidateTimeout != "" || c.Raft.CommitNotice == "eager" || c.raft(false).Width <= 0),
+		c.system == "zab" && (c.Zab.FinalizeEarly || c.Zab.Connected):
+		return &missingError{"the formulas are for the protocols without options, except prevote and check_quorum"}
+	}
+	return nil
+}
+
+// failure returns whether the leader fails silently. It returns an error if the cell has other faults.
+func (c *theoryCell) failure() (silent bool, err error) {
+	if len(c.Faults) != 1 || c.Faults[0].Target != "leader" || !slices.Contains([]string{"crash", "power-off"}, c.Faults[0].Kind) {
+		return false, &missingError{"the formula needs one crash or power-off of the leader"}
+	}
+	return c.Faults[0].Kind != "crash", c.check()
+}
+
+func (c *theoryCell) failoverTime() (float64, error) {
+	silent, err := c.failure()
+	if c.system == "zab" {
+		return c.zab(false).Failover(silent), err
+	}
+	return c.raft(false).Failover(), err
+}
+
+func (c *theoryCell) outageTime() (float64, error) {
+	silent, err := c.failure()
+	interval := inMilliseconds(c.Probe.Interval)
+	if c.system == "zab" {
+		return c.zab(true).Outage(silent, interval), err
+	}
+	return c.raft(true).Outage(interval), err
+}
+
+func (c *theoryCell) secondRound() (float64, error) {
+	_, err := c.failure()
+	if c.system == "zab" {
+		return c.zab(false).SecondRound(), err
+	}
+	return c.raft(false).SecondRound(), err
+}
+
+func (c *theoryCell) staleTime() (float64, error) {
+	if c.system == "zab" && cmp.Or(c.Writers.Attach, c.Workload.Attach) != "leader" {
+		return 0, &missingError{"the formula needs writers at the leader"}
+	}
+	writers, _ := distributionOf(cmp.Or(c.Writers.Delay, c.Clients.Delay, c.Network.Delay))
+	readers, _ := distributionOf(cmp.Or(c.Readers.Delay, c.Clients.Delay, c.Network.Delay))
+	r, z := c.raft(true), c.zab(true)
+	r.ClientDelay = (writers + readers) / 2
+	z.ClientDelay = r.ClientDelay
+	if c.system == "zab" {
+		return z.StaleTime(), c.check()
+	}
+	return r.StaleTime(), c.check()
 }

@@ -9,5 +9,6 @@
 //	logentry   how the replicas tell a change of the members from a command with the same Op
 //	stock      clients that use the usual Go library of ZooKeeper or etcd
 //	znode      how keys are stored in ZooKeeper, and a snapshot with many keys
+//	theory     formulas for the failover time, the rounds and the stale time
 //	zkmodel    the simulated model of ZooKeeper
 package system

@@ -8,11 +8,11 @@ type Settings struct {
 	Timeouts, Warmup, Observe string
 	Columns                   []string
 	Cluster                   struct {
-		Voters, Observers, Spare int
-		Absent                   []int
-		Regions                  []string
-		Leader                   string
-		LeaderFirst              bool
+		Voters, Observers, Spare, Behind int
+		Absent                           []int
+		Regions                          []string
+		Leader                           string
+		LeaderFirst                      bool
 	}
 	Network Quality
 	Links   []struct {
@@ -21,15 +21,19 @@ type Settings struct {
 		Quality
 	}
 	Nodes []Node
+	Disk  struct{ Fsync string }
 	CPU   struct{ Request, Entry, IO, Message string }
 	Raft  struct {
-		ElectionTimeout, Heartbeat string
-		Forward                    bool
-		CheckQuorum                *bool
+		ElectionTimeout, Heartbeat                 string
+		CandidateTimeout, Disconnect, CommitNotice string
+		Forward, PreVote                           bool
+		CheckQuorum                                *bool
 	}
 	Zab struct {
-		Tick, FirstLeader string
-		SyncLimit         int
+		Tick, FirstLeader          string
+		FinalizeWait, ConnectRetry string
+		FinalizeEarly, Connected   bool
+		SyncLimit                  int
 	}
 	Probe    struct{ Interval, Timeline string }
 	Workload struct {
