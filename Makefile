@@ -166,7 +166,7 @@ answers: ## check each sentence of the README's answers with 200 drawn settings 
 formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 drawn settings (from SEED=1)
 	@$(TEST) ./internal/system/theory -v -timeout 0 -settings 200 -first $(SEED)
 
-operations: ## follow each piece of advice to operators with 200 drawn settings (from SEED=1); 7 minutes
+operations: ## follow each piece of advice to operators with 200 drawn settings (from SEED=1); 8 minutes
 	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)
 
 advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers

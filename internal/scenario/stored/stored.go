@@ -42,7 +42,7 @@ type Settings struct {
 		ReadMode, Attach, FindLeader, Window string
 		Stay, Monotonic                      bool
 	}
-	Clients, Writers, Readers struct{ Attach, Region, Delay string }
+	Clients, Writers, Readers struct{ Attach, Region, Delay, Library string }
 	Faults                    []Fault
 	Declared                  *struct{}
 }

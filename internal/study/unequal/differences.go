@@ -217,7 +217,11 @@ var sessions = difference{
 	},
 	affects: columnsLike(`reads_failed|stale|stale_time_ms|k_max|k_p99|t_max_ms|t_p99_ms|monotonic_violations`),
 	note: func(g groups) string {
-		return "A client that changes its server " + g.String() + "; workload.monotonic = false makes this equal"
+		text := "A client that changes its server " + g.String()
+		if g[0].cells[0].Clients.Library == "stock" { // the libraries decide this
+			return text
+		}
+		return text + "; workload.monotonic = false makes this equal"
 	},
 }
 

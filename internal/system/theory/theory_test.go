@@ -65,15 +65,19 @@ raft = {election_timeout = "%gms-%gms", heartbeat = "%gms", prevote = %v}
 	if err != nil {
 		t.Fatalf("the scenario is invalid: %v\n%s", err, text)
 	}
-	var sum, n float64
+	var sum, n, censored float64
 	_, err = run.Run(t.Context(), &loaded.Cells[0], run.Options{Jobs: 1, Ended: func(_ int, r *run.TrialResult) {
-		if v := float64(value(&r.Rows[len(r.Rows)-1])); !math.IsNaN(v) {
+		row := &r.Rows[len(r.Rows)-1]
+		if row.Outcome != results.OK {
+			censored++
+		}
+		if v := float64(value(row)); !math.IsNaN(v) { // the mean lag is empty if the last write has the longest one
 			sum += v
 			n++
 		}
 	}})
-	if err != nil || n < 0.98*float64(trials) {
-		t.Fatalf("%v of %d trials have a value, and the error is %v\n%s", n, trials, err, text)
+	if err != nil || censored > 0 || n == 0 {
+		t.Fatalf("of %d trials, %v have a value and %v are censored; the error is %v\n%s", trials, n, censored, err, text)
 	}
 	return sum / n
 }
@@ -102,7 +106,7 @@ func (s setting) staleTime(t *testing.T, system string) float64 {
 limit = "1h"
 columns = ["apply_lag_mean_ms"]
 workload = {clients = 4, rate = %f, attach = "leader"}`, max(10, 500/s.raft.Writes), s.raft.Writes)
-	lag := s.simulate(t, system, 4, keys, func(row *results.Trial) results.Number { return row.LagMean })
+	lag := s.simulate(t, system, 8, keys, func(row *results.Trial) results.Number { return row.LagMean })
 	return lag - s.raft.ClientDelay // a read needs this time to reach the follower
 }
 
