@@ -98,9 +98,8 @@ func TestTheReadmeHasTheFailoverTimesWithDefaultTimeouts(t *testing.T) {
 		}
 	}
 	for _, row := range s.Figures[slices.IndexFunc(s.Figures, func(f Figure) bool { return f.Name == "clients" })].Table.Rows {
-		system, isStock := strings.CutSuffix(row[1], ", stock clients")
-		if isStock && row[0] == "median client (ms)" && (row[3] == "crash" || row[3] == "silent failure") {
-			add(system+", 1,000 keys", row)
+		if row[0] == "median client (ms)" && (row[3] == "crash" || row[3] == "silent failure") {
+			add(row[1]+", 1,000 keys", row)
 		}
 	}
 	for _, name := range []string{"Raft", "hashicorp/raft", "Zab", "etcd, 1,000 keys", "ZooKeeper, 1,000 keys", "ZooKeeper, 500,000 keys"} {
