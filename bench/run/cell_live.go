@@ -158,8 +158,8 @@ func (c *Cell) demand() admission.Demand {
 	return admission.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
 }
 
-// A firstState describes the keys that a product's servers have at their first start. It reaches them as a snapshot in the product's
-// own format, as when an operator restores a backup.
+// A firstState describes the keys that a product's servers have at their first start. It reaches them as a snapshot in the
+// product's own format, as when an operator restores a backup.
 type firstState struct{ keys, size int }
 
 // fewZnodes is the most znodes that a ZooKeeper ensemble creates by transactions.

@@ -13,8 +13,8 @@ import (
 // A replyQueue is a cluster that passes the replies of other clients to its handler.
 type replyQueue interface{ QueueReply(bench.Reply) }
 
-// openLibrary connects the clients of the product's library, if the cell uses it. Each trial has new clients. Old ones would all be
-// at the servers that survived the last trial, or would still wait to dial a restarted server.
+// openLibrary connects the clients of the product's library, if the cell uses it. Each trial has new clients. Old ones would
+// all be at the servers that survived the last trial, or would still wait to dial a restarted server.
 func (w *liveWorker) openLibrary() error {
 	s := &w.cell.Settings
 	if !s.Clients.IsStock() {
@@ -25,8 +25,9 @@ func (w *liveWorker) openLibrary() error {
 		probes = s.possibleVoters()
 	}
 	c := s.Clients
-	clients, err := w.system.openLibrary(w, stock.Config{Network: w.network, Servers: s.serverCount(), Clients: probes + population.Clients,
-		Reply: w.servers.(replyQueue).QueueReply,
+	clients, err := w.system.openLibrary(w, stock.Config{Network: w.network, Servers: s.serverCount(),
+		Clients: probes + population.Clients,
+		Reply:   w.servers.(replyQueue).QueueReply,
 		Options: stock.Options{Deadline: time.Duration(c.Deadline), SessionTimeout: time.Duration(c.SessionTimeout),
 			Keepalive: time.Duration(c.Keepalive), KeepaliveTimeout: time.Duration(c.KeepaliveTimeout)}})
 	if err != nil {

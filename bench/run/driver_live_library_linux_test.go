@@ -90,7 +90,8 @@ func (r *reader) Reply(_ Time, reply bench.Reply) {
 }
 
 func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
-	for name, size := range map[string]uint32{"zookeeper": 0, "etcd-server": 200} { // ZooKeeper reports no size, but fails without the znode
+	// ZooKeeper reports no size, but fails without the znode.
+	for name, size := range map[string]uint32{"zookeeper": 0, "etcd-server": 200} {
 		t.Run(name, func(t *testing.T) {
 			c := productCell(t, name, FaultSpec{At: at(500 * ms), Kind: fault.Add, Target: fault.Target{Who: fault.Spare}, Ready: true})
 			c.Settings.Cluster.Spare, c.Settings.Workload.Reads, c.stats = 1, 1, &liveStats{}

@@ -30,7 +30,8 @@ func (c *Cell) CheckState() error {
 	}
 	servers := float64(c.Settings.serverCount())
 	tooLarge := func(what string, need, have float64) error {
-		return fmt.Errorf("%s needs about %s of %s for its keys, and %s are available; reduce workload.keys, workload.value_size or the number of servers",
+		return fmt.Errorf("%s needs about %s of %s for its keys, and %s are available; "+
+			"reduce workload.keys, workload.value_size or the number of servers",
 			c, limit.FormatBytes(need), what, limit.FormatBytes(have))
 	}
 	if need, have := 2*servers*state.bytes(memoryPerKey), limit.AvailableMemory(); need > have {

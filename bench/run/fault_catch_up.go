@@ -5,8 +5,9 @@ import (
 	"raftzab/protocols"
 )
 
-// A catchUpWatch tells when all running members have caught up: they have all that the leader had committed a moment ago. A member
-// that serves need not have caught up. In hashicorp/raft it gets heartbeats for up to 10 s before it gets entries again.
+// A catchUpWatch tells when all running members have caught up: they have all that the leader had committed a moment ago. A
+// member that serves need not have caught up. In hashicorp/raft it gets heartbeats for up to 10 s before it gets entries
+// again.
 type catchUpWatch struct {
 	target    protocols.EntryID
 	sampledAt Time // 0 before the first call

@@ -35,14 +35,16 @@ func (s *System) completeLibrary(x *Settings) {
 		c.SessionTimeout = cmp.Or(given.SessionTimeout, defaultSessionTimeout)
 		columns = append(columns, "sessions_expired")
 	} else {
-		c.Keepalive, c.KeepaliveTimeout = cmp.Or(given.Keepalive, defaultKeepalive), cmp.Or(given.KeepaliveTimeout, defaultKeepaliveTimeout)
+		c.Keepalive = cmp.Or(given.Keepalive, defaultKeepalive)
+		c.KeepaliveTimeout = cmp.Or(given.KeepaliveTimeout, defaultKeepaliveTimeout)
 	}
 	if len(x.Faults) > 0 {
 		x.addColumns(columns)
 	}
 }
 
-// WaitForReplies returns how long the clients of the workload wait for a reply. A library reports its own deadline before that time.
+// WaitForReplies returns how long the clients of the workload wait for a reply. A library reports its own deadline before
+// that time.
 func (x *Settings) WaitForReplies() Duration {
 	if x.Clients.IsStock() {
 		return cmp.Or(x.Clients.Deadline, defaultDeadline) + Duration(time.Second)
@@ -65,12 +67,12 @@ func (s *System) checkProductOnly(mode Mode, x *Settings) (unsupported []Unsuppo
 	if mode == Live && s.facts().Library != "" {
 		return nil
 	}
-	remedy := `; remove it, or use only mode "live" with zookeeper and etcd-server`
+	remedy := " when " + World{Mode: mode}.String() + `; remove it, or use only mode "live" with zookeeper and etcd-server`
 	if x.Clients.IsStock() {
-		unsupported = append(unsupported, Unsupported{"clients.library", "it has no usual library when " + World{Mode: mode}.String() + remedy})
+		unsupported = append(unsupported, Unsupported{"clients.library", "it has no usual library" + remedy})
 	}
 	if x.Workload.Preload {
-		unsupported = append(unsupported, Unsupported{"workload.preload", "it starts without keys when " + World{Mode: mode}.String() + remedy})
+		unsupported = append(unsupported, Unsupported{"workload.preload", "it starts without keys" + remedy})
 	}
 	return unsupported
 }

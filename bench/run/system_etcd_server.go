@@ -18,7 +18,8 @@ import (
 var etcdServerSystem = &System{
 	Notes:   etcdServerNotes,
 	ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
-	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings,
+	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions,
+		boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings,
 		openLibrary: openEtcdClients, writeState: writeEtcdState},
 }
 
@@ -76,7 +77,8 @@ func etcdServerLiveNotes(s *Settings) []string {
 	if s.Clients.IsStock() {
 		notes[0] = "its clients are clientv3 over gRPC, in a process of their own; each knows all servers"
 	}
-	return append(notes, fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s)))
+	return append(notes, fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v",
+		s.Raft.ElectionTimeout, etcdRange(s)))
 }
 
 func openEtcdClients(w *liveWorker, cfg stock.Config) (stock.Clients, error) {
@@ -92,7 +94,8 @@ func writeEtcdState(ctx context.Context, file string, state firstState) error {
 	if err != nil {
 		return err
 	}
-	output, err := exec.CommandContext(ctx, program, "snapshot", file, fmt.Sprint(state.keys), fmt.Sprint(state.size)).CombinedOutput()
+	cmd := exec.CommandContext(ctx, program, "snapshot", file, fmt.Sprint(state.keys), fmt.Sprint(state.size))
+	output, err := cmd.CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%w: %s; if raftzab was upgraded, run make servers in its clone", err, bytes.TrimSpace(output))
 	}

@@ -23,7 +23,8 @@ import (
 var zookeeperSystem = &System{
 	Notes: zookeeperModelNotes, open: openZooKeeperModel,
 	check: checkZooKeeper,
-	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings,
+	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions,
+		boot: bootZooKeeper, wantSettings: zookeeperWantSettings,
 		openLibrary: openZooKeeperClients, writeState: writeZooKeeperState},
 }
 
@@ -40,7 +41,8 @@ func zookeeperNotes(s *Settings) []string {
 		notes = append(notes, "its phases are the instants at which its log lines \"Peer state changed\" arrive; a server that loses its leader closes its clients' connections, which must come back before a write counts")
 	}
 	if s.Clients.IsStock() {
-		notes = append(notes, "its clients are go-zookeeper/zk with its own choice of servers and its own pauses; each knows all servers")
+		notes = append(notes,
+			"its clients are go-zookeeper/zk with its own choice of servers and its own pauses; each knows all servers")
 	} else if s.Workload.Clients > 0 {
 		notes = append(notes, "its clients are go-zookeeper/zk, in which each request has a goroutine that waits for it; the other systems have a client of this project")
 	}

@@ -121,7 +121,7 @@ func TestEverySimulatedSystemHasTheSamePlacedLeader(t *testing.T) {
 
 // The leader applies a write before its acknowledgement, so the lag is a third too short if the leader counts as a follower.
 func TestAPostponedTrialKnowsItsLeader(t *testing.T) {
-	const rareWrites = "observe = '20s'\ncolumns = ['apply_lag_mean_ms']\nworkload = {clients = 2, rate = 20, attach = 'leader'}\nclients.delay = '1ms'\n"
+	const rareWrites = "observe = '20s'\nworkload = {clients = 2, rate = 20, attach = 'leader'}\nclients.delay = '1ms'\n"
 	for _, r := range runFaults(t, "raft", 8, longTimeouts+rareWrites) {
 		if r.LagP5 < 4 {
 			t.Errorf("trial %d: a twentieth of the lags is at most %v ms, but a commit needs 5 ms to a follower", r.Trial, r.LagP5)

@@ -122,7 +122,8 @@ func (c *theoryCell) check() error {
 		return &missingError{"the formulas need three or more voters that are all alike"}
 	case c.Network.Loss > 0, !(x.Jitter <= x.Delay), hasCosts, c.Workload.Clients > 0 && c.Workload.Rate == 0:
 		return &missingError{"the formulas need a delay that varies by less than its mean, no loss, and servers that are not saturated"}
-	case c.system == "raft" && (c.Raft.Disconnect+c.Raft.CandidateTimeout != "" || c.Raft.CommitNotice == "eager" || c.raft(false).Width <= 0),
+	case c.system == "raft" && (c.Raft.Disconnect+c.Raft.CandidateTimeout != "" || c.Raft.CommitNotice == "eager" ||
+		c.raft(false).Width <= 0),
 		c.system == "zab" && (c.Zab.FinalizeEarly || c.Zab.Connected):
 		return &missingError{"the formulas are for the protocols without options, except prevote and check_quorum"}
 	}

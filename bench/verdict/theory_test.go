@@ -8,10 +8,12 @@ import (
 	"raftzab/internal/scenario/stored"
 )
 
-const exampleSettings = `{"Cluster": {"Voters": 3}, "Network": {"Delay": "uniform(4ms, 6ms)"}, "Clients": {"Delay": "constant(200µs)"},
+const exampleSettings = `{"Cluster": {"Voters": 3}, "Network": {"Delay": "uniform(4ms, 6ms)"},
+"Clients": {"Delay": "constant(200µs)"},
 	"Disk": {"Fsync": "constant(2ms)"}, "Raft": {"ElectionTimeout": "300ms-600ms", "Heartbeat": "150ms"},
 	"Zab": {"Tick": "90ms", "SyncLimit": 5, "FinalizeWait": "200ms", "ConnectRetry": "100ms"},
-	"Workload": {"Clients": 4, "Rate": 400, "Reads": 0.75, "Attach": "leader"}, "Faults": [{"Kind": "power-off", "Target": "leader"}]}`
+	"Workload": {"Clients": 4, "Rate": 400, "Reads": 0.75, "Attach": "leader"},
+"Faults": [{"Kind": "power-off", "Target": "leader"}]}`
 
 // The values are those of the example in docs/formulas.md.
 func TestFormulasReadTheSettingsOfACell(t *testing.T) {

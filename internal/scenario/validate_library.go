@@ -8,7 +8,9 @@ import (
 )
 
 // libraryKeys are the keys of [clients] that only a product's library has, with the protocol of that product, or "" for both.
-var libraryKeys = map[string]string{"clients.deadline": "", "clients.session_timeout": "zab", "clients.keepalive": "raft", "clients.keepalive_timeout": "raft"}
+var libraryKeys = map[string]string{
+	"clients.deadline": "", "clients.session_timeout": "zab", "clients.keepalive": "raft", "clients.keepalive_timeout": "raft",
+}
 
 // isLibraryKey reports whether a key of [clients] describes the clients' library, and not their links.
 func isLibraryKey(path string) bool {
@@ -19,8 +21,9 @@ func isLibraryKey(path string) bool {
 // usesStockClients reports whether any setting of the scenario chooses the products' libraries.
 func (x *expansion) usesStockClients() bool {
 	isStock := func(n *node) bool { return n.value == "stock" }
-	return slices.ContainsFunc(x.allAssignments(), func(a assignment) bool { return a.path == "clients.library" && isStock(a.value) }) ||
-		slices.ContainsFunc(x.sweep, func(w sweepSpec) bool { return w.path == "clients.library" && slices.ContainsFunc(w.values, isStock) })
+	assigns := func(a assignment) bool { return a.path == "clients.library" && isStock(a.value) }
+	sweeps := func(w sweepSpec) bool { return w.path == "clients.library" && slices.ContainsFunc(w.values, isStock) }
+	return slices.ContainsFunc(x.allAssignments(), assigns) || slices.ContainsFunc(x.sweep, sweeps)
 }
 
 // checkLibrary refuses the settings that need control over a client's server, which a library does not give.
@@ -34,16 +37,19 @@ func (v *validator) checkLibrary() {
 	}
 	const conflict = `cannot be combined with clients.library = "stock", `
 	w := &s.Workload
-	for key, isSet := range map[string]bool{
-		"workload.attach": w.Attach != "" && w.Attach != "any", "workload.stay": w.Stay, "workload.find_leader": w.FindLeader != "",
-		"workload.monotonic": w.Monotonic != nil, "probe.timeline": s.Probe.Timeline > 0,
-		"writers": s.Writers != run.Side{}, "readers": s.Readers != run.Side{},
-		"columns": slices.ContainsFunc(s.Columns, isOfSplitBrain),
-	} {
+	refuseIf := func(isSet bool, key string) {
 		if isSet {
 			v.fail(key, conflict+"because the library chooses the servers; remove one of them")
 		}
 	}
+	refuseIf(w.Attach != "" && w.Attach != "any", "workload.attach")
+	refuseIf(w.Stay, "workload.stay")
+	refuseIf(w.FindLeader != "", "workload.find_leader")
+	refuseIf(w.Monotonic != nil, "workload.monotonic")
+	refuseIf(s.Probe.Timeline > 0, "probe.timeline")
+	refuseIf(s.Writers != run.Side{}, "writers")
+	refuseIf(s.Readers != run.Side{}, "readers")
+	refuseIf(slices.ContainsFunc(s.Columns, isOfSplitBrain), "columns")
 	if w.Timeout > 0 {
 		v.fail("workload.timeout", conflict+"whose requests have a deadline; write clients.deadline instead")
 	}

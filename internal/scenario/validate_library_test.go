@@ -44,9 +44,11 @@ func TestEachLibraryGetsOnlyItsOwnKeys(t *testing.T) {
 }
 
 func TestStockClientsCannotBePlaced(t *testing.T) {
-	for _, key := range []string{`workload.attach = "leader"`, "workload.stay = true", `workload.timeout = "1s"`, `writers.delay = "1ms"`} {
+	keys := []string{`workload.attach = "leader"`, "workload.stay = true", `workload.timeout = "1s"`, `writers.delay = "1ms"`}
+	for _, key := range keys {
 		_, err := LoadText("x.toml", []byte(withStockClients+key), Options{})
-		if err == nil || !strings.Contains(err.Error(), "x.toml:10: ") || !strings.Contains(err.Error(), "cannot be combined with clients.library") {
+		if err == nil || !strings.Contains(err.Error(), "x.toml:10: ") ||
+			!strings.Contains(err.Error(), "cannot be combined with clients.library") {
 			t.Errorf("%s gives the error %v, want a conflict in line 10", key, err)
 		}
 	}

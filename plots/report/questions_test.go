@@ -102,7 +102,8 @@ func TestTheReadmeHasTheFailoverTimesWithDefaultTimeouts(t *testing.T) {
 			add(row[1]+", 1,000 keys", row)
 		}
 	}
-	for _, name := range []string{"Raft", "hashicorp/raft", "Zab", "etcd, 1,000 keys", "ZooKeeper, 1,000 keys", "ZooKeeper, 500,000 keys"} {
+	names := []string{"Raft", "hashicorp/raft", "Zab", "etcd, 1,000 keys", "ZooKeeper, 1,000 keys", "ZooKeeper, 500,000 keys"}
+	for _, name := range names {
 		if cells[name] == "" || !regexp.MustCompile(`\n\| `+name+` \|[^|]*\|`+regexp.QuoteMeta(cells[name])).Match(readme) {
 			t.Errorf("README.md lacks the row of %s with%s", name, cells[name])
 		}

@@ -18,8 +18,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// writeSnapshot writes a database like that of etcdctl snapshot save. The arguments are the file, the number of keys, and the size of
-// a value. The values are zeros. Their versions are 0, so that a version counts the writes of the clients.
+// writeSnapshot writes a database like that of etcdctl snapshot save. The arguments are the file, the number of keys, and
+// the size of a value. The values are zeros. Their versions are 0, so that a version counts the writes of the clients.
 func writeSnapshot(args []string) error {
 	var keys, size int
 	if _, err := fmt.Sscan(args[1]+" "+args[2], &keys, &size); err != nil {
@@ -36,7 +36,8 @@ func writeSnapshot(args []string) error {
 	value := make([]byte, size)
 	for key := range keys {
 		revision := int64(key) + 2 // an empty store has revision 1
-		record, err := proto.Marshal(&mvccpb.KeyValue{Key: []byte(keyOf(uint32(key))), Value: value, CreateRevision: revision, ModRevision: revision})
+		entry := &mvccpb.KeyValue{Key: []byte(keyOf(uint32(key))), Value: value, CreateRevision: revision, ModRevision: revision}
+		record, err := proto.Marshal(entry)
 		if err != nil {
 			return errors.Join(err, be.Close())
 		}
@@ -50,8 +51,8 @@ func writeSnapshot(args []string) error {
 	return be.Close()
 }
 
-// loadSnapshot fills the data directory of a member at its first start, as etcdutl snapshot restore does. A spare gets the keys from
-// the leader.
+// loadSnapshot fills the data directory of a member at its first start, as etcdutl snapshot restore does. A spare gets the
+// keys from the leader.
 func (p *process) loadSnapshot(cfg *embed.Config) error {
 	if p.Snapshot == "" {
 		return nil

@@ -136,7 +136,8 @@ func (e *Ensemble) makeKeys(ctx context.Context) error {
 	for from := 0; from < e.cfg.Keys; from += 200 {
 		var creations []any
 		for key := from; key < min(from+200, e.cfg.Keys); key++ {
-			creations = append(creations, &zk.CreateRequest{Path: znode.Path(uint32(key)), Data: znode.Data(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
+			creations = append(creations, &zk.CreateRequest{Path: znode.Path(uint32(key)),
+				Data: znode.Data(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
 		}
 		if err := createZnodes(ctx, client.Multi, creations); err != nil {
 			return fmt.Errorf("zookeeper: create the znodes: %w", cmp.Or(context.Cause(ctx), err))

@@ -19,11 +19,14 @@ var refusals = []refusal{
 		"unhealthy cluster (a majority of the new voters must have been connected for 5 s)"},
 	{"etcdserver: re-configuration failed due to not enough started members", protocols.NoQuorum,
 		"not enough started members (an added server has never run)"},
-	{"membership: too many learner members in cluster", protocols.InvalidChange, "too many learner members in cluster (the limit is one)"},
-	{"membership: can only promote a learner member", protocols.InvalidChange, "can only promote a learner member (there is no demotion)"},
+	{"membership: too many learner members in cluster", protocols.InvalidChange,
+		"too many learner members in cluster (the limit is one)"},
+	{"membership: can only promote a learner member", protocols.InvalidChange,
+		"can only promote a learner member (there is no demotion)"},
 	{"membership: ID removed", protocols.InvalidChange, "ID removed (a removed server cannot be added again)"},
 
-	{"unknown error: -13", protocols.NoQuorum, "NewConfigNoQuorum (a majority of the new voters must follow the leader, and observers do not count)"},
+	{"unknown error: -13", protocols.NoQuorum,
+		"NewConfigNoQuorum (a majority of the new voters must follow the leader, and observers do not count)"},
 	{"unknown error: -14", protocols.ChangePending, ""}, // ReconfigInProgress
 	{"invalid arguments", protocols.InvalidChange, "BadArguments (the new list of members is invalid)"},
 }

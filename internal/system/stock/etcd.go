@@ -13,9 +13,9 @@ import (
 	"raftzab/bench/live/lan"
 )
 
-// The library clientv3 is not part of this module. It runs in the program of bench/baseline/etcdserver, which gets EtcdCommand as its
-// argument. That program reads an EtcdSetup from its input, and then EtcdCalls. It writes an empty bench.Reply when its clients
-// are connected, and then their replies. The encoding is gob.
+// The library clientv3 is not part of this module. It runs in the program of bench/baseline/etcdserver, which gets
+// EtcdCommand as its argument. That program reads an EtcdSetup from its input, and then EtcdCalls. It writes an empty
+// bench.Reply when its clients are connected, and then their replies. The encoding is gob.
 const EtcdCommand = "clients"
 
 // EtcdPort is etcd's standard port for clients.

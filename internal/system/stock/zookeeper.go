@@ -30,7 +30,8 @@ type zookeeperClients struct {
 func ZooKeeper(cfg Config) (Clients, error) {
 	c := &zookeeperClients{Config: cfg, servers: cfg.addresses(zookeeperPort)}
 	for range cfg.Clients {
-		conn, _, err := zk.Connect(c.servers, cfg.SessionTimeout, zk.WithDialer(c.dial), zk.WithEventCallback(c.onEvent), zk.WithLogger(znode.Quiet{}))
+		conn, _, err := zk.Connect(c.servers, cfg.SessionTimeout,
+			zk.WithDialer(c.dial), zk.WithEventCallback(c.onEvent), zk.WithLogger(znode.Quiet{}))
 		if err != nil {
 			c.Close()
 			return nil, fmt.Errorf("go-zookeeper/zk: %w", err)

@@ -51,7 +51,8 @@ func SplitProbability(servers int, share float64) (p float64) {
 	return p
 }
 
-// tieProbability returns the probability that two candidates divide the voters, because jitter changes the order of their requests.
+// tieProbability returns the probability that two candidates divide the voters, because jitter changes the order of their
+// requests.
 func (r Raft) tieProbability() float64 {
 	survivors, majority := r.Servers-1, r.Servers/2+1
 	voters := survivors - 2

@@ -48,8 +48,10 @@ func (s setting) idle() setting {
 	return s
 }
 
+type measure func(*results.Trial) results.Number
+
 // simulate returns the mean of a value. The argument keys has further keys of the scenario.
-func (s setting) simulate(t *testing.T, system string, trials int, keys string, value func(*results.Trial) results.Number) float64 {
+func (s setting) simulate(t *testing.T, system string, trials int, keys string, value measure) float64 {
 	x := &s.raft
 	text := fmt.Sprintf(`seed = %d
 timeouts = "matched"
@@ -92,13 +94,15 @@ func (s setting) failure(system, kind string) string {
 func (s setting) failover(t *testing.T, system, kind string) float64 {
 	keys := s.failure(system, kind)
 	if s.raft.Writes > 0 {
-		keys += fmt.Sprintf("observe = \"%gms\"\nworkload = {clients = 4, rate = %f}", 1000+4*(s.raft.Timeout+s.raft.Width), s.raft.Writes)
+		keys += fmt.Sprintf("observe = \"%gms\"\nworkload = {clients = 4, rate = %f}",
+			1000+4*(s.raft.Timeout+s.raft.Width), s.raft.Writes)
 	}
 	return s.simulate(t, system, 200, keys, func(row *results.Trial) results.Number { return row.ElectMS })
 }
 
 func (s setting) secondRounds(t *testing.T, system string, trials int) float64 {
-	return s.simulate(t, system, trials, s.failure(system, "crash"), func(row *results.Trial) results.Number { return min(1, row.Rounds-1) })
+	isRepeated := func(row *results.Trial) results.Number { return min(1, row.Rounds-1) }
+	return s.simulate(t, system, trials, s.failure(system, "crash"), isRepeated)
 }
 
 func (s setting) staleTime(t *testing.T, system string) float64 {

@@ -19,8 +19,9 @@ func (z Zab) Failover(silent bool) float64 {
 	return notice + vote + z.connectTime() + activate
 }
 
-// connectTime returns the time from the winner's decision until its followers have connected. A follower that forms a majority with
-// the winner decides one delay earlier than the winner. Its connection then arrives too early in half of the elections.
+// connectTime returns the time from the winner's decision until its followers have connected. A follower that forms a
+// majority with the winner decides one delay earlier than the winner. Its connection then arrives too early in half of the
+// elections.
 func (z Zab) connectTime() float64 {
 	switch {
 	case z.Servers > 3:

@@ -75,9 +75,11 @@ var pieces = []advice{
 
 	{"Restart the leader last", allSystems, func(s setting) procedure { return rollingRestart(s, true) }, changesLeaderOnce},
 
-	{"Wait until each server has caught up", raftSystems, func(s setting) procedure { return rollingRestart(s, true) }, keepsWriting},
+	{"Wait until each server has caught up", raftSystems,
+		func(s setting) procedure { return rollingRestart(s, true) }, keepsWriting},
 
-	{"add a server only when all voters have caught up", allSystems, func(s setting) procedure { return addThenFail(s, true) }, endsWithLeader},
+	{"add a server only when all voters have caught up", allSystems,
+		func(s setting) procedure { return addThenFail(s, true) }, endsWithLeader},
 }
 
 // catchUp adds an empty server while the majority needs it.
@@ -115,7 +117,8 @@ func rollingRestart(s setting, waits bool) procedure {
 // addThenFail adds a server soon after a restart. Then the leader crashes while the newcomer has the longest log.
 func addThenFail(s setting, waits bool) procedure {
 	added := s.downtime + 2*time.Second
-	steps := []step{{0, kind("crash", "node:3", lasting(s.downtime))}, {added, kind("add", "spare", fmt.Sprint("caught_up = ", waits))}}
+	steps := []step{{0, kind("crash", "node:3", lasting(s.downtime))},
+		{added, kind("add", "spare", fmt.Sprint("caught_up = ", waits))}}
 	for _, id := range []int{2, 4, 5}[:s.voters-2] {
 		steps = append(steps, step{added + time.Second, kind("crash", fmt.Sprint("node:", id), lasting(300*time.Millisecond))})
 	}
@@ -160,7 +163,8 @@ func changesLeaderOnce(s setting, row *results.Trial) string {
 
 func endsWithLeader(_ setting, row *results.Trial) string {
 	if row.Outcome != results.OK || row.Settled != results.Stable || row.ChangesRefused > 0 || row.IdleFaults != "" {
-		return fmt.Sprintf("the trial is %s and ends %s, with refusals %q and idle faults %q", row.Outcome, row.Settled, row.Refusals, row.IdleFaults)
+		return fmt.Sprintf("the trial is %s and ends %s, with refusals %q and idle faults %q",
+			row.Outcome, row.Settled, row.Refusals, row.IdleFaults)
 	}
 	return ""
 }
@@ -190,11 +194,14 @@ func TestTheAdviceHolds(t *testing.T) {
 
 func TestPlausibleButWrongAdviceIsRejected(t *testing.T) {
 	for _, a := range []advice{
-		{"restart the next server as soon as one serves", "hashicorp", func(s setting) procedure { return rollingRestart(s, false) }, keepsWriting},
-		{"add a server while all voters are up", "hashicorp", func(s setting) procedure { return addThenFail(s, false) }, endsWithLeader},
+		{"restart the next server as soon as one serves", "hashicorp",
+			func(s setting) procedure { return rollingRestart(s, false) }, keepsWriting},
+		{"add a server while all voters are up", "hashicorp",
+			func(s setting) procedure { return addThenFail(s, false) }, endsWithLeader},
 		{"the pause is the state divided by the bandwidth", "hashicorp", func(s setting) procedure { return catchUp(s) },
 			pausesAtMostTwice(setting.transferTime)},
-		{"CheckQuorum stops a removed server", "etcd", func(s setting) procedure { return removedServer(s, "check_quorum = true") }, keepsLeader},
+		{"CheckQuorum stops a removed server", "etcd",
+			func(s setting) procedure { return removedServer(s, "check_quorum = true") }, keepsLeader},
 	} {
 		t.Run(a.says, func(t *testing.T) {
 			t.Parallel()

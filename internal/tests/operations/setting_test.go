@@ -77,7 +77,8 @@ raft = {election_timeout = "%v-%v", heartbeat = "100ms", %s}
 etcd.forward = true
 probe.interval = %q
 workload = {clients = 4, rate = %g, value_size = %d}
-`, s.seed, warmup, p.length, start+p.length+time.Minute, s.system, s.voters, p.cluster, s.delay*4/5, s.delay*6/5, s.bandwidth, s.fsync,
+`, s.seed, warmup, p.length, start+p.length+time.Minute, s.system, s.voters, p.cluster,
+		s.delay*4/5, s.delay*6/5, s.bandwidth, s.fsync,
 		timeout, 2*timeout, p.raft, probeInterval, s.rate, s.size)
 	for _, x := range p.steps {
 		text += fmt.Sprintf("[[fault]]\nat = %q\n%s\n", start+x.after, x.keys)
