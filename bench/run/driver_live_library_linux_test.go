@@ -134,3 +134,17 @@ func TestAStateThatCannotFitIsRefused(t *testing.T) {
 		t.Errorf("a state of 10 MB is refused: %v", err)
 	}
 }
+
+func TestARefusalHasTheProductsReason(t *testing.T) {
+	for system, want := range map[string]string{"zookeeper": "NewConfigNoQuorum", "etcd-server": "unhealthy cluster"} {
+		t.Run(system, func(t *testing.T) {
+			crash := FaultSpec{At: at(300 * ms), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}
+			remove := FaultSpec{At: at(1500 * ms), Kind: fault.Remove, Target: fault.Target{Who: fault.Follower}}
+			c := productCell(t, system, crash, remove)
+			c.Settings.Observe = 2000 * ms
+			if row := runProduct(t, c).Rows[0]; row.ChangesRefused != 1 || !strings.Contains(row.Refusals, want) {
+				t.Errorf("%v changes are refused because of %q, want one because of %s", row.ChangesRefused, row.Refusals, want)
+			}
+		})
+	}
+}

@@ -3,6 +3,7 @@ package zookeeper
 import (
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net/netip"
 	"os"
@@ -149,7 +150,22 @@ func (c Config) writeFiles(dir string, id protocols.NodeID, all []netip.Addr) (c
 	if err := os.Mkdir(snapshots, 0o755); err != nil {
 		return "", err
 	}
-	return cfg, os.Link(c.Snapshot, filepath.Join(snapshots, znode.SnapshotName))
+	return cfg, copyFile(c.Snapshot, filepath.Join(snapshots, znode.SnapshotName))
+}
+
+// copyFile writes a durable copy. A link would not do, because a new leader rewrites its snapshot in place.
+func copyFile(from, to string) error {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	target, err := os.Create(to)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(target, source)
+	return errors.Join(err, target.Sync(), target.Close())
 }
 
 // formatZooCfg returns the contents of zoo.cfg for server id.
