@@ -321,7 +321,12 @@ func TestStoppedLiveRunLeavesNoResources(t *testing.T) {
 			if len(files) != 1 {
 				t.Fatalf("files %v (%v), want one folder with all of them", files, err)
 			}
-			if groups := existingFolders(lan.GroupFolders(files[0].Name())); (len(groups) > 0) != (c.quota != "0.0") {
+			groups := existingFolders(lan.GroupFolders(files[0].Name()))
+			for begun := time.Now(); c.quota != "0.0" && len(groups) == 0 && time.Since(begun) < processTimeout; {
+				time.Sleep(time.Millisecond) // each trial has a new cluster, and there are no groups between two of them
+				groups = existingFolders(lan.GroupFolders(files[0].Name()))
+			}
+			if (len(groups) > 0) != (c.quota != "0.0") {
 				t.Errorf("there are groups of processes %v, with a quota of %s", groups, c.quota)
 			}
 			if err := r.cmd.Process.Signal(c.by); err != nil {
