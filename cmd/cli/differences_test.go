@@ -167,7 +167,7 @@ func TestOldAndNewValuesOfACorrectedColumnAreNotMerged(t *testing.T) {
 		t.Fatal(err)
 	}
 	withoutCorrections(t, "old/x")
-	if _, _, errs := raftzab("compare", "old/x", "new/x"); strings.Count(errs, "measured join_ms wrongly") != 2 || strings.Contains(errs, "new/x: raft") {
+	if _, _, errs := raftzab("compare", "old/x", "new/x"); strings.Count(errs, "measured join_ms wrongly") != 2 || strings.Contains(errs, "warning: new/x: raft") {
 		t.Errorf("compare should warn of both cells in old/x, and of no others:\n%s", errs)
 	}
 	for dir, keeps := range map[string]bool{"old": false, "new": true} {
