@@ -91,6 +91,7 @@ type thread struct {
 type Reading struct {
 	machine Machine
 	own     time.Duration // processor time of this process
+	family  time.Duration // the same with its ended children, and with the processes of the group
 	threads map[string]thread
 }
 
@@ -103,10 +104,14 @@ func (g *Group) Read() Reading {
 		before := len(r.threads)
 		for _, p := range proctree.Tree(pid) {
 			readThreads(p, r.threads)
+			running, ended := processorTime(strconv.Itoa(p))
+			r.family += running + ended
 		}
 		return len(r.threads) == before
 	})
-	r.machine, r.own = ReadMachine(), ownTime()
+	own, ended := processorTime("self")
+	r.machine, r.own = ReadMachine(), own
+	r.family += own + ended
 	return r
 }
 
@@ -122,16 +127,14 @@ func readThreads(pid int, into map[string]thread) {
 	}
 }
 
-func ownTime() (d time.Duration) {
-	const userTime, systemTime = 11, 12 // positions after the name of the program
-	text, _ := os.ReadFile("/proc/self/stat")
-	if fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:])); len(fields) > systemTime {
-		for _, field := range fields[userTime : systemTime+1] {
-			ticks, _ := strconv.Atoi(field)
-			d += time.Duration(ticks) * clockTick
-		}
-	}
-	return d
+// processorTime returns the time of a process in /proc, and the time of its children that have ended.
+func processorTime(name string) (own, children time.Duration) {
+	const userTime = 11 // position after the name of the program; the system time and both times of the children follow
+	text, _ := os.ReadFile("/proc/" + name + "/stat")
+	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
+	var ticks [4]time.Duration
+	_, _ = fmt.Sscan(strings.Join(fields[min(userTime, len(fields)):], " "), &ticks[0], &ticks[1], &ticks[2], &ticks[3]) // it may have ended
+	return (ticks[0] + ticks[1]) * clockTick, (ticks[2] + ticks[3]) * clockTick
 }
 
 // WaitSince returns how long a thread of the group has waited for a core because of other work, on average each time that it
@@ -149,6 +152,9 @@ func (r Reading) WaitSince(earlier Reading, groups int) float64 {
 	}
 	all := r.machine.BusySince(earlier.machine) * float64(r.machine.at.Sub(earlier.machine.at))
 	own := float64(sum.ran) + float64(r.own-earlier.own)/float64(groups)
+	if groups == 1 { // only then do all ended processes belong to the group, such as a crashed leader
+		own = max(own, float64(r.family-earlier.family))
+	}
 	others := max(0, all-own) / max(all, 1)
 	return others * float64(sum.waited) / float64(sum.turns) / float64(time.Millisecond)
 }

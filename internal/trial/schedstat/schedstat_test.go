@@ -22,6 +22,11 @@ func TestTheWaitCountsOnlyOtherWork(t *testing.T) {
 			t.Errorf("a group that ran for %v has waited %v ms, want %v", ran, got, want)
 		}
 	}
+	crashed := Reading{machine: Machine{at: start.Add(time.Second), cores: 2}, family: 2 * time.Second}
+	crashed.threads = map[string]thread{"1": {time.Second, 200 * time.Millisecond, 100}}
+	if got := crashed.WaitSince(before, 1); got != 0 {
+		t.Errorf("a group that has waited for its own crashed server has waited %v ms for others, want 0", got)
+	}
 	if got := before.WaitSince(before, 1); !math.IsNaN(got) {
 		t.Errorf("a group without threads has waited %v ms, want NaN", got)
 	}
