@@ -107,7 +107,7 @@ func (c *Cell) company() company {
 		return jvmClusters
 	case isAsked:
 		return lightClusters
-	case c.System == "hashicorp" && len(s.Faults) > 0 && (s.Probe.Interval > 0 || s.Workload.Clients > 0):
+	case c.System == "hashicorp" && len(s.Faults) > 0 && s.Workload.Clients > 0:
 		return noCompany
 	case c.runtime() == catalog.OwnProgram && s.Declared == nil:
 		return lightClusters

@@ -134,8 +134,9 @@ func TestSomeKindsOfCellRunAlone(t *testing.T) {
 		"quota":       {func(c *Cell) { c.Settings.CPU.Quota = 0.5 }, false, false},
 		"closed loop": {func(c *Cell) { c.Settings.Workload.Clients = 3 }, false, false},
 		"heavy load":  {func(c *Cell) { c.Settings.Workload = Workload{Clients: 3, Rate: 1e7} }, false, false},
-		"hashicorp's failover": {func(c *Cell) {
-			c.System, c.Settings.Faults, c.Settings.Probe.Interval = "hashicorp", []FaultSpec{{}}, 5*ms
+		"hashicorp's failover under load": {func(c *Cell) {
+			c.System, c.Settings.Faults = "hashicorp", []FaultSpec{{}}
+			c.Settings.Workload = Workload{Clients: 3, Rate: 100}
 		}, false, true},
 		"etcd":     {func(c *Cell) { c.System = "etcd-server" }, false, true},
 		"declared": {func(c *Cell) { c.Settings.Declared = &declared.Program{Client: declared.Maelstrom} }, false, true},
