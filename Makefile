@@ -55,8 +55,8 @@ reference: setup $(BIN) ## for maintainers: bring results/reference up to date; 
 	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
 
-# The reference has one version of each product. Another ZooKeeper gets a folder of its own, with
-# one live value per panel of the main scenarios.
+# Each scenario of the reference has one version of each product. Another ZooKeeper gets a folder of its own,
+# with one live value per panel of the main scenarios.
 ZOOKEEPER = $(BIN) run --mode live --systems zookeeper --out "results/reference/zookeeper-$$($(BIN) doctor | sed -n 's/^ZooKeeper  *\([0-9.]*\);.*/\1/p')"
 
 zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, into results/reference/zookeeper-VERSION; 30 minutes
@@ -161,7 +161,7 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 	@$(BIN) verify results/reference
 
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
-	@$(TEST) ./internal/scenario/headline -v -settings 200 -first $(SEED)
+	@$(TEST) ./internal/scenario/headline -v -timeout 0 -settings 200 -first $(SEED)
 
 formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 drawn settings (from SEED=1)
 	@$(TEST) ./internal/system/theory -v -timeout 0 -settings 200 -first $(SEED)

@@ -105,7 +105,8 @@ func newLiveNetwork(cell *Cell, boot int) (n lan.Network, err error) {
 // boot creates a network, and starts the servers of a cell on it. If boot fails, it leaves no server or network running.
 func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at placement, start starter) (err error) {
 	w.ctx, w.cell, w.protocol, w.wantSettings = ctx, cell, system.electionProtocol(), system.wantSettings
-	w.system, w.placement, w.warm = system, at, map[*Cell]bool{}
+	w.system, w.placement = system, at
+	w.warm = map[*Cell]bool{}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, w.close())

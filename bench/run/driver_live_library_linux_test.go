@@ -20,7 +20,8 @@ func productCell(t *testing.T, system string, faults ...FaultSpec) *Cell {
 	c := liveCell(system, 500*ms)
 	NeedSystem(t, c)
 	s := &c.Settings
-	s.Raft.Heartbeat, s.Observe, s.Faults = 50*ms, 3000*ms, faults
+	s.Raft.Heartbeat, s.Observe = 50*ms, 3000*ms
+	s.Faults = faults
 	s.Clients = Clients{Library: "stock", Deadline: 1000 * ms}
 	s.Workload = Workload{Clients: 3, Rate: 100, Reads: 0.3, Keys: 2 * fewZnodes, ValueSize: 200, Preload: true}
 	c.unmeasured = true // it needs no warm-up
@@ -94,7 +95,8 @@ func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
 	for name, size := range map[string]uint32{"zookeeper": 0, "etcd-server": 200} {
 		t.Run(name, func(t *testing.T) {
 			c := productCell(t, name, FaultSpec{At: at(500 * ms), Kind: fault.Add, Target: fault.Target{Who: fault.Spare}, Ready: true})
-			c.Settings.Cluster.Spare, c.Settings.Workload.Reads, c.stats = 1, 1, &liveStats{}
+			c.Settings.Cluster.Spare, c.Settings.Workload.Reads = 1, 1
+			c.stats = &liveStats{}
 			system, _ := Lookup(name)
 			system.Complete(&c.Settings)
 			booted, err := system.boot(t.Context(), system, c, placement{})

@@ -117,7 +117,8 @@ func (m *loadMeter) reset(h *trialHandler) bool {
 	if m == nil {
 		return false
 	}
-	m.to, m.acked, m.windows = 0, 0, m.windows[:0]
+	m.to, m.acked = 0, 0
+	m.windows = m.windows[:0]
 	m.ended, m.t0 = [2]int{}, 0
 	clear(m.resumed)
 	for _, list := range [][]operationStats{m.byKind[:], m.readsByRole[:]} {

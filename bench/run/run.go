@@ -140,7 +140,8 @@ func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 	}
 	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
 	if cell.Mode == Live {
-		cell.recorded, cell.preparing, cell.unmeasured = o.Recorded, o.Preparing, o.Unmeasured
+		cell.recorded, cell.preparing = o.Recorded, o.Preparing
+		cell.unmeasured = o.Unmeasured
 	}
 	for i := range o.Trials(cell) {
 		if before := o.Kept[i]; before != nil {

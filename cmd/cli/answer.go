@@ -67,7 +67,8 @@ func conditionsOf(s *scenario.Scenario) string {
 	switch w := &x.Workload; {
 	case w.Clients > 0:
 		return text + fmt.Sprintf(" Clients write to the leader %s times a second. "+
-			"Both Rafts here announce a commit with their next message. Zab announces it at once, and other Rafts can do so too.",
+			"Both Rafts here announce a commit with the next write, or when a timer ends. "+
+			"Zab announces it at once, and other Rafts can do so too.",
 			formatNumber(w.Rate*(1-w.Reads)))
 	case slices.Contains(s.SweptKeys, "raft.election_timeout"):
 		return text + " Raft draws its timeout between the minimum and twice the minimum. Zab's timeout is the mean of Raft's. " +

@@ -316,5 +316,6 @@ func (r *Report) productVersions() string {
 	if names == nil {
 		return ""
 	}
+	slices.SortFunc(names, func(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) })
 	return " Live results are of these versions: " + escape.Markdown(strings.Join(names, ", ")) + "."
 }

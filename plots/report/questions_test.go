@@ -20,8 +20,14 @@ func TestTheReadmeHasTheAnswersOfTheReport(t *testing.T) {
 	if len(all) != 3 {
 		t.Fatalf("%d questions", len(all))
 	}
+	pages := map[string]string{"failover": "failover.md", "election-rounds": "networks.md", "stale-reads": "reads.md"}
 	for _, q := range all {
-		for _, text := range []string{q.Terms(), q.Result, q.Reason, q.Range, "results/reference/" + q.Scenario.Name + "/figures/" + q.Figure.Name + ".png"} {
+		page := "docs/findings/" + pages[q.Scenario.Name]
+		if findings, err := os.ReadFile("../../" + page); err != nil || q.Range == "" || !strings.Contains(string(findings), q.Range) {
+			t.Errorf("%s lacks the range %q (%v)", page, q.Range, err)
+		}
+		figure := "results/reference/" + q.Scenario.Name + "/figures/" + q.Figure.Name + ".png"
+		for _, text := range []string{q.Terms(), q.Result, q.Reason, q.Rule, figure} {
 			if text == "" || !strings.Contains(string(readme), text) {
 				t.Errorf("README.md lacks, of %s: %q", q.Scenario.Name, text)
 			}
@@ -41,14 +47,18 @@ func TestTheAnswersAgreeWithTheReferenceResults(t *testing.T) {
 		return values
 	}
 	below := func(a, b []float64) bool { return a[0] < b[0] && a[1] < b[1] && a[2] < b[2] }
+	for _, panel := range []string{"crashes", "silent"} {
+		if !below(live("failover", "Raft", panel), live("failover", "hashicorp/raft", panel)) {
+			t.Errorf("%s: hashicorp/raft is not slower than Raft", panel)
+		}
+	}
 	for _, system := range []string{"Zab", "ZooKeeper"} {
 		crash, raft := live("failover", system, "crashes"), live("failover", "Raft", "crashes")
 		for claim, holds := range map[string]bool{
-			"the same time at any timeout":      slices.Max(crash) < 1.5*slices.Min(crash),
-			"slower if short, faster if long":   crash[0] > raft[0] && crash[2] < raft[2],
-			"slower after a silent failure":     below(live("failover", "Raft", "silent"), live("failover", system, "silent")),
-			"one round":                         slices.Max(live("election-rounds", system)) == 0,
-			"faster than hashicorp/raft at 1 s": live("failover", system, "silent")[2] < live("failover", "hashicorp/raft", "silent")[2],
+			"the same time at any timeout":    slices.Max(crash) < 1.5*slices.Min(crash),
+			"slower if short, faster if long": crash[0] > raft[0] && crash[2] < raft[2],
+			"slower after a silent failure":   below(live("failover", "Raft", "silent"), live("failover", system, "silent")),
+			"one round":                       slices.Max(live("election-rounds", system)) == 0,
 		} {
 			if !holds {
 				t.Errorf("%s: not true: %s", system, claim)

@@ -1,9 +1,9 @@
 package headline
 
-// An Answer is the answer to a main question, worded as in README.md. The tests of this package check each
-// sentence in the simulator, with settings that they draw from the range.
+// An Answer is the answer to a main question, worded as in README.md. Its range stands in docs/findings. The tests of this
+// package check each sentence in the simulator, with settings that they draw from the range.
 type Answer struct {
-	Result, Reason, Range string
+	Result, Reason, Rule, Range string
 }
 
 // Terms explains the words that the answers use.
@@ -13,35 +13,42 @@ const Terms = "The names Raft and Zab mean our two implementations. Raft and has
 // Answers holds the answer of each main scenario.
 var Answers = map[string]Answer{
 	"failover": {
-		Result: "After the leader's process crashes, Zab recovers faster than Raft if T is 300 ms or more. " +
-			"Raft is faster if T is 150 ms or less. " +
+		Result: "After the leader's process crashes, Zab recovers faster than Raft if T is long. Raft is faster if T is short. " +
+			"In the figure, both are equally fast at about T = 200 ms. " +
 			"After a silent failure, such as a power cut, Raft is faster than Zab. " +
-			"After either failure, hashicorp/raft is slower than Zab if T is 1 s or more.",
+			"After either failure, hashicorp/raft is slower than Raft.",
 		Reason: "A crash closes connections, which Zab and ZooKeeper notice without waiting for their timeout. " +
-			"Raft and hashicorp/raft always wait for a timeout. With the same T, hashicorp/raft waits longer than Raft. " +
+			"Raft and hashicorp/raft always wait for a timeout. " +
 			"In each election, Zab waits 200 ms for a candidate with newer data.",
-		Range: "This answer holds for three or five servers, delays of 1-10 ms, and T of 0.1-2 s.",
+		Rule: "With three busy servers, Raft needs about 4T/3 for each round, plus 5 delays and 3 fsyncs. " +
+			"Zab needs about 250 ms, plus 8 delays and 3 fsyncs. A silent failure adds Zab's timeout.",
+		Range: "The answer holds for three or five servers, T of 0.1-2 s, and delays of 1-10 ms. " + drawnRange +
+			" A short T is 100 ms, and a long T is 400 ms or more.",
 	},
 	"election-rounds": {
-		Result: "Zab and ZooKeeper nearly always need one round. Raft and hashicorp/raft sometimes need more. " +
-			"With three servers, Raft needs more with a probability of about 2 × delay / W, where W is the width of its timeout range (here W = T). " +
-			"For W = 1 s, the probability is 0.2 % in one city (delay 1 ms). It is 14 % between continents (delay 70 ms). " +
-			"With five servers, the probability is lower.",
-		Reason: "A Raft server votes once per round, so votes can split if two servers time out less than one delay apart. " +
+		Result: "Zab and ZooKeeper nearly always need one round. Raft and hashicorp/raft sometimes need more.",
+		Reason: "A Raft server votes once per round, so votes can split if two servers time out at nearly the same time. " +
 			"A Zab server changes its vote until a majority agrees.",
-		Range: "This answer holds for a crashed leader, three or five servers with equal logs, and T of 0.15-2 s. " +
-			"The delay must be 1-70 ms, and at most a fifth of T and of W.",
+		Rule: "With three servers, Raft needs a second round with a probability of about 2 × (delay + fsync) / T. " +
+			"In the figure, T is 300 ms, so a delay of 30 ms gives about 20 %. With PreVote, the fsync does not count.",
+		Range: "The answer holds for a crashed leader, three or five servers with equal logs, T of 0.15-2 s, and delays of 1-70 ms. " +
+			drawnRange + " The sum of the greatest delay and an fsync is at most a fifth of T.",
 	},
 	"stale-reads": {
 		Result: "After a client receives the leader's acknowledgement of a write, followers still return the old value for some time. " +
-			"In Zab, ZooKeeper and etcd, the mean of this stale time is at most about one delay. " +
-			"In Raft and hashicorp/raft it is longer, especially if writes are rare. " +
-			"The number of keys and the rate of reads do not change the stale time. " +
-			"If a follower forwards the write (Zab, ZooKeeper, etcd), the acknowledgement comes later, " +
-			"so the mean stale time is less than a fifth of the delay.",
+			"This stale time is longer in Raft and hashicorp/raft than in Zab. " +
+			"The number of keys and the rate of reads do not change it. " +
+			"If a follower forwards the write (Zab, ZooKeeper, etcd), the acknowledgement comes later, so the stale time is shorter.",
 		Reason: "The leaders of Zab, ZooKeeper and etcd announce each commit immediately. " +
-			"Raft and hashicorp/raft announce it with their next message.",
-		Range: "This answer holds for three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " +
+			"Raft announces it with its next write or heartbeat. " +
+			"hashicorp/raft waits for the next write or for its CommitTimeout, because its heartbeats carry no commit.",
+		Rule: "With fast disks and little jitter, the stale time of Zab, ZooKeeper and etcd is about one delay. " +
+			"Raft adds the wait for its next message. This wait is about 10 ms in the figure, and longer if writes are rare.",
+		Range: "The answer holds for three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " + drawnRange +
+			" A fast disk needs at most a fifth of the delay, and little jitter is at most a fifth of the delay too. " +
 			"Clients are 0.2 ms from their server. Followers answer from their own state, which is not etcd's default.",
 	},
 }
+
+// drawnRange is the part of the range that all answers share.
+const drawnRange = "The delay may vary by up to 90 %, and an fsync may take 0.1-10 ms. Raft sends 2-10 heartbeats in the time T."

@@ -13,16 +13,18 @@ import (
 
 // A setting is one choice from the range of an answer. Times are in milliseconds, and rates are per second.
 type setting struct {
-	seed           uint32
-	servers        int
-	delay, jitter  float64 // the delay varies by the share jitter
-	timeout, width float64 // the range of Raft's timeout; without a width it ends at twice the minimum
-	fault          string
-	probes         bool
-	keys           int
-	writes, reads  float64
-	writers        string
-	raft           string // further keys of [raft]
+	seed          uint32
+	servers       int
+	delay, jitter float64 // the delay varies by the share jitter
+	fsync         float64
+	timeout       float64 // the least timeout of Raft
+	heartbeats    float64 // in the least timeout
+	fault         string
+	probes        bool
+	keys          int
+	writes, reads float64
+	writers       string
+	raft          string // further keys of [raft]
 }
 
 // between draws a number from a range, evenly on a logarithmic scale. One draw in four is an end of the range.
@@ -32,10 +34,7 @@ func between(r *rand.Rand, low, high float64) float64 {
 
 func (s setting) text(system string, trials int) string {
 	timeout := 10 * int(math.Round(s.timeout/10)) // ZooKeeper needs a tick of whole milliseconds
-	longest, start := 2*timeout, 1000+12*timeout  // at the start, the first election is over
-	if s.width > 0 {
-		longest = timeout + int(s.width)
-	}
+	start := 1000 + 12*timeout                    // the first election is over by then
 	text := fmt.Sprintf(`title = "t"
 question = "q?"
 timeouts = "matched"
@@ -45,9 +44,10 @@ warmup = "%dms"
 run = [{mode = "sim", systems = [%q], trials = %d}]
 cluster.voters = %d
 network.delay = "uniform(%.0fus, %.0fus)"
-disk.fsync = "lognormal(200us, 0.4)"
-raft = {election_timeout = "%dms-%dms"%s}
-`, s.seed, start, system, trials, s.servers, 1000*s.delay*(1-s.jitter), 1000*s.delay*(1+s.jitter), timeout, longest, s.raft)
+disk.fsync = "lognormal(%.0fus, 0.4)"
+raft = {election_timeout = "%dms-%dms", heartbeat = "%.0fms"%s}
+`, s.seed, start, system, trials, s.servers, 1000*s.delay*(1-s.jitter), 1000*s.delay*(1+s.jitter), 1000*s.fsync,
+		timeout, 2*timeout, math.Floor(float64(timeout)/s.heartbeats), s.raft)
 	if s.probes {
 		text += "probe.interval = \"5ms\"\n"
 	}
@@ -66,6 +66,8 @@ readers = {attach = "followers", delay = "200us"}
 type estimate struct{ value, err float64 }
 
 func exactly(x float64) estimate { return estimate{value: x} }
+
+func (a estimate) times(factor float64) estimate { return estimate{a.value * factor, a.err * factor} }
 
 // above returns the margin by which a exceeds b.
 func (a estimate) above(b estimate) estimate {

@@ -132,9 +132,14 @@ func processorTime(name string) (own, children time.Duration) {
 	const userTime = 11 // position after the name of the program; the system time and both times of the children follow
 	text, _ := os.ReadFile("/proc/" + name + "/stat")
 	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
-	var ticks [4]time.Duration
-	_, _ = fmt.Sscan(strings.Join(fields[min(userTime, len(fields)):], " "), &ticks[0], &ticks[1], &ticks[2], &ticks[3]) // it may have ended
-	return (ticks[0] + ticks[1]) * clockTick, (ticks[2] + ticks[3]) * clockTick
+	if len(fields) < userTime+4 { // the process has ended
+		return 0, 0
+	}
+	at := func(i int) time.Duration {
+		ticks, _ := strconv.Atoi(fields[userTime+i])
+		return time.Duration(ticks) * clockTick
+	}
+	return at(0) + at(1), at(2) + at(3)
 }
 
 // WaitSince returns how long a thread of the group has waited for a core because of other work, on average each time that it
