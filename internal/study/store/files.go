@@ -114,12 +114,15 @@ const figuresOf506c419 = `election-cases winners join raft-figure16 settled mess
 
 // adoptFigures adds the summary and the files of all drawn figures to the list.
 func adoptFigures(l *owned.List, figures []figure.Figure) {
-	names := []string{Summary}
+	names, filesOf := []string{Summary}, unlistedFiles
+	if owned.IsReference(l.Path("..")) { // these folders store no list, although the present version wrote them
+		filesOf = FigureFiles
+	}
 	for _, f := range figures {
 		if !l.Exists(Figures + f.Name + ".txt") {
 			continue
 		}
-		names = append(append(names, Notes), unlistedFiles(f)...)
+		names = append(append(names, Notes), filesOf(f)...)
 		if f.Published != "" {
 			names = append(names, path.Base(f.Published))
 		}

@@ -90,3 +90,9 @@ func TestACrashBetweenAnyTwoMovesMixesAndLosesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTablesOfTheReferenceResultsCanBeDrawnAgain(t *testing.T) {
+	if !Files("../../../results/reference/returning-leader", nil).Has("figures/messages.tex") {
+		t.Error("a table for LaTeX does not count as a file of raftzab")
+	}
+}
