@@ -40,7 +40,12 @@ func expectedTotal(t *testing.T, s *scenario.Scenario, out string) (total time.D
 func TestSettingsPredictTheStoredTimeOfLiveTrialsWithinAQuarter(t *testing.T) {
 	for _, name := range headline.Scenarios {
 		s, took := loadLive(t, name, scenario.Options{}), 0.0
-		for _, c := range readStored(filepath.Join(referenceDir, name)).Run.Cells {
+		stored := readStored(filepath.Join(referenceDir, name)).Run
+		if stored.Machine.Cores != run.Jobs() {
+			t.Skipf("the stored clusters ran side by side on %d cores", stored.Machine.Cores)
+		}
+		newJob(t.Context(), Config{}).setLiveJobs(s)
+		for _, c := range stored.Cells {
 			if c.Mode == string(run.Live) {
 				took += c.Seconds
 			}
