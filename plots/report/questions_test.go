@@ -23,7 +23,8 @@ func TestTheReadmeHasTheAnswersOfTheReport(t *testing.T) {
 	pages := map[string]string{"failover": "failover.md", "election-rounds": "networks.md", "stale-reads": "reads.md"}
 	for _, q := range all {
 		page := "docs/findings/" + pages[q.Scenario.Name]
-		if findings, err := os.ReadFile("../../" + page); err != nil || q.Range == "" || !strings.Contains(string(findings), q.Range) {
+		findings, err := os.ReadFile("../../" + page)
+		if err != nil || q.Range == "" || !strings.Contains(string(findings), q.Range) {
 			t.Errorf("%s lacks the range %q (%v)", page, q.Range, err)
 		}
 		figure := "results/reference/" + q.Scenario.Name + "/figures/" + q.Figure.Name + ".png"

@@ -31,21 +31,22 @@ var Answers = map[string]Answer{
 			"A Zab server changes its vote until a majority agrees.",
 		Rule: "With three servers, Raft needs a second round with a probability of about 2 × (delay + fsync) / T. " +
 			"In the figure, T is 300 ms, so a delay of 30 ms gives about 20 %. With PreVote, the fsync does not count.",
-		Range: "The answer holds for a crashed leader, three or five servers with equal logs, T of 0.15-2 s, and delays of 1-70 ms. " +
-			drawnRange + " The sum of the greatest delay and an fsync is at most a fifth of T.",
+		Range: "The answer holds for a crashed leader, three or five servers with equal logs, T of 0.15-2 s, " +
+			"and delays of 1-70 ms. " + drawnRange + " The sum of the greatest delay and an fsync is at most a fifth of T.",
 	},
 	"stale-reads": {
 		Result: "After a client receives the leader's acknowledgement of a write, followers still return the old value for some time. " +
-			"This stale time is longer in Raft and hashicorp/raft than in Zab. " +
+			"With little jitter, this stale time is longer in Raft and hashicorp/raft than in Zab. " +
 			"The number of keys and the rate of reads do not change it. " +
-			"If a follower forwards the write (Zab, ZooKeeper, etcd), the acknowledgement comes later, so the stale time is shorter.",
+			"If a follower forwards the write (Zab, ZooKeeper, etcd), the acknowledgement comes later, " +
+			"so the stale time is shorter.",
 		Reason: "The leaders of Zab, ZooKeeper and etcd announce each commit immediately. " +
 			"Raft announces it with its next write or heartbeat. " +
 			"hashicorp/raft waits for the next write or for its CommitTimeout, because its heartbeats carry no commit.",
-		Rule: "With fast disks and little jitter, the stale time of Zab, ZooKeeper and etcd is about one delay. " +
+		Rule: "With fast disks and little jitter, the stale time of Zab, ZooKeeper and etcd is at most about one delay. " +
 			"Raft adds the wait for its next message. This wait is about 10 ms in the figure, and longer if writes are rare.",
-		Range: "The answer holds for three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " + drawnRange +
-			" A fast disk needs at most a fifth of the delay, and little jitter is at most a fifth of the delay too. " +
+		Range: "The answer holds for three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " +
+			drawnRange + " A fast disk needs at most a fifth of the delay, and little jitter is at most a fifth of the delay too. " +
 			"Clients are 0.2 ms from their server. Followers answer from their own state, which is not etcd's default.",
 	},
 }
