@@ -178,13 +178,13 @@ func TestRunOutputFitsTheTerminal(t *testing.T) {
 // The terminal, the summary, a comparison and the paper show the same median of a column.
 func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 	t.Chdir(t.TempDir())
-	out := mustRun(t, "run", "returning-leader", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
-	dir := filepath.Join("results", "returning-leader")
+	out := mustRun(t, "run", "election-latency", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
+	dir := filepath.Join("results", "election-latency")
 	summaries, err := results.ReadSummaries(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
+	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "elect_ms" })
 	s := summaries[i]
 	if want := formatInterval(s.Median, s.Low, s.High); !strings.Contains(out, want) {
 		t.Errorf("the summary has %s, but the terminal has\n%s", want, out)
@@ -193,12 +193,12 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 	withoutLaTeX(t)
 	mustRun(t, "paper", "results")
 	var compared struct{ Cells []analysis.Ratio }
-	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
+	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "elect_ms", "--json")), &compared); err != nil {
 		t.Fatal(err)
 	}
 	for where, text := range map[string]string{
 		"comparison": fmt.Sprintf("%.4g", compared.Cells[0].A.Median),
-		"paper":      regexp.MustCompile(`follow_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/returning-leader.tex"))),
+		"paper":      regexp.MustCompile(`elect_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/election-latency.tex"))),
 	} {
 		if !strings.Contains(text, median) {
 			t.Errorf("the summary has the median %s, but the %s has\n%s", median, where, text)

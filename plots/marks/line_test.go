@@ -107,7 +107,7 @@ func TestADenseLineHasNoMarkers(t *testing.T) {
 }
 
 func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
-	panels, d, _ := drawBuiltIn(t, "election-rounds", 10, nil)
+	panels, d, _ := drawBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Expected = "split_votes()" })
 	for _, s := range panels[0].Series {
 		if hasTheory(&s) != (s.System == "raft") {
 			t.Errorf("%s, %s: theory: %t", s.System, s.Mode, hasTheory(&s))

@@ -44,7 +44,7 @@ var Answers = map[string]Answer{
 			"Raft announces it with its next write or heartbeat. " +
 			"hashicorp/raft waits for the next write or for its CommitTimeout, because its heartbeats carry no commit.",
 		Rule: "With fast disks and little jitter, the stale time of Zab, ZooKeeper and etcd is at most about one delay. " +
-			"Raft adds the wait for its next message. This wait is about 10 ms in the figure, and longer if writes are rare.",
+			"Raft adds the wait for its next message, which is about 10 ms in the figure. This wait is longer if writes are rare.",
 		Range: "The answer holds for three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " +
 			drawnRange + " A fast disk needs at most a fifth of the delay, and little jitter is at most a fifth of the delay too. " +
 			"Clients are 0.2 ms from their server. Followers answer from their own state, which is not etcd's default.",

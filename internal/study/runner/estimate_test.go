@@ -42,7 +42,7 @@ func TestSettingsPredictTheStoredTimeOfLiveTrialsWithinAQuarter(t *testing.T) {
 		s, took := loadLive(t, name, scenario.Options{}), 0.0
 		stored := readStored(filepath.Join(referenceDir, name)).Run
 		if stored.Machine.Cores != run.Jobs() {
-			t.Skipf("the stored clusters ran side by side on %d cores", stored.Machine.Cores)
+			t.Skip("the time of clusters side by side depends on the number of cores")
 		}
 		newJob(t.Context(), Config{}).setLiveJobs(s)
 		for _, c := range stored.Cells {
