@@ -71,12 +71,15 @@ var Docs = map[string]string{
 		"description of the column",
 	"by": "what distinguishes the series in a panel: system, mode, case, swept keys, role, region. heatmap: the rows. rate: " +
 		"the series that share a panel. Default: everything that varies and is not shown elsewhere",
-	"panel":   "one panel for each value of this: system, mode, case or a swept key; default: one panel",
-	"where":   "condition on system, mode, case and swept keys; only cells that meet it are drawn; default: all cells",
-	"x_scale": "line, dots, cdf, visibility: scale of the horizontal axis; default: logarithmic if the values span more than a factor of 30",
-	"y_scale": "scale of the axis with the numbers, or of the colours of a heatmap. visibility: \"log\" shows the reads that miss the write. Default: as for x_scale",
+	"panel": "one panel for each value of this: system, mode, case or a swept key; default: one panel",
+	"where": "condition on system, mode, case and swept keys; only cells that meet it are drawn; default: all cells",
+	"x_scale": "line, dots, cdf, visibility: scale of the horizontal axis; default: logarithmic if the values span " +
+		"more than a factor of 30",
+	"y_scale": "scale of the axis with the numbers, or of the colours of a heatmap. visibility: \"log\" shows " +
+		"the reads that miss the write. Default: as for x_scale",
 	"expected": "line: expression for the theoretical value; it is drawn as a line. " +
-		"The [formulas](../formulas.md#drawing-them) are failover_time(), outage_time(), second_round(), stale_time() and split_votes().",
+		"The [formulas](../formulas.md#drawing-them) are failover_time(), outage_time(), second_round(), " +
+		"stale_time() and split_votes().",
 	"published": "line, cdf: a CSV file in the scenario's folder with published values, drawn as crosses. Its " +
 		"columns: the value that tells the series apart, x, and y",
 	"names": "names of the servers, in the order of their numbers, if x or by is leader",
