@@ -169,8 +169,8 @@ formulas: ## compare each formula of docs/formulas.md with the simulation, in 20
 operations: ## follow each piece of advice to operators with 200 drawn settings (from SEED=1); 8 minutes
 	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)
 
-advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
-	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -first $(SEED) -quick=false -real
+advice: ## judge the advice of tune in 90 drawn clusters (from SEED=1), and follow its steps with real servers
+	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -wrong 20 -restless 30 -first $(SEED) -quick=false -real
 
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
 	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m

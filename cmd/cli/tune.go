@@ -13,7 +13,9 @@ import (
 
 func tuneCommand() *cobra.Command {
 	o := tune.Defaults()
+	o.PrintDetails = printTuneDetails
 	var asJSON *bool
+	var verbose bool
 	configs, trips := []string{o.Config}, []string{o.RTT}
 	cmd := &cobra.Command{
 		Use:   "tune",
@@ -26,11 +28,12 @@ Every flag is optional. An input that you omit has a range, and tune advises onl
 A shorter timeout also needs --pauses-complete and --fsync. Otherwise tune names the measurement that would decide.
 
 Files are read as they are: the output of ping, mtr or fio, Prometheus metrics, a log of etcd or of a JVM, or a table.
---ping, --fsync and --pauses can be repeated. 'samples(FILE, NAME)' chooses a host, metric or column.
-The output folder gets the figure, the scenarios with their results, and copies of the measurements.
+If your servers differ, give one --fsync or --pauses for each. 'samples(FILE, NAME)' chooses a host, metric or column.
+The output folder gets the details, a figure, the scenarios with their results, and copies of the measurements.
 
   raftzab tune --for etcd --ping ping.txt --fsync metrics.txt --elections 6/day
   raftzab tune --for etcd --config etcd.yml --fsync metrics.txt --max-elections 2/month
+  raftzab tune --for etcd --fsync a.txt --fsync b.txt --fsync c.txt --max-failover 2s
   raftzab tune --for zookeeper --config zoo.cfg --rtt table.csv --regions eu,eu,us`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -56,8 +59,10 @@ The output folder gets the figure, the scenarios with their results, and copies 
 			case report == nil:
 			case *asJSON:
 				return errors.Join(err, printJSON(cmd.OutOrStdout(), report))
+			case verbose:
+				printTuneDetails(cmd.OutOrStdout(), report)
 			default:
-				printTuning(cmd.OutOrStdout(), report)
+				printTuneAnswer(cmd.OutOrStdout(), report)
 			}
 			return err
 		},
@@ -80,6 +85,7 @@ The output folder gets the figure, the scenarios with their results, and copies 
 	f.BoolVar(&o.PausesComplete, "pauses-complete", false, "declare that --pauses has all stalls of a server for a day or more: of process, host and network")
 	f.StringVar(&o.Elections, "elections", "", "observed `rate` of elections, such as 6/day (default: from etcd's metrics)")
 	f.StringVar(&o.MaxElections, "max-elections", "", "aim at this `rate` of unnecessary elections, such as 2/month, instead of the least downtime")
+	f.DurationVar(&o.MaxFailover, "max-failover", 0, "choose the longest timeout that ends 95 % of the failovers within this time")
 	f.Float64Var(&o.Failures, "failures", o.Failures, "`number` of real failures of the leader per year")
 	f.Float64Var(&o.Silent, "silent", o.Silent, "`share` of these failures that close no connections; for zookeeper and zab")
 	f.DurationVar(&o.ElectionCost, "election-cost", o.ElectionCost, "downtime of an unnecessary election beyond its outage, for lost requests and connections")
@@ -88,6 +94,7 @@ The output folder gets the figure, the scenarios with their results, and copies 
 	f.BoolVar(&o.Quick, "quick", false, "run fewer trials; the limits are then wider")
 	f.StringVar(&o.Out, "out", "", "`folder` for the figure, scenarios and results (default: results/tune-PRODUCT)")
 	f.IntVar(&o.Jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores)")
+	f.BoolVar(&verbose, "verbose", false, "print the file details.txt: all timeouts, the assumptions and the steps")
 	asJSON = jsonFlag(cmd)
 	registerCompletion(cmd, "for", cobra.FixedCompletions(tune.Products(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd

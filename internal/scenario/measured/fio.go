@@ -149,7 +149,7 @@ func readFioJSON(f *file, names []string, p Purpose) (reading, error) {
 	start := fioJSONStart.FindStringIndex(f.text)[0]
 	line := 1 + strings.Count(f.text[:start], "\n")
 	if n := strings.Count(f.text, `"fio version"`); n > 1 {
-		return reading{}, f.errorf(0, "has %d reports of fio; keep only one", n)
+		return reading{}, several(f.errorf(0, "has %d reports of fio", n))
 	}
 	if err := json.NewDecoder(strings.NewReader(f.text[start:])).Decode(&document); err != nil {
 		return reading{}, f.errorf(line, "the JSON of fio that begins here is damaged (%v); run fio again with --output=FILE", err)

@@ -1,6 +1,9 @@
 package measured
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // This file has the second step of reading: it recognizes the format of a clean text.
 
@@ -47,10 +50,28 @@ func readTable(f *file, names []string, _ Purpose) (reading, error) {
 		return reading{}, err
 	}
 	x, err := t.readColumn(names)
-	if (err != nil || x.spans == nil) && !t.resemblesTable() {
+	if t.listsProperties() || (err != nil || x.spans == nil) && !t.resemblesTable() {
 		return x, f.errorf(0, "has an unknown format; %s", knownFormats)
 	}
 	return x, err
+}
+
+// propertyName matches a name such as zk_uptime or "Node count:". Its group lacks a number at the end.
+var propertyName = regexp.MustCompile(`^([A-Za-z]+[_.][\w.]*?|[A-Za-z][\w ()/]*:)\d*$`)
+
+// listsProperties reports whether most rows have the name of another property, and its value. Such values are no samples.
+func (t *table) listsProperties() bool {
+	rows := filter(t.rows, func(r row) bool { return !r.comment })
+	names := map[string]bool{}
+	for _, r := range rows {
+		if m := propertyName.FindStringSubmatch(r.cells[0]); m != nil && len(r.cells) > 1 {
+			names[m[1]] = true
+		}
+	}
+	if len(names) < 3 || 2*len(names) <= len(rows) {
+		return false
+	}
+	return propertyName.MatchString(rows[0].cells[0]) && (isData(rows[0]) || !namesTime(row{cells: rows[0].cells[1:]}))
 }
 
 // resemblesTable reports whether half of the rows consist mainly of values, or a short header names a time.

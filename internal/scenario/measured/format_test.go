@@ -48,11 +48,18 @@ var formatExamples = []example{
 	{name: "Series", text: "0    10.0\n1    30.0\nName: pause_ms, dtype: float64\n", want: "table, " + twoPauses},
 	{name: "shortened DataFrame", text: "    pause_ms\n0       10.0\n..       ...\n99      30.0\n\n[100 rows x 1 columns]\n",
 		want: "table, pause_ms, " + twoPauses, warning: "lacks the rows that pandas left out in line 3"},
+	{name: "count of rows", text: " pause_ms\n----------\n  10\n  30\n(2 rows)\n", want: "table, pause_ms, " + twoPauses,
+		warning: "text below the table"},
+	{name: "column of hosts", text: "host_name,pause_ms\ndb_a,10\ndb_b,30\n", want: "table, pause_ms, " + twoPauses,
+		warning: "not used: host_name"},
 	{name: "column of timestamps", text: "timestamp pause_ms\n2026-01-05T10:00:00Z 10\n2026-01-05T10:00:01Z 30\n", want: "table, pause_ms, " + twoPauses},
 
 	{name: "prose", text: "Dear colleague,\nthe cluster was slow on 3 days.\nWhat can we do?\n", want: unknown},
 	{name: "ioping", text: strings.Repeat("4 KiB <<< . (ext4 /dev/sda1): request=1 time=1.2 ms\n", 3), want: unknown},
 	{name: "another log", text: strings.Repeat("2026-01-05 10:00:00,123 [myid:1] - WARN the disk of server 2 took 1200 ms\n", 3), want: unknown},
+	{name: "mntr", want: unknown,
+		text: "zk_version\t3.6.1, built on 04/21/2020\nzk_server_state\tleader\nzk_avg_latency\t0.39\nzk_uptime\t5676\nzk_max_fsynctime\t15\n"},
+	{name: "srvr", text: "Mode: leader\nReceived: 12\nSent: 11\nConnections: 1\nOutstanding: 0\n", want: unknown},
 	{name: "a configuration", text: "tickTime=2000\nsyncLimit=5\n", want: unknown},
 
 	{name: "fio, cut off", text: fioSyncs[:strings.Index(fioSyncs, "| 99.00")], want: "fio, sync, times in µs, median 2 ms, 99th percentile 29.44 ms",

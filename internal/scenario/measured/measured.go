@@ -51,6 +51,7 @@ type Samples struct {
 
 	Interruptions []time.Duration      // of ping: the times in which all probes were lost
 	Values        map[string][]float64 // of Prometheus: the counters and gauges by name, with a value for each series
+	Servers       []string             // of Prometheus: the labels of the series that were added; each selects its series
 
 	Distribution random.Distribution
 	ranges       []span // nil if all times are exact
@@ -66,6 +67,7 @@ type reading struct {
 	period             time.Duration
 	interruptions      []time.Duration
 	values             map[string][]float64
+	servers            []string
 }
 
 // Read returns the times in text, which is the content of the file that r names.
@@ -83,6 +85,7 @@ func Read(r Reference, text string, p Purpose) (*Samples, error) {
 	}
 	s := &Samples{Name: printable(x.name), Count: x.count, Lost: x.lost, Halved: r.Half || x.roundTrip && p == Delay}
 	s.Format, s.Period, s.Interruptions, s.Values, s.Censored = x.format, x.period, x.interruptions, x.values, f.censored
+	s.Servers = x.servers
 	if slices.ContainsFunc(x.spans, func(s span) bool { return s.low < s.high }) {
 		s.ranges = x.spans
 	}

@@ -173,7 +173,11 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 	x.roundTrip = pathIn(metric) == roundTrip || vocabulary{"ping"}.in(metric)
 	if len(chosen) > 1 {
 		x.name = metric
-		f.note("%d series are added: %s", len(chosen), list(namesOf(chosen, func(s *series) string { return strings.TrimPrefix(s.selector(), metric) })))
+		labels := namesOf(chosen, func(s *series) string { return strings.TrimPrefix(s.selector(), metric) })
+		f.note("%d series are added: %s", len(chosen), list(labels))
+		if len(namesOf(chosen, func(s *series) string { return s.selector(machineLabels...) })) == 1 {
+			x.servers = labels
+		}
 	}
 	sum := 0.0
 	for _, s := range chosen {

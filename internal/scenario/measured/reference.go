@@ -1,6 +1,7 @@
 package measured
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -71,6 +72,11 @@ func (r Reference) String() string {
 	}
 	return s
 }
+
+// ErrSeveral is part of the error for a file with several measurements that have no names.
+var ErrSeveral = errors.New("save each in its own file")
+
+func several(cause error) error { return fmt.Errorf("%w; %w", cause, ErrSeveral) }
 
 // An AmbiguousError reports that a file has several sets of times. Each of its names selects one set if it is
 // used in Reference.Names.

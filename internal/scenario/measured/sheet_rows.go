@@ -11,6 +11,7 @@ import (
 var (
 	// damagedNumber matches a cell that is probably a number with a mistake. It does not match "99th".
 	damagedNumber = regexp.MustCompile(`^[-+]?[.,]?\d[^\pL]*(\pL|\pL?[^\PLt]\pL)?[^\pL]*$|^\d+[.,]\d+[/:]`)
+	rowCount      = regexp.MustCompile(`^\(?\d+ rows?\b`) // as clients of databases print it
 	summaryLabel  = regexp.MustCompile(`(?i)^(total|sum|summe|gesamt|average|avg|mean|mittelwert|moyenne|` +
 		`median|min|minimum|max|maximum|std ?dev|stdev|count|p\d\d[\d.]*):?$`)
 )
@@ -162,6 +163,9 @@ func (s *sheet) selectRows() error {
 
 // isSentence reports whether a row is text without a value.
 func isSentence(r row) bool {
+	if rowCount.MatchString(r.text) {
+		return true
+	}
 	return !slices.ContainsFunc(r.cells, isValue) && !isMissing(r.cells[0]) && !damagedNumber.MatchString(r.cells[0]) &&
 		len(wordPattern.FindAllString(r.text, 2)) > 1
 }

@@ -118,7 +118,7 @@ func (f *file) fromBuckets(buckets []point, cumulative bool) ([]span, error) {
 		}
 		switch {
 		case i > 0 && b.time == previous.time:
-			return nil, f.errorf(b.line, "repeats the bucket of line %d, so the file has several histograms; keep only one", previous.line)
+			return nil, several(f.errorf(b.line, "repeats the bucket of line %d, so the file has several histograms", previous.line))
 		case s.weight < 0:
 			return nil, f.errorf(b.line, "the cumulative count %.10g is below the %.10g of line %d; export the histogram again", b.value, previous.value, previous.line)
 		case b.time == unbounded && s.weight > 0 && totalWeight(spans) == 0:
@@ -156,7 +156,8 @@ func (f *file) fromQuantiles(points []point, weight float64) ([]span, error) {
 		previous := points[i]
 		switch {
 		case p.value == previous.value:
-			return nil, f.errorf(p.line, "repeats the percentile of line %d, so the file has several measurements; keep only one", previous.line)
+			return nil, several(f.errorf(p.line, "repeats the percentile of line %d, so the file has several measurements",
+				previous.line))
 		case p.time < previous.time:
 			return nil, f.errorf(p.line, "the time is below that of the lower percentile in line %d; export the percentiles again", previous.line)
 		}

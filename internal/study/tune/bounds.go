@@ -1,6 +1,10 @@
 package tune
 
-import "time"
+import (
+	"math"
+	"slices"
+	"time"
+)
 
 // This file calculates upper limits of elections that are too rare to be simulated.
 
@@ -29,12 +33,18 @@ func (c *conditions) networkBound(s setting, g guess) float64 {
 }
 
 // diskBound returns an upper limit of the elections per day that slow fsyncs of followers cause. Only a leader
-// of Zab drops such followers.
+// of Zab drops such followers. Two must be slow at once, so the two slowest disks count.
 func (c *conditions) diskBound(s setting, g guess) float64 {
 	if !c.product.isZab() {
 		return 0
 	}
-	return c.electionsFrom(c.longerPerDay(byDisk, s.timeout-g.roundTrip, g).total()/secondsPerDay, s)
+	var rates []float64
+	for _, g := range c.eachLeader(g) {
+		rates = append(rates, c.longerPerDay(byDisk, s.timeout-g.roundTrip, g).total()/secondsPerDay)
+	}
+	slices.Sort(rates)
+	slowest, second := rates[len(rates)-1], rates[max(0, len(rates)-2)]
+	return c.electionsFrom(math.Sqrt(slowest*second), s)
 }
 
 // electionsFrom returns an upper limit of the elections per day if each follower loses its leader at the given

@@ -103,7 +103,7 @@ func (c *conditions) readPresent() error {
 		if c.product.name == "raft" {
 			flag = "timeout"
 		}
-		c.assume(flag, "the present setting is the default: %s", c.product.describe(p.setting))
+		c.assume(flag, "the default is assumed: %s", c.product.describe(p.setting))
 	}
 	problem := ""
 	switch isEtcd := c.product.name == "etcd"; {

@@ -56,14 +56,34 @@ type form struct {
 
 // An owner is a program that configures etcd from a file of its own.
 type owner struct {
-	file, restart string
-	defaults      setting
+	file     string
+	apply    string // how a server gets new values of the file, as the program's documents describe it
+	defaults setting
 }
 
+const (
+	restartServer = "Then restart the server. systemd first needs `systemctl daemon-reload` if a unit has changed. " +
+		"A container keeps its old values, so create it again with the same data volume."
+	kubeadmPage = "See https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/."
+)
+
 var (
-	k3s     = &owner{"the options of k3s or RKE2", "restart its service", setting{timeout: 5000 * ms, heartbeat: 500 * ms}}
-	kubeadm = &owner{file: "kubeadm's ClusterConfiguration", restart: "run kubeadm init phase etcd local --config FILE"}
-	kubelet = &owner{file: "the manifest of the pod", restart: "wait until the kubelet has restarted the pod"}
+	k3s = &owner{file: "the options of k3s or RKE2", defaults: setting{timeout: 5000 * ms, heartbeat: 500 * ms},
+		apply: "Then restart its service. systemd first needs `systemctl daemon-reload` if a unit has changed."}
+	kubeadm = &owner{file: "kubeadm's ClusterConfiguration",
+		apply: "`kubectl edit cm -n kube-system kubeadm-config` opens the copy that upgrades use. That changes no running server. " +
+			"So on each node, also write the values as flags of etcd into /etc/kubernetes/manifests/etcd.yaml, as in --NAME=VALUE. " +
+			"The kubelet then restarts the pod. " + kubeadmPage}
+	kubelet = &owner{file: "the manifest of the pod",
+		apply: "The kubelet restarts a static pod when its manifest changes. If kubeadm wrote the manifest, also add the values to " +
+			"the ConfigMap kubeadm-config, or an upgrade undoes the change. " + kubeadmPage}
+	controller = &owner{file: "the template of the pods",
+		apply: "By default, Kubernetes then replaces all pods in its own order. " +
+			"The strategy OnDelete of a StatefulSet lets you choose. " +
+			"See https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#update-strategies."}
+	compose = &owner{file: "the file of Docker Compose",
+		apply: "Then run `docker compose up -d --no-deps SERVICE`, because `docker compose restart` keeps the old values. " +
+			"This replaces the container, so etcd's data must be on a volume."}
 )
 
 func (f form) name() string {
@@ -73,34 +93,51 @@ func (f form) name() string {
 	return [...]string{asFlag: "etcd's flags", asVariable: "etcd's environment", asKey: "etcd's YAML file"}[f.spelling]
 }
 
-// lines returns a setting in this form.
-func (f form) lines(key string, value any) []string {
+// write returns the line of a setting in this form.
+func (f form) write(key string, value any) string {
 	switch f.spelling {
 	case asFlag:
 		key = "--" + key
 	case asVariable:
 		key = "ETCD_" + strings.ReplaceAll(strings.ToUpper(key), "-", "_")
 	}
-	return strings.Split(fmt.Sprintf(cmp.Or(f.pattern, "%s=%v"), key, value), "\n")
+	return fmt.Sprintf(cmp.Or(f.pattern, "%s=%v"), key, value)
 }
 
 // An option is a setting of etcd in a file. One without a key only shows where settings belong.
 type option struct {
 	entry
 	form
+	problem string // why tune cannot use the file
 }
+
+// These are the problems of files that do not show the settings of etcd.
+const (
+	externalEtcd = "this file does not configure the etcd servers; name etcd's own file, or write --timeout and --heartbeat"
+	unknownOwner = "tune cannot tell if this file is etcd's own, or that of k3s or RKE2; " +
+		"leave only the keys of one program, and add election-timeout for etcd or etcd-arg for the others"
+)
+
+// externalStore matches the keys with which k3s and RKE2 run no etcd.
+var externalStore = regexp.MustCompile(`(?i)(datastore[-_]endpoint)[\s\\:='"]+(?:\w+://|\$)|` +
+	`--(disable-etcd)(?:=true|[\s'"]|$)|(disable-etcd)"?: *"?true`)
 
 var etcdImage = regexp.MustCompile(`(?m)^[^#\n]*etcd:v?(3\.\d+)`)
 
 // readEtcd reads the settings of an etcd server. It refuses a setting with two values, because the winner
 // depends on the format.
 func (c *config) readEtcd(file, text string) error {
-	options, notYAML := optionsInYAML(text, 0)
+	options, notYAML := optionsInYAML(text, "", 0)
 	if options == nil {
 		options = optionsInWords(text, notYAML != nil)
 	}
 	if line := missingSpace.FindStringIndex(text); line != nil {
 		return fmt.Errorf("%s, line %d: YAML needs a space after the colon", file, 1+strings.Count(text[:line[1]], "\n"))
+	}
+	bare := comment.ReplaceAllString(text, "")
+	if at := externalStore.FindStringSubmatchIndex(bare); at != nil {
+		key := string(externalStore.ExpandString(nil, "$1$2$3", bare, at))
+		return entry{file: file, key: key, line: 1 + strings.Count(bare[:at[0]], "\n")}.errorf("%s", externalEtcd)
 	}
 	if options == nil {
 		return fmt.Errorf("%s has no setting of etcd, such as election-timeout or data-dir; name another file, or another product with --for", file)
@@ -138,6 +175,9 @@ var (
 
 // setEtcd applies an option, and normalizes its value.
 func (c *config) setEtcd(o *option) (err error) {
+	if o.problem != "" {
+		return o.errorf("%s", o.problem)
+	}
 	var n int
 	switch o.key {
 	case "election-timeout":

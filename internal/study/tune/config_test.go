@@ -37,6 +37,20 @@ func TestEtcdIsReadInEveryFormat(t *testing.T) {
 	}
 }
 
+func TestAFileThatDoesNotShowEtcdsSettingsIsRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"data-dir: d\nserver: https://a:9345":                                  "line 1: data-dir: tune cannot tell",
+		"token: t\nelection-timeout: 900":                                      "line 2: election-timeout: tune cannot tell",
+		"token: t\ndatastore-endpoint: https://a:2379":                         "line 2: datastore-endpoint: this file does not",
+		"token: t\n# datastore-endpoint: https://a\ndisable-etcd: true":        "line 3: disable-etcd: this file does not",
+		"k3s server \\\n --datastore-endpoint=\"mysql://a\"":                   "line 2: datastore-endpoint: this file does not",
+		"K3S_DATASTORE_ENDPOINT=$DB k3s server":                                "line 1: DATASTORE_ENDPOINT: this file does not",
+		"kind: ClusterConfiguration\netcd:\n  external:\n    endpoints: [a]\n": "line 3: external: this file does not",
+	} {
+		mustContain(t, new(config).readEtcd("f", text), want)
+	}
+}
+
 const zooCfg = `# a comment that ends with a backslash \
 tickTime = 500
 initLimit: 40
@@ -110,6 +124,9 @@ func TestEveryCandidateIsReadBack(t *testing.T) {
 func FuzzConfig(f *testing.F) {
 	for _, test := range etcdConfigs {
 		f.Add(test.text)
+	}
+	for text := range formsOfEtcd {
+		f.Add(text)
 	}
 	f.Add(zooCfg)
 	f.Fuzz(func(t *testing.T, text string) {

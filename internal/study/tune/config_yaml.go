@@ -17,12 +17,14 @@ import (
 // A yamlWalker collects the options in documents.
 type yamlWalker struct {
 	options []option
-	depth   int // number of documents around this one
+	lines   []string
+	margin  string // indentation of this document within the file
+	depth   int    // number of documents around this one
 }
 
 // optionsInYAML returns the options in a text. The error says why the text is not a mapping or a list.
-func optionsInYAML(text string, depth int) ([]option, error) {
-	w := &yamlWalker{depth: depth}
+func optionsInYAML(text, margin string, depth int) ([]option, error) {
+	w := &yamlWalker{lines: strings.Split(text, "\n"), margin: margin, depth: depth}
 	for d := yaml.NewDecoder(strings.NewReader(text)); ; {
 		var document yaml.Node
 		if err := d.Decode(&document); err == io.EOF {
@@ -53,44 +55,88 @@ func textOf(mapping *yaml.Node, name string) string {
 	return value.Value
 }
 
-// keyOfK3s matches the keys that show a configuration of k3s or RKE2.
-var keyOfK3s = regexp.MustCompile(`^(etcd-(arg|expose|snapshot|s3)|cluster-(init|cidr)|write-kubeconfig|tls-san|node-(taint|label|ip)|kube.*-arg|(token|cni)$)`)
+// These patterns match the keys that only k3s and RKE2 have, and those that only etcd has. Both have data-dir.
+var (
+	keyOfK3s = regexp.MustCompile(`^(etcd-(arg|expose|snapshot|s3)|cluster-(init|cidr)|write-kubeconfig|tls-san|` +
+		`node-(name|taint|label|ip)|kube.*-arg|(agent-)?token(-file)?$|cni$)`)
+	keyOfEtcd = regexp.MustCompile(`^(name$|initial-|listen-|advertise-client|wal-dir|snapshot-count|quota-|auto-compaction|` +
+		`discovery|.*-transport-security|log(ger|-level|-outputs)|election-timeout|heartbeat-interval|pre-vote|unsafe-no-fsync)`)
+)
+
+// firstKey returns the first key of a mapping that matches a pattern, or nil.
+func firstKey(mapping *yaml.Node, pattern *regexp.Regexp) *yaml.Node {
+	for pair := range slices.Chunk(mapping.Content, 2) {
+		if mapping.Kind == yaml.MappingNode && pattern.MatchString(pair[0].Value) {
+			return pair[0]
+		}
+	}
+	return nil
+}
+
+// refuse records why a key makes a file useless.
+func (w *yamlWalker) refuse(key *yaml.Node, problem string) {
+	w.options = append(w.options, option{entry: entry{key: key.Value, line: key.Line}, problem: problem})
+}
+
+// ownersByKind has the owners of the manifests of Kubernetes.
+var ownersByKind = map[string]*owner{"Pod": kubelet, "StatefulSet": controller, "Deployment": controller, "DaemonSet": controller}
 
 func (w *yamlWalker) readDocument(root *yaml.Node) {
-	switch version := textOf(root, "apiVersion"); {
-	case textOf(root, "kind") == "ClusterConfiguration":
-		pattern := "- name: %s\n  value: \"%v\""
-		if version < "kubeadm.k8s.io/v1beta4" && strings.Contains(version, "beta") {
-			pattern = `%s: "%v"`
-		}
-		w.readArguments(root, kubeadm, pattern, "etcd", "local", "extraArgs")
-	case root.Kind == yaml.MappingNode && slices.ContainsFunc(root.Content, func(n *yaml.Node) bool { return keyOfK3s.MatchString(n.Value) }):
+	ofK3s, ofEtcd := firstKey(root, keyOfK3s), firstKey(root, keyOfEtcd)
+	shared, _ := field(root, "data-dir")
+	switch kind := textOf(root, "kind"); {
+	case kind == "ClusterConfiguration":
+		w.readKubeadm(root)
+	case ofK3s != nil && ofEtcd != nil:
+		w.refuse(ofEtcd, unknownOwner)
+	case ofK3s != nil:
 		appended, _ := field(root, "etcd-arg+")
 		w.readArguments(root, k3s, `- "%s=%v"`, cmp.Or(appended.Value, "etcd-arg"))
+	case ofEtcd == nil && shared.Value != "":
+		w.refuse(shared, unknownOwner)
 	default:
-		first := len(w.options)
+		first, o := len(w.options), ownersByKind[kind]
+		if services, _ := field(root, "services"); services.Value != "" {
+			o = compose
+		}
 		w.walk(root, true)
-		for i := first; i < len(w.options) && textOf(root, "kind") == "Pod"; i++ {
-			w.options[i].owner = kubelet
+		for i := first; i < len(w.options); i++ {
+			w.options[i].owner = cmp.Or(w.options[i].owner, o)
 		}
 	}
 }
 
+func (w *yamlWalker) readKubeadm(root *yaml.Node) {
+	_, etcd := field(root, "etcd")
+	if key, external := field(etcd, "external"); external.Content != nil {
+		w.refuse(key, externalEtcd)
+		return
+	}
+	pattern := namedValue
+	if version := textOf(root, "apiVersion"); version < "kubeadm.k8s.io/v1beta4" && strings.Contains(version, "beta") {
+		pattern = `%s: "%v"`
+	}
+	w.readArguments(root, kubeadm, pattern, "etcd", "local", "extraArgs")
+}
+
+// namedValue is the pattern of a setting in a list of Kubernetes.
+const namedValue = `- {name: %s, value: "%v"}`
+
 // readArguments reads the arguments that an owner passes to etcd. They are below a path of keys, which can be missing.
 func (w *yamlWalker) readArguments(n *yaml.Node, o *owner, pattern string, path ...string) {
-	f, column, first := form{spelling: asKey, owner: o}, 1, len(w.options)
+	f, indent, first := form{spelling: asKey, owner: o}, w.indentOf(n), len(w.options)
 	for _, name := range path {
-		f.head = append(f.head, indented(name+":", column))
+		f.head = append(f.head, indent+name+":")
 		_, n = field(n, name)
-		column += 2
+		indent += "  "
 		if n.Content != nil && n.Style&yaml.FlowStyle == 0 {
-			column = n.Column
+			indent = w.indentOf(n)
 		}
 	}
-	f.pattern = indented(pattern, column)
+	f.pattern = indent + pattern
 	w.options = append(w.options, option{})
 	if n.Kind == yaml.ScalarNode { // k3s accepts one argument without a list
-		n = &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}, Column: 1}
+		n = &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}}
 	}
 	w.walk(n, false)
 	if last := w.options[len(w.options)-1]; n.Style&yaml.FlowStyle != 0 && last.key != "" {
@@ -101,9 +147,18 @@ func (w *yamlWalker) readArguments(n *yaml.Node, o *owner, pattern string, path 
 	}
 }
 
-func indented(text string, column int) string {
-	space := strings.Repeat(" ", column-1)
-	return space + strings.ReplaceAll(text, "\n", "\n"+space)
+// indentOf returns the space before the keys of a mapping, or before the dashes of a list. The column of the node itself
+// is that of its anchor, if it has one.
+func (w *yamlWalker) indentOf(n *yaml.Node) string {
+	first := n.Content[0]
+	column := first.Column - 1
+	for i := min(first.Line, len(w.lines)) - 1; n.Kind == yaml.SequenceNode && i >= 0; i-- {
+		if strings.HasPrefix(strings.TrimSpace(w.lines[i]), "-") {
+			column = strings.Index(w.lines[i], "-")
+			break
+		}
+	}
+	return w.margin + strings.Repeat(" ", column)
 }
 
 // add records a setting in a mapping or a list. The two patterns are for YAML's block style and for JSON.
@@ -114,9 +169,10 @@ func (w *yamlWalker) add(in *yaml.Node, name, value string, line int, block, flo
 	}
 	pattern := flow
 	if in.Style&yaml.FlowStyle == 0 {
-		pattern = indented(block, in.Column)
+		pattern = w.indentOf(in) + block
 	}
-	w.options = append(w.options, option{entry{key: key, value: value, line: line}, form{spelling: spelling, pattern: pattern}})
+	e := entry{key: key, value: value, line: line}
+	w.options = append(w.options, option{entry: e, form: form{spelling: spelling, pattern: pattern}})
 }
 
 func (w *yamlWalker) walk(n *yaml.Node, isRoot bool) {
@@ -143,7 +199,7 @@ func (w *yamlWalker) walkList(list *yaml.Node) {
 	for i, item := range list.Content {
 		if item.Kind != yaml.ScalarNode || strings.ContainsAny(item.Value, " \n") {
 			if name, value := textOf(item, "name"), textOf(item, "value"); value != "" || strings.HasPrefix(name, "ETCD_") { // a volume has only a name
-				w.add(list, name, value, item.Line, "- name: %s\n  value: \"%v\"", `{"name": "%s", "value": "%v"},`)
+				w.add(list, name, value, item.Line, namedValue, `{"name": "%s", "value": "%v"},`)
 			}
 			w.walk(item, false)
 			continue
@@ -160,16 +216,24 @@ func (w *yamlWalker) walkList(list *yaml.Node) {
 
 // readText reads a string that holds a command, or another document as in a ConfigMap.
 func (w *yamlWalker) readText(n *yaml.Node) {
+	isBlock, margin := n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0, ""
+	if isBlock && n.Line < len(w.lines) {
+		below := w.lines[n.Line]
+		margin = w.margin + strings.TrimSuffix(below, strings.TrimLeft(below, " "))
+	}
 	var inner []option
 	if w.depth < 2 && strings.Contains(n.Value, "\n") {
-		inner, _ = optionsInYAML(n.Value, w.depth+1)
+		inner, _ = optionsInYAML(n.Value, margin, w.depth+1)
 	}
 	if inner == nil && strings.ContainsAny(n.Value, " =") {
 		inner = optionsInWords(n.Value, false)
+		for i := range inner {
+			inner[i].pattern = margin + cmp.Or(inner[i].pattern, "%s=%v")
+		}
 	}
 	for _, o := range inner {
 		o.line += n.Line
-		if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) == 0 {
+		if !isBlock {
 			o.line = n.Line
 		}
 		w.options = append(w.options, o)

@@ -20,13 +20,13 @@ type judge struct {
 	diagnosis Diagnosis
 
 	// These save repeated calculations.
-	stallsOf   map[guess][]stall
+	stallsOf   map[guess][][]stall
 	outcomesOf map[guess][]Outcome
 }
 
 func newJudge(c *conditions, responses []*response) *judge {
 	now := slices.IndexFunc(responses, func(r *response) bool { return r.setting == c.present.setting })
-	return &judge{c, responses, now, c.diagnose(responses[now]), map[guess][]stall{}, map[guess][]Outcome{}}
+	return &judge{c, responses, now, c.diagnose(responses[now]), map[guess][][]stall{}, map[guess][]Outcome{}}
 }
 
 // outcomes returns the predictions for all candidates, if a guess is right.
@@ -37,7 +37,7 @@ func (j *judge) outcomes(g guess) (all []Outcome) {
 	key := g
 	key.failures, key.silent, key.electionCost, key.loss, key.roundTrip = 0, 0, 0, 0, 0 // they change no stall
 	if j.stallsOf[key] == nil {
-		j.stallsOf[key] = j.stalls(g)
+		j.stallsOf[key] = j.stalls(g, allStalls)
 	}
 	for _, r := range j.responses {
 		all = append(all, j.predict(r, g, j.stallsOf[key]))
@@ -66,9 +66,12 @@ func (j *judge) compare(guesses ...guess) []Outcome {
 // objection says why a candidate is not considered, or returns "".
 func (j *judge) objection(i int) string {
 	switch {
+	case j.whyTooShort(j.responses[i].timeout) != "":
+		return "too short"
 	case j.responses[i].unstable:
 		return "unstable"
-	case i != j.now && j.diagnosis.contradicted:
+	case j.MaxFailover > 0: // this goal does not depend on the stalls
+	case i != j.now && j.diagnosis.contradicted && j.whyTooShort(j.present.timeout) == "":
 		return "inputs disagree"
 	case i < j.now && j.diagnosis.unexplained():
 		return "cause unknown"
@@ -81,40 +84,52 @@ func (j *judge) objection(i int) string {
 // choose returns the index of the best candidate.
 func (j *judge) choose(all []Outcome) int {
 	best, present := j.now, &all[j.now]
+	mustChange := present.Excluded != ""
 	for i, o := range all {
-		helps := present.Unstable || o.WorstRatio < 1 && o.Downtime.Value <= (1-minGain)*present.Downtime.Value
+		helps := mustChange || o.WorstRatio < 1 && o.Downtime.Value <= (1-minGain)*present.Downtime.Value
 		switch {
 		case o.Excluded != "":
 		case j.goal != nil && o.MostElections <= j.goal.perDay() && (i >= j.now || o.WorstRatio < 1):
 			return i
-		case (j.goal == nil || present.Unstable) && helps && (all[best].Unstable || o.Downtime.Value < all[best].Downtime.Value):
+		case (j.goal == nil || mustChange) && helps && (all[best].Excluded != "" || o.Downtime.Value < all[best].Downtime.Value):
 			best = i
 		}
 	}
 	return best
 }
 
-// missesGoal reports whether measurements show that the present setting has too many elections.
-func (j *judge) missesGoal() bool {
-	d := &j.diagnosis
-	return d.measured > j.goal.perDay() || d.Observed != nil && !d.unexplained() && *d.Observed-j.Failures/daysPerYear > j.goal.perDay()
-}
-
 // decide returns a report with the settings, the choice and its explanation.
 func (j *judge) decide() (*Report, error) {
 	all := j.compare(j.guesses()...)
+	if slices.ContainsFunc(j.diagnosis.Causes, func(c Cause) bool { return c.Given }) {
+		for i, r := range j.responses {
+			all[i].MeasuredElections = new(j.measuredElections(r, j.usual()))
+		}
+	}
+	r := &Report{Settings: all, Diagnosis: j.diagnosis, Questions: []Question{}}
+	decideByGoal := j.decideByDowntime
+	if j.MaxFailover > 0 {
+		decideByGoal = j.decideByFailover
+	}
+	chosen := &all[decideByGoal(r)]
+	if chosen.Excluded != "" {
+		return nil, errors.New("with the present timeout and all safe ones, some simulated elections did not end; " +
+			"check --ping, --loss and --fsync")
+	}
+	chosen.Recommended = true
+	return r, nil
+}
+
+// decideByDowntime returns the index of the best setting, and explains it in the report.
+func (j *judge) decideByDowntime(r *Report) int {
+	all := r.Settings
 	best := j.choose(all)
-	if all[best].Unstable {
-		return nil, errors.New("with the present timeout and all safe ones, some simulated elections did not end; check --ping, --loss and --fsync")
-	}
-	if j.goal != nil && best > j.now && !j.missesGoal() && !all[j.now].Unstable {
-		best = j.now
-	}
-	all[best].Recommended = true
-	r := &Report{Settings: all, Diagnosis: j.diagnosis, Questions: []Question{},
-		Rule: "Of the timeouts that save downtime even at worst, tune chooses the one with the least downtime."}
+	r.Rule = "Of the timeouts that save downtime even at worst, tune chooses the one with the least downtime."
 	if j.goal != nil {
 		r.Rule = "tune chooses the shortest timeout whose worst case meets your goal. A shorter one than now must also save downtime."
+		if best > j.now && !j.missesGoal() && all[j.now].Excluded == "" {
+			best = j.now
+		}
 	}
 	if best != j.now {
 		r.Reason = j.whyChange(&all[best], &all[j.now])
@@ -124,13 +139,16 @@ func (j *judge) decide() (*Report, error) {
 	}
 	if j.goal == nil && min(j.diagnosis.measured, all[best].Elections.Value) > 2/daysIn["month"] && !j.diagnosis.contradicted {
 		r.Questions = slices.Insert(r.Questions, 0, Question{Flag: "--max-elections",
-			Text: "If the elections themselves are your problem, add a goal such as --max-elections 2/month. tune then chooses a longer timeout."})
+			Text: "If the elections themselves are your problem, add a goal such as --max-elections 2/month. " +
+				"tune then chooses a longer timeout, but clients still wait in each stall."})
 	}
-	return r, nil
+	return best
 }
 
 func (j *judge) whyChange(best, present *Outcome) string {
 	switch {
+	case j.whyTooShort(j.present.timeout) != "":
+		return j.whyTooShort(j.present.timeout)
 	case present.Unstable:
 		return "with the present setting, some simulated elections did not end"
 	case j.goal != nil && j.diagnosis.unexplained():
@@ -138,8 +156,11 @@ func (j *judge) whyChange(best, present *Outcome) string {
 	case j.goal != nil:
 		return "it meets your goal, also in the worst case of all assumptions"
 	}
-	return fmt.Sprintf("it saves about %.0f %% of the downtime, and %.0f %% in the worst case of all assumptions",
-		math.Floor(100-100*best.Downtime.Value/present.Downtime.Value), math.Floor(100-100*best.WorstRatio))
+	usual, worst := math.Floor(100-100*best.Downtime.Value/present.Downtime.Value), math.Floor(100-100*best.WorstRatio)
+	if worst == 0 {
+		return fmt.Sprintf("it saves about %.0f %% of the downtime, and adds none in the worst case of all assumptions", usual)
+	}
+	return fmt.Sprintf("it saves about %.0f %% of the downtime, and %.0f %% in the worst case of all assumptions", usual, worst)
 }
 
 func (j *judge) whyKeep(present *Outcome, questions []Question) string {
@@ -155,9 +176,9 @@ func (j *judge) whyKeep(present *Outcome, questions []Question) string {
 	case j.goal != nil && present.MostElections <= j.goal.perDay():
 		return "it meets your goal"
 	case j.goal != nil && j.missesGoal():
-		return "no timeout is sure to meet your goal; remove the cause, or allow as many elections as a row of the table has at worst"
+		return "no timeout is sure to meet your goal; remove the cause, or allow more elections"
 	case flags != nil:
-		return "whether another one is better depends on " + strings.Join(flags, ", ")
+		return "whether another one has less downtime depends on " + strings.Join(flags, ", ") + ", which you have not given"
 	}
 	return "no other timeout is clearly better"
 }
@@ -166,7 +187,7 @@ func (j *judge) whyKeep(present *Outcome, questions []Question) string {
 func (j *judge) questions() (all []Question) {
 	add := func(q Question, why string) {
 		if !slices.ContainsFunc(all, func(o Question) bool { return o.Flag == q.Flag || o.Command != "" && o.Command == q.Command }) {
-			all = append(all, Question{q.Flag, why + " " + q.Text, q.Command})
+			all = append(all, q.because(why))
 		}
 	}
 	if j.diagnosis.unexplained() {

@@ -132,6 +132,31 @@ func TestObservedElectionsCheckTheInputs(t *testing.T) {
 	}
 }
 
+func TestThePresentTimeoutCanBeTooShort(t *testing.T) {
+	reasons := map[string]string{"rtt 500ms": "too near the round trip", "timeout 100ms heartbeat 10ms": "busy processors"}
+	for flags, reason := range reasons {
+		r := advise(t, flags)
+		if r.Present().Excluded != "too short" || r.Recommended().Present {
+			t.Errorf("%s: advice = %q, want a longer timeout", flags, r.Reason)
+		}
+		mustContain(t, r.Reason, reason)
+	}
+}
+
+// Of two followers of etcd with a timeout of 1 s, the first times out after 0.9 to 1.9 s.
+func TestAGoalForTheFailoverGivesTheLongestTimeoutThatMeetsIt(t *testing.T) {
+	const flags = "timeout 5s max-failover "
+	o := advise(t, flags+"2s").Recommended()
+	if o.TimeoutMS != 1000 || o.FailoverP95MS < 1500 || o.SafePauseMS < 790 || o.SafePauseMS > 800 {
+		t.Errorf("recommended = %+v, want a timeout of 1 s, which survives pauses of 0.8 s", o)
+	}
+	r := advise(t, flags+"100ms")
+	mustContain(t, r.Reason, "no timeout meets your goal", "even with a timeout of 200 ms")
+	if !r.Recommended().Present {
+		t.Errorf("recommended = %+v, want the present timeout", r.Recommended())
+	}
+}
+
 func TestChoose(t *testing.T) {
 	outcome := func(downtime, worst float64) Outcome { return Outcome{Downtime: exactly(downtime), WorstRatio: worst} }
 	present, unstable := outcome(100, 1), Outcome{Unstable: true, Excluded: "unstable", WorstRatio: 1}

@@ -67,16 +67,18 @@ func (e *estimator) seconds(x results.Number) float64 {
 	return float64(x) / 1000
 }
 
-// outage returns the mean time from a failure of the given kind until a write succeeds.
-func (e *estimator) outage(kind string) (mean Estimate) {
+// outage returns the time from a failure of the given kind until a write succeeds: its mean, and its 95th percentile
+// in the worst placement.
+func (e *estimator) outage(kind string) (mean Estimate, p95 float64) {
 	for i, at := range e.placements {
 		var values []float64
 		for _, row := range e.cells[e.caseName(kind, i)].Select(true) {
 			values = append(values, e.seconds(row.OutageMS))
 		}
 		mean = mean.plus(meanOf(values).times(exactly(at.weight)))
+		p95 = max(p95, metric.NewSample(values).Quantile(0.95))
 	}
-	return mean
+	return mean, p95
 }
 
 // untilWrite returns by how much the mean outage exceeds the time to a new leader in the first placement.
@@ -130,6 +132,7 @@ type response struct {
 	*candidate
 	unstable      bool
 	silent, crash Estimate   // outage after a failure
+	slowFailover  float64    // 95th percentile of the outage after a silent failure
 	network       Estimate   // elections per day without any fault
 	deposed       []Estimate // for each length of a pause, the probability of an election
 	outages       []float64  // for each length of a pause, the mean outage if there is an election
@@ -138,10 +141,11 @@ type response struct {
 // respond summarizes the trials of a candidate.
 func (p *plan) respond(k *candidate, cells map[string]*analysis.Cell) *response {
 	e := &estimator{plan: p, candidate: k, cells: cells}
-	r := &response{candidate: k, silent: e.outage("power-off"), network: e.fromNetwork()}
+	r := &response{candidate: k, network: e.fromNetwork()}
+	r.silent, r.slowFailover = e.outage("power-off")
 	r.crash = r.silent
 	if p.product.isZab() {
-		r.crash = e.outage("crash")
+		r.crash, _ = e.outage("crash")
 	}
 	untilWrite := e.untilWrite(r.silent.Value)
 	for i := range k.pauses {

@@ -38,7 +38,7 @@ func predict(t *testing.T, c *conditions) Outcome {
 		}
 	}
 	r := p.respond(&p.candidates[0], simulate(t, c, p.faultsScenario(), p.calmScenario()))
-	return c.predict(r, c.usual(), c.stalls(c.usual()))
+	return c.predict(r, c.usual(), c.stalls(c.usual(), allStalls))
 }
 
 // countElections simulates the present setting for some hours, and returns the elections per day. The argument
@@ -141,7 +141,7 @@ func TestSurvivalAgreesWithDraws(t *testing.T) {
 func TestFewMeasurementsLeaveATail(t *testing.T) {
 	perDay := func(product, count string) (sum float64) {
 		c := mustRead(t, "for", product, "pauses", "0s", "fsync", file(t, "ms,count\n10,"+count+"\n"))
-		for _, s := range c.stalls(c.usual()) {
+		for _, s := range c.stalls(c.usual(), allStalls)[0] {
 			if s.length > time.Second {
 				sum += s.perDay
 			}

@@ -1,6 +1,7 @@
 package tune
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -16,22 +17,32 @@ import (
 	"raftzab/protocols"
 )
 
-// readSources reads the values of a flag. Each is a file, or except for --ping a time or a distribution.
+// readSources reads the values of a flag. Each is a file, or except for --ping a time or a distribution. A page of
+// Prometheus with the series of several servers gives a source for each server.
 func (c *conditions) readSources(flag string, values []string, purpose measured.Purpose) (all []source, err error) {
-	for i, value := range values {
-		if slices.Contains(values[:i], value) {
-			continue
+	known := map[string][]source{}
+	for _, value := range values {
+		if known[value] == nil {
+			known[value], err = c.readSource(flag, value, purpose)
 		}
-		s, err := c.readSource(flag, value, purpose)
-		if err != nil {
+		var ambiguous *measured.AmbiguousError
+		switch {
+		case errors.Is(err, measured.ErrSeveral):
+			return nil, fmt.Errorf("--%s: %w. Give one --%[1]s for each", flag, err)
+		case errors.As(err, &ambiguous) && ambiguous.What != "metrics":
+			return nil, fmt.Errorf("--%s: %w. If these belong to several servers, give one --%[1]s for each", flag, err)
+		case err != nil:
 			return nil, fmt.Errorf("--%s: %w", flag, err)
 		}
-		all = append(all, s)
+		all = append(all, known[value]...)
 	}
-	return all, nil
+	if purpose == measured.Delay {
+		return all, nil
+	}
+	return c.seatSources(flag, all), nil
 }
 
-func (c *conditions) readSource(flag, value string, purpose measured.Purpose) (source, error) {
+func (c *conditions) readSource(flag, value string, purpose measured.Purpose) ([]source, error) {
 	var d random.Distribution
 	err := d.UnmarshalText([]byte(value))
 	switch name, _, isCall := strings.Cut(value, "("); {
@@ -39,11 +50,11 @@ func (c *conditions) readSource(flag, value string, purpose measured.Purpose) (s
 	case err == nil:
 		s := newSource(d)
 		c.describe(flag, "median %s; 1 in 1,000 is above %s", formatTime(s.quantile(0.5)), formatTime(s.quantile(0.999)))
-		return s, nil
+		return []source{s}, nil
 	case isNumber(value):
-		return source{}, fmt.Errorf("%s has no unit; write for instance %[1]sms", value)
+		return nil, fmt.Errorf("%s has no unit; write for instance %[1]sms", value)
 	case isCall && name != "samples" && strings.HasSuffix(value, ")"):
-		return source{}, err
+		return nil, err
 	}
 	return c.readFile(flag, value, purpose)
 }
@@ -53,32 +64,55 @@ func isNumber(s string) bool {
 	return err == nil
 }
 
+// maxMeasured is the longest time in a file that is plausible.
+const maxMeasured = time.Hour
+
 // readFile reads the measurements that a flag names, as FILE or as samples(FILE, NAME).
-func (c *conditions) readFile(flag, value string, purpose measured.Purpose) (s source, err error) {
+func (c *conditions) readFile(flag, value string, purpose measured.Purpose) (all []source, err error) {
 	ref, ok, err := measured.ParseReference(value)
 	if err != nil {
-		return s, err
+		return nil, err
 	}
 	if !ok {
 		ref = measured.Reference{File: value}
 	}
 	text, err := measured.ReadFile(ref.File)
 	if err != nil {
-		return s, err
+		return nil, err
 	}
-	samples, err := measured.Read(ref, text, purpose)
+	whole, err := measured.Read(ref, text, purpose)
 	if err != nil {
-		return s, err
+		return nil, err
 	}
-	c.describe(flag, "%v", samples)
-	c.addRemarks(samples.Description)
-	if samples.Values != nil {
-		c.readMetrics(samples, text)
+	if longest, _ := whole.Distribution.Most(); longest > toTime(maxMeasured) {
+		return nil, fmt.Errorf("%s has a time of %s, which is not plausible; check the column and its unit",
+			ref.File, formatTime(time.Duration(longest)))
 	}
-	ref.File = c.copyFile(flag, ref.File, text)
-	s = newSource(samples.Distribution)
-	s.text, s.samples = ref.String(), samples
-	return s, nil
+	copied := c.copyFile(flag, ref.File, text)
+	add := func(ref measured.Reference, name string, samples *measured.Samples) {
+		c.describe(flag, "%v", samples)
+		c.addRemarks(samples.Description)
+		if samples.Values != nil {
+			c.readMetrics(samples, text)
+		}
+		ref.File = copied
+		s := newSource(samples.Distribution)
+		s.text, s.name, s.samples = ref.String(), name, samples
+		all = append(all, s)
+	}
+	if purpose == measured.Delay || len(whole.Servers) < 2 || len(whole.Servers) > c.voters {
+		add(ref, value, whole)
+		return all, nil
+	}
+	for _, series := range whole.Servers {
+		part := measured.Reference{File: ref.File, Names: slices.Concat([]string{series}, ref.Names), Half: ref.Half}
+		samples, err := measured.Read(part, text, purpose)
+		if err != nil {
+			return nil, err
+		}
+		add(part, ref.File+series, samples)
+	}
+	return all, nil
 }
 
 // copyFile adds a file to the output folder, and returns its name there.
@@ -119,7 +153,7 @@ func (c *conditions) slowest(flag string, all []source) source {
 			times, counts, left = append(times, toTime(x)), append(counts, left-longer), longer
 		}
 	}
-	c.describe(flag, "the slowest of these %d is used, at each percentile", len(all))
+	c.describe(flag, "the slowest of these %d is simulated, at each percentile", len(all))
 	return newSource(random.NewMeasured(measured.Reference{File: c.copyFile(flag, "slowest.csv", string(table))}.String(), times, counts))
 }
 

@@ -10,6 +10,8 @@ type guess struct {
 	failures, silent, writes, loss                     float64
 	electionCost, clientTimeout, pauseEvery, roundTrip time.Duration
 
+	leader int // index of the server whose stalls count
+
 	// These stalls are in no file.
 	otherPauses int  // 0 for none, or a factor for the lengths of the usual pauses
 	diskStalls  bool // the disk has slow syncs each day
@@ -65,7 +67,7 @@ var (
 )
 
 func askForPing(flag string) Question {
-	return Question{flag, "Measure the network. Then add --ping ping.txt.", pingCommand}
+	return Question{Flag: flag, Text: "Measure the network. Then add --ping ping.txt.", Command: pingCommand}
 }
 
 func uncertainLoss(most float64) uncertainty {

@@ -22,6 +22,7 @@ type conditions struct {
 
 	delay, fsync   source    // as they are simulated
 	records        []*record // what stalls a leader
+	serversDiffer  bool      // some records belong to single servers
 	uncertain      []uncertainty
 	gaps           []Question // measurements without which no shorter timeout is advised
 	observed, goal *rate      // of elections; nil if unknown
@@ -68,7 +69,8 @@ func readInputs(o Options) (*conditions, error) {
 	for _, flag := range o.Repeated {
 		c.warnf("--%s is given several times, and only the last value is used.", flag)
 	}
-	for _, read := range []func() error{c.readPresent, c.readServers, c.readNetwork, c.readPauses, c.readDisk, c.readPreVote, c.readCosts, c.readElections} {
+	for _, read := range []func() error{c.readPresent, c.readServers, c.readNetwork, c.readPauses, c.readDisk, c.readPreVote,
+		c.readCosts, c.readElections, c.readGoals} {
 		if err := read(); err != nil {
 			return nil, err
 		}
@@ -153,21 +155,13 @@ func (c *conditions) readCosts() error {
 	return nil
 }
 
-// readElections reads the observed rate of elections, and the goal for it.
+// readElections reads the observed rate of elections.
 func (c *conditions) readElections() (err error) {
 	if c.Given["elections"] {
 		c.observed, err = parseRate("elections", c.Elections)
 		c.describe("elections", "%s were observed", c.Elections)
 	} else if o := c.observed; o != nil {
 		c.derive("elections", "%.0f changes of the leader in %s, by etcd's metrics", o.events, formatTime(time.Duration(o.days*float64(day))))
-	}
-	if err != nil || !c.Given["max-elections"] {
-		return err
-	}
-	c.describe("max-elections", "the goal is at most %s", c.MaxElections)
-	c.goal, err = parseRate("max-elections", c.MaxElections)
-	if err == nil && c.goal.events == 0 {
-		return errors.New("--max-elections: no timeout rules out all elections; write for instance 1/year")
 	}
 	return err
 }

@@ -79,10 +79,10 @@ func (c *conditions) effort() float64 {
 	return effort
 }
 
-// effortFor is like effort, for one setting. Without complete records, a shorter timeout is never advised. Its row of the
-// table then needs only a rough estimate.
+// effortFor is like effort, for one setting. Without complete records, only a goal for the failover leads to a
+// shorter timeout. Otherwise its row of the table needs only a rough estimate.
 func (c *conditions) effortFor(s setting) float64 {
-	if c.gaps != nil && s.timeout < c.present.timeout {
+	if c.gaps != nil && c.MaxFailover == 0 && s.timeout < c.present.timeout {
 		return c.effort() / 10
 	}
 	return c.effort()
@@ -245,7 +245,8 @@ func (d *draft) text() []byte { return slices.Concat(d.head.Bytes(), d.runs.Byte
 
 // faultsScenario returns the scenario with failures and pauses of the leader.
 func (p *plan) faultsScenario() []byte {
-	d := p.newDraft("Failures and pauses", "How long does a failover take with each timeout, and which pauses cause an election?", "mean(elect_ms)", 0.15)
+	d := p.newDraft("Failures and pauses", "How long does a failover take with each timeout, and which pauses cause an election?",
+		`share(outcome == "ok")`, 0.15)
 	d.head.WriteString(leaderFault)
 	for i := range p.candidates {
 		k := &p.candidates[i]

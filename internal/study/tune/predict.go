@@ -43,6 +43,12 @@ func (r *response) electionsAfter(perDay []float64) Estimate {
 	return elections
 }
 
+// electionsAfterStalls is like electionsAfter, for the stalls themselves.
+func (r *response) electionsAfterStalls(stalls []stall) float64 {
+	perDay, _ := weights(stalls, r.pauses, 0)
+	return r.electionsAfter(perDay).Value
+}
+
 // withoutStall returns the elections per day that need no stall of the leader. Only the usual network is simulated.
 // A worse one adds its calculated limit.
 func (c *conditions) withoutStall(r *response, g guess) Estimate {
@@ -50,10 +56,10 @@ func (c *conditions) withoutStall(r *response, g guess) Estimate {
 	return r.network.plus(exactly(worse)).plus(Estimate{High: c.diskBound(r.setting, g)})
 }
 
-// predict returns the outcome of a candidate, if a guess is right. The stalls are those of that guess.
-func (c *conditions) predict(r *response, g guess, stalls []stall) Outcome {
+// predict returns the outcome of a candidate, if a guess is right. The servers have the stalls of that guess.
+func (c *conditions) predict(r *response, g guess, servers [][]stall) Outcome {
 	failure := r.silent.times(exactly(g.silent)).plus(r.crash.times(exactly(1 - g.silent))).times(exactly(g.failures / daysPerYear))
-	perDay, waiting := weights(stalls, r.pauses, g.clientTimeout)
+	perDay, waiting := weights(mix(servers, r.leaderShares(g, servers)), r.pauses, g.clientTimeout)
 
 	// These elections cost as much as a silent failure: those after long stalls, and those without a stall.
 	extra, other := g.electionCost.Seconds(), c.withoutStall(r, g)
@@ -69,6 +75,7 @@ func (c *conditions) predict(r *response, g guess, stalls []stall) Outcome {
 	return Outcome{
 		setting: r.setting, TimeoutMS: milliseconds(r.timeout), HeartbeatMS: milliseconds(r.heartbeat), Present: r.setting == c.present.setting,
 		Unstable: r.unstable, FailoverMS: r.silent.times(exactly(1000)), Elections: r.electionsAfter(perDay).plus(other),
+		FailoverP95MS: 1000 * r.slowFailover, SafePauseMS: milliseconds(r.pauses[0]),
 		Downtime: total.times(exactly(daysPerYear)), FromFailures: failure.Value * daysPerYear,
 		FromElections: max(0, total.Value-failure.Value-waited) * daysPerYear, FromWaiting: waited * daysPerYear,
 	}

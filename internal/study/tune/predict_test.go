@@ -33,7 +33,7 @@ func TestAPredictionIsTheSumOfItsDocumentedParts(t *testing.T) {
 	g := guess{failures: 365.25, silent: 0.75, electionCost: 3 * time.Second, clientTimeout: time.Second, roundTrip: 10 * ms}
 	// The stalls of 3 s count as 12 stalls of the first simulated length and 4 of the second.
 	stalls := []stall{{time.Second, 100}, {1500 * ms, 10}, {3 * time.Second, 16}, {time.Minute, 5}}
-	got := plainConditions("raft", 3).predict(r, g, stalls)
+	got := plainConditions("raft", 3).predict(r, g, [][]stall{stalls})
 
 	checkEstimate(t, "elections per day", got.Elections, Estimate{3 + 4 + 5 + 2, 2.4 + 4 + 5 + 1, 6 + 4 + 5 + 3}, exact)
 	checkEstimate(t, "failover time", got.FailoverMS, Estimate{4000, 3000, 5000}, exact)

@@ -18,14 +18,18 @@ type product struct {
 	shortest    time.Duration // shortest timeout that is tried
 	status      string        // command that shows the role of a server; "" if the product runs only in scenarios
 	logs        string        // where its logs show the cause of an election
+	inForce     string        // how a running server shows its timeout
 }
 
 var products = []product{
 	{"etcd", "etcd/raft with the options of the etcd server", "etcd-server", "readindex", 200 * ms, "etcdctl endpoint status --cluster",
-		`"slow fdatasync" (disk), "send out heartbeat on time" (disk or pauses) and "peer became inactive" (network)`},
+		`"slow fdatasync" (disk), "send out heartbeat on time" (disk or pauses) and "peer became inactive" (network)`,
+		`its log has "election-timeout" in the last line with "starting an etcd server"; etcd 3.4 logs "election ="`},
 	{"zookeeper", "a model of ZooKeeper, which runs none of its code", "zookeeper", "local", 500 * ms, "zkServer.sh status",
-		`"fsync-ing the write ahead log" (disk), "Detected pause in JVM" (pauses) and "Connection reset" (network)`},
-	{name: "raft", title: "this project's Raft", live: "raft", readMode: "readindex", shortest: 200 * ms},
+		`"fsync-ing the write ahead log" (disk), "Connection reset" (network) and ` +
+			`"Detected pause in JVM" (pauses; only with jvm.pause.monitor=true in zoo.cfg)`,
+		"`echo conf | nc localhost 2181` prints tickTime and syncLimit, if 4lw.commands.whitelist in zoo.cfg has conf"},
+	{name: "raft", title: "this project's Raft", live: "raft", readMode: "readindex", shortest: 150 * ms},
 	{name: "zab", title: "this project's Zab", live: "zab", readMode: "local", shortest: 200 * ms},
 }
 
@@ -68,6 +72,19 @@ var timeouts = []time.Duration{200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000,
 // minRoundTrips is the shortest timeout that is tried, in round trips between the most distant voters.
 const minRoundTrips = 5
 
+// whyTooShort says why tune never advises a timeout, or returns "".
+func (c *conditions) whyTooShort(t time.Duration) string {
+	switch {
+	case t < minRoundTrips*c.roundTrip:
+		return fmt.Sprintf("%s is too near the round trip of %s; a timeout needs at least %d round trips",
+			formatTime(t), formatTime(c.roundTrip), minRoundTrips)
+	case t < c.product.shortest:
+		return fmt.Sprintf("busy processors can cause elections below %s, and the simulation lacks them",
+			formatTime(c.product.shortest))
+	}
+	return ""
+}
+
 // settings returns the present setting and the candidates, by rising timeout.
 func (c *conditions) settings() []setting {
 	all := []setting{c.present.setting}
@@ -75,7 +92,7 @@ func (c *conditions) settings() []setting {
 		t *= ms
 		s := c.withTimeout(t)
 		isNew := !slices.ContainsFunc(all, func(o setting) bool { return o.timeout == s.timeout })
-		if isNew && t >= max(c.product.shortest, minRoundTrips*c.roundTrip) && s.timeout <= maxHeartbeats*s.heartbeat {
+		if isNew && c.whyTooShort(t) == "" && s.timeout <= maxHeartbeats*s.heartbeat {
 			all = append(all, s)
 		}
 	}

@@ -28,12 +28,12 @@ const recordCommand = `python3 -uc 'import time, timeit; [print(max(timeit.repea
 
 // askForPauses returns the request for a complete record of pauses.
 func (c *conditions) askForPauses() Question {
-	text := "Record the stalls of a server, under its own CPU limit. This command runs for a week, but you can stop it after a day. " +
-		"Then add --pauses pauses.txt --pause-every 1m --pauses-complete."
+	text := "To record the pauses of a server, run this command in its container or cgroup, and stop it after a day or more. " +
+		"Then add --pauses pauses.txt --pause-every 1m, and --pauses-complete to declare that no pause is missing."
 	if c.product.name == "zookeeper" {
 		text += " Name the log of -Xlog:gc with a second --pauses."
 	}
-	return Question{"--pauses-complete", text, recordCommand}
+	return Question{Flag: "--pauses-complete", Text: text, Command: recordCommand}
 }
 
 func (c *conditions) readPauses() error {
@@ -47,7 +47,7 @@ func (c *conditions) readPauses() error {
 	hasPeriod := func(s source) bool { return s.samples != nil && s.samples.Period > 0 }
 	needsRate := slices.ContainsFunc(sources, func(s source) bool { return !hasPeriod(s) })
 	var lacks []string
-	complete, busiest := false, ms
+	busiest := ms
 	for _, s := range sources {
 		every, perDay := c.PauseEvery, func(g guess) float64 { return secondsPerDay / g.pauseEvery.Seconds() }
 		if hasPeriod(s) && (needsRate || !c.Given["pause-every"]) {
@@ -61,20 +61,24 @@ func (c *conditions) readPauses() error {
 		if c.Given["pauses"] {
 			r := c.addRecord(byPauses, s, perDay)
 			lack := r.lackOfPauses(every)
-			if lack == "" {
+			r.isComplete = lack == ""
+			if r.isComplete {
 				r.trust()
+			} else {
+				lacks = append(lacks, lack)
 			}
-			lacks, complete, busiest = append(lacks, lack), complete || lack == "", max(busiest, 2*mean)
+			busiest = max(busiest, 2*mean)
 		}
 	}
 	if needsRate || c.Given["pause-every"] {
 		c.describePauseRate(busiest)
 	}
+	complete := c.hasCompleteRecords(byPauses)
 	if complete && c.PausesComplete && (c.Given["pause-every"] || !needsRate) {
 		c.describe("pauses-complete", "a server has no other stalls")
 		return nil
 	}
-	for _, lack := range slices.DeleteFunc(lacks, func(s string) bool { return s == "" }) {
+	for _, lack := range lacks {
 		c.warnf("%s.", lack)
 	}
 	if complete && c.PausesComplete {
@@ -120,11 +124,13 @@ func (r *record) lacksLongest() bool {
 // askForDisk returns the request for a measurement of the disk.
 func (c *conditions) askForDisk() Question {
 	if c.product.name == "etcd" {
-		return Question{"--fsync", "Save the metrics of a server that has run for a day or more. Then add --fsync metrics.txt.",
-			"curl http://localhost:2379/metrics > metrics.txt    # with kubeadm or k3s: port 2381"}
+		return Question{Flag: "--fsync",
+			Text:    "Save the metrics of each server that has run for a day or more. Then add one --fsync for each file.",
+			Command: "curl http://localhost:2379/metrics > metrics.txt    # with kubeadm or k3s: port 2381"}
 	}
-	return Question{"--fsync", "Measure in a folder on the disk of the transaction log. Then add --fsync fio.txt.",
-		"fio --name=wal --rw=write --fdatasync=1 --size=22m --bs=2300 --unlink=1 > fio.txt"}
+	return Question{Flag: "--fsync",
+		Text:    "Measure on each server, in a folder on the disk of its log. Then add one --fsync for each file.",
+		Command: "fio --name=wal --rw=write --fdatasync=1 --size=22m --bs=2300 --unlink=1 > fio.txt"}
 }
 
 func (c *conditions) readDisk() error {
@@ -156,8 +162,12 @@ func (c *conditions) readDisk() error {
 	if median := c.fsync.quantile(0.5); median > time.Second {
 		return fmt.Errorf("--fsync: a median of %s is too slow for consensus; check the unit", formatTime(median))
 	}
+	if mean := time.Duration(c.fsync.Mean()); mean > time.Second {
+		return fmt.Errorf("--fsync: a mean of %s is too slow for consensus; check the unit", formatTime(mean))
+	}
 	c.readWrites(whole)
-	if complete := c.addSyncs(whole); !complete || !isMeasured {
+	c.addSyncs(whole)
+	if !isMeasured || !c.hasCompleteRecords(byDisk) {
 		c.gaps = append(c.gaps, c.askForDisk())
 		c.vary(uncertainDisk(c.askForDisk()), "syncs above 1 s that no file shows")
 	}
@@ -182,13 +192,13 @@ func (c *conditions) readWrites(disks []source) {
 	c.derive("writes", "%s fsyncs per second, by the metrics", FormatNumber(c.Writes))
 }
 
-// addSyncs adds the records of disks. It reports whether one of them shows all stalls that matter.
-func (c *conditions) addSyncs(disks []source) (complete bool) {
+// addSyncs adds the records of disks.
+func (c *conditions) addSyncs(disks []source) {
 	for _, s := range disks {
 		capacity := 1 / time.Duration(s.Mean()).Seconds() // writes share an fsync if the disk is busy
 		r := c.addRecord(byDisk, s, func(g guess) float64 { return secondsPerDay * min(g.writes, capacity) })
 		if s.samples == nil {
-			complete = true
+			r.isComplete = true
 			continue
 		}
 		hours := 24 * r.count() / r.perDay(c.usual())
@@ -203,16 +213,15 @@ func (c *conditions) addSyncs(disks []source) (complete bool) {
 			c.warnf("%s does not show the slowest syncs, which decide about elections.", s.samples.File)
 		case c.product.stopsLeader(byDisk) && hours < minPeriod.Hours():
 			longest, _ := s.Most()
-			c.warnf("%s covers only about %s. It has no sync above %s, so all slower syncs are assumed.",
+			c.warnf("%s covers only %s. It has no sync above %s, so slower syncs are assumed.",
 				s.samples.File, formatTime(time.Duration(hours*float64(time.Hour))), formatTime(time.Duration(longest)))
 		case hours < minPeriod.Hours():
-			complete = true
+			r.isComplete = true
 		default:
 			r.trust()
-			complete = true
+			r.isComplete = true
 		}
 	}
-	return complete
 }
 
 // addInterruptions adds the times in which ping got no reply. They cut off a leader as a pause does.

@@ -1,5 +1,7 @@
 package tune
 
+import "strings"
+
 // A Report is the result of Run. docs/reference/json.md describes its JSON form.
 type Report struct {
 	For       string     `json:"for"`
@@ -19,6 +21,7 @@ type Report struct {
 	Live      *Check     `json:"live"`
 	Scenarios []string   `json:"scenarios"`
 	Figure    string     `json:"figure"`
+	Details   string     `json:"details"` // path of the file with the whole report
 }
 
 // An Input describes a measurement or an assumption.
@@ -41,6 +44,10 @@ type Outcome struct {
 	FailoverMS Estimate `json:"failover_ms"` // mean time from a silent failure until a write succeeds
 	Elections  Estimate `json:"elections_per_day"`
 
+	FailoverP95MS     float64  `json:"failover_p95_ms"`
+	SafePauseMS       float64  `json:"safe_pause_ms"`              // a longer pause of the leader can cause an election
+	MeasuredElections *float64 `json:"measured_elections_per_day"` // without assumed stalls; nil if no cause is measured
+
 	// These are seconds per year. The last three add up to the first.
 	Downtime      Estimate `json:"downtime_s"`
 	FromFailures  float64  `json:"failures_s"`
@@ -59,7 +66,19 @@ type Question struct {
 	Flag    string `json:"flag"`
 	Text    string `json:"text"`
 	Command string `json:"command"` // measures the input; "" if the user knows it
+
+	why string // beginning of Text
 }
+
+// because puts a reason before the text of a question.
+func (q Question) because(why string) Question {
+	q.why = why + " "
+	q.Text = q.why + q.Text
+	return q
+}
+
+// Action returns what the user can do, without the reason. The reason can have assumed numbers.
+func (q Question) Action() string { return strings.TrimPrefix(q.Text, q.why) }
 
 // Present returns the outcome of the present setting.
 func (r *Report) Present() *Outcome {

@@ -15,11 +15,13 @@ type source struct {
 	random.Distribution
 	above   func(x time.Duration) float64 // probability of a duration above x
 	text    string                        // the distribution in the syntax of a scenario
+	name    string                        // the distribution as the user knows it
 	samples *measured.Samples             // nil unless the distribution comes from a file
+	seat
 }
 
 func newSource(d random.Distribution) source {
-	return source{Distribution: d, above: survival(d), text: d.String()}
+	return source{Distribution: d, above: survival(d), text: d.String(), name: d.String()}
 }
 
 func toTime(d time.Duration) protocols.Time { return protocols.Time(d) }

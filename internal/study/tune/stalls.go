@@ -25,6 +25,7 @@ type record struct {
 	source
 	cause       cause
 	perDay      func(guess) float64
+	isComplete  bool                          // no stall that matters is missing
 	isLong      bool                          // the file covers a day, and has all its stalls
 	steepness   float64                       // exponent of the power law that continues a file beyond its longest time
 	surelyAbove func(x time.Duration) float64 // like above, with each time as short as the file allows
@@ -113,11 +114,11 @@ var usualPauses = newSource(random.Distribution{Shape: random.Lognormal, A: toTi
 
 const usualPauseEvery = time.Minute
 
-// longerPerDay returns how often a server has a stall of one cause that lasts longer than x. Several records of pauses
+// longerPerDay returns how often the leader has a stall of one cause that lasts longer than x. Several records of pauses
 // add up. Several records of a disk or a network can show the same events, so the worst of them counts.
 func (c *conditions) longerPerDay(k cause, x time.Duration, g guess) (sum frequency) {
 	for _, r := range c.records {
-		if r.cause != k {
+		if r.cause != k || !r.includes(g.leader) {
 			continue
 		}
 		if f := r.longerPerDay(x, g); k == byPauses {
@@ -152,16 +153,22 @@ type stall struct {
 	perDay float64
 }
 
-// stalls returns the leader's stalls of all causes.
-func (c *conditions) stalls(g guess) []stall {
-	return classify(g, func(x time.Duration) (sum float64) {
-		for k := range causes {
-			if c.product.stopsLeader(k) {
-				sum += c.longerPerDay(k, x, g).total()
+// allStalls counts the measured and the assumed stalls of all causes.
+func allStalls(_ cause, f frequency) float64 { return f.total() }
+
+// stalls returns the stalls that each server has as the leader. The function count selects some of them.
+func (c *conditions) stalls(g guess, count func(cause, frequency) float64) (servers [][]stall) {
+	for _, g := range c.eachLeader(g) {
+		servers = append(servers, classify(g, func(x time.Duration) (sum float64) {
+			for k := range causes {
+				if c.product.stopsLeader(k) {
+					sum += count(k, c.longerPerDay(k, x, g))
+				}
 			}
-		}
-		return sum
-	})
+			return sum
+		}))
+	}
+	return servers
 }
 
 // classify divides stalls from 1 ms on into classes that are 1 % wide.

@@ -36,9 +36,9 @@ func (c *conditions) route(target setting) []setting {
 
 // steps returns what the user must do to reach a setting.
 func (c *conditions) steps(target setting) []Step {
-	steps, restart := []Step{}, "restart it"
+	steps, apply := []Step{}, restartServer
 	if o := c.present.form.owner; o != nil {
-		restart = o.restart
+		apply = o.apply
 	}
 	route := c.route(target)
 	if route != nil && c.product.status == "" {
@@ -47,11 +47,14 @@ func (c *conditions) steps(target setting) []Step {
 	}
 	for i, s := range route {
 		syntax, lines := c.lines(s)
-		text := fmt.Sprintf("Change one server at a time, the leader last. Set these values in %s, and %s. "+
-			"Before the next server, wait until all servers have a leader again; `%s` shows that.", syntax, restart, c.product.status)
+		text := fmt.Sprintf("Change one server at a time, the leader last. Set these values in %s. %s "+
+			"Before the next server, wait until all servers have a leader again; `%s` shows that.", syntax, apply, c.product.status)
 		if i > 0 {
 			text = "Only after all servers have the values above, do the same with these values. " +
 				"In a single round, some servers would time out between the heartbeats of the others."
+		}
+		if i == len(route)-1 {
+			text += " At the end, check the timeout in force on each server: " + c.product.inForce + "."
 		}
 		steps = append(steps, Step{text, lines})
 	}
@@ -91,12 +94,13 @@ func (c *conditions) lines(s setting) (syntax string, lines []string) {
 
 func (c *conditions) etcdLines(s setting) []string {
 	p := &c.present
-	lines := slices.Concat(p.form.head, p.form.lines("heartbeat-interval", int(s.heartbeat/ms)), p.form.lines("election-timeout", int(s.timeout/ms)))
+	lines := append(slices.Clone(p.form.head),
+		p.form.write("heartbeat-interval", int(s.heartbeat/ms)), p.form.write("election-timeout", int(s.timeout/ms)))
 	if p.version == "" && !slices.Contains(p.found, "pre-vote") {
-		lines = append(lines, p.form.lines("pre-vote", true)...)
+		lines = append(lines, p.form.write("pre-vote", true))
 	}
 	if s.heartbeat < p.heartbeat { // a restarted etcd may otherwise wait for only two of its own heartbeats
-		lines = append(lines, p.form.lines(tickAdvance, false)...)
+		lines = append(lines, p.form.write(tickAdvance, false))
 	}
 	return lines
 }

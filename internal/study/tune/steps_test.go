@@ -59,33 +59,18 @@ func TestOtherTimesThatFollowTheTimeoutAreNamed(t *testing.T) {
 	mustContain(t, c.sideEffects(c.withTimeout(time.Second)), "quorumCnxnTimeoutMs=10000")
 }
 
-// Each file has a heartbeat of 500 ms and a timeout of 5 s, or leaves these values to the defaults of k3s.
-func TestLinesHaveTheFormOfTheFile(t *testing.T) {
-	const kubeadm = "kind: InitConfiguration\n---\nkind: ClusterConfiguration\netcd:\n  local:\n    extraArgs:\n"
-	for text, want := range map[string]string{
-		"cluster-init: true":                     "etcd-arg:\n  - \"heartbeat-interval=500\"\n  - \"election-timeout=7000\"",
-		"etcd-arg:\n- --election-timeout=5000":   "etcd-arg:\n- \"heartbeat-interval=500\"",
-		`etcd-arg: ["election-timeout=5000"]`:    `"election-timeout=7000",`,
-		"> etcd-arg:\n>   - quota-backend-bytes": "etcd-arg:\n  - \"heartbeat-interval=500\"",
-
-		"ExecStart=/bin/k3s \\\n server \\\n '--etcd-arg' \\\n 'election-timeout=5000'":         "--etcd-arg=election-timeout=7000",
-		"[Service]\nEnvironment=\"ETCD_ELECTION_TIMEOUT=5000\" ETCD_HEARTBEAT_INTERVAL=500":     `Environment="ETCD_ELECTION_TIMEOUT=7000"`,
-		"export ETCD_ELECTION_TIMEOUT=5000\nexport ETCD_HEARTBEAT_INTERVAL=500":                 "export ETCD_ELECTION_TIMEOUT=7000",
-		`{"election-timeout": 5000, "heartbeat-interval": 500}`:                                 `"election-timeout": 7000,`,
-		"name: the election-timeout 9\nelection-timeout:\n  5000\nheartbeat-interval: 500":      "\nelection-timeout: 7000",
-		"environment:\n  ETCD_ELECTION_TIMEOUT: 5000\n  ETCD_HEARTBEAT_INTERVAL: 500":           `  ETCD_ELECTION_TIMEOUT: "7000"`,
-		"command:\n  - --election-timeout=5000\n  - --heartbeat-interval=500":                   "\n  - --election-timeout=7000",
-		"args:\n- |\n  exec etcd --election-timeout 5000 \\\n  --heartbeat-interval=500 # a: b": "\n--election-timeout=7000",
-
-		kubeadm + "      election-timeout: '5000'\n      heartbeat-interval: '500'\napiVersion: kubeadm.k8s.io/v1beta3": "" +
-			"    extraArgs:\n      heartbeat-interval: \"500\"",
-		kubeadm + "    - {value: '5000', name: election-timeout}\n    - {name: heartbeat-interval, value: '500'}\napiVersion: kubeadm.k8s.io/v1beta4": "" +
-			"    extraArgs:\n    - name: heartbeat-interval\n      value: \"500\"",
+func TestStepsAgreeWithTheirTool(t *testing.T) {
+	for text, want := range map[string][]string{
+		"kind: ClusterConfiguration":                          {"kubeadm-config", "/etc/kubernetes/manifests/etcd.yaml"},
+		"kind: Pod\ncommand: [--data-dir=d]":                  {"kubelet", "kubeadm-config"},
+		"kind: StatefulSet\ncommand: [--data-dir=d]":          {"OnDelete"},
+		"services:\n  a:\n    environment: [ETCD_DATA_DIR=d]": {"docker compose up", "volume"},
+		"[Service]\nExecStart=/bin/etcd --data-dir=d":         {"daemon-reload"},
+		"docker run -e ETCD_DATA_DIR=d etcd":                  {"create it again"},
 	} {
 		c := mustRead(t, "config", file(t, text))
-		if c.present.setting != k3s.defaults || c.warnings != nil {
-			t.Errorf("%s\nis read as %+v, with %q", text, c.present.setting, c.warnings)
-		}
-		mustContain(t, linesFor(c, 7*time.Second), want)
+		steps := c.steps(c.withTimeout(3 * time.Second))
+		mustContain(t, steps[0].Text, want...)
+		mustContain(t, steps[len(steps)-1].Text, "timeout in force")
 	}
 }

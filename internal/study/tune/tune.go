@@ -4,10 +4,11 @@
 //
 // Start reading at Run. The file inputs.go reads the flags, and plan.go writes the scenarios. estimate.go
 // summarizes their results, and predict.go turns these into downtime. decide.go compares the settings over the
-// ranges of guess.go.
+// ranges of guess.go. servers.go handles servers that differ.
 package tune
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -40,8 +41,8 @@ type Options struct {
 	Failures            float64 // per year
 	Silent              float64 // share of the failures
 
-	ElectionCost, ClientTimeout time.Duration
-	Elections, MaxElections     string
+	ElectionCost, ClientTimeout, MaxFailover time.Duration
+	Elections, MaxElections                  string
 
 	Given    map[string]bool // names of the flags that the user has set; the others are assumptions
 	Repeated []string        // flags that got several values, but take only one
@@ -50,6 +51,8 @@ type Options struct {
 	Jobs        int
 	Quick, Live bool
 	Log         io.Writer // receives progress and warnings; can be nil
+
+	PrintDetails func(io.Writer, *Report) // writes the text of the file Report.Details
 }
 
 // Defaults returns the options without any flag.
@@ -90,7 +93,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	defer lock.Release()
 	p, folder := newPlan(c), owned.Read(dir)
 	c.files[faults], c.files[calm] = p.faultsScenario(), p.calmScenario()
-	if err := folder.Check(append(figureFiles(), live)...); err != nil {
+	if err := folder.Check(append(figureFiles(), live, details)...); err != nil {
 		return nil, err
 	}
 	if err := folder.Write(c.files); err != nil {
@@ -105,6 +108,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		return nil, exit.Errorf(exit.Usage, "%w", err)
 	}
 	r.Scenarios, r.Figure = []string{folder.Path(faults), folder.Path(calm)}, folder.Path(figureName+".png")
+	r.Details = folder.Path(details)
 	files, err := r.figure()
 	if err != nil {
 		return nil, err
@@ -116,7 +120,9 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if o.Live {
 		r.Live, err = c.runLive(ctx, dir, r.Recommended())
 	}
-	return r, err
+	var text bytes.Buffer
+	o.PrintDetails(&text, r)
+	return r, errors.Join(err, folder.Write(map[string][]byte{details: text.Bytes()}))
 }
 
 // report returns the advice that follows from the simulated cells.
@@ -137,11 +143,12 @@ func (p *plan) report(cells map[string]*analysis.Cell) (*Report, error) {
 	return r, nil
 }
 
-// These are the names of the scenarios in the output folder.
+// These are the names of files in the output folder.
 const (
-	faults = "faults.toml"
-	calm   = "calm.toml"
-	live   = "live.toml"
+	details = "details.txt"
+	faults  = "faults.toml"
+	calm    = "calm.toml"
+	live    = "live.toml"
 )
 
 // run runs scenarios of the folder dir. It returns their cells by the name of the case.

@@ -36,9 +36,13 @@ func parseRate(flag, text string) (*rate, error) {
 }
 
 // FormatRate formats a number of events per day. It uses two digits, and the shortest period that has an event.
-func FormatRate(perDay float64) string {
+func FormatRate(perDay float64) string { return FormatRateBeside(perDay, perDay) }
+
+// FormatRateBeside is like FormatRate, but uses the period of another rate if that is not far greater.
+func FormatRateBeside(perDay, other float64) string {
 	for _, period := range []string{"day", "month", "year"} {
-		if n := perDay * daysIn[period]; n >= 0.995 || period == "year" && n >= 0.1 {
+		n := perDay * daysIn[period]
+		if n >= 0.995 || n >= 0.1 && period == "year" || n >= 0.01 && other*daysIn[period] >= 0.995 {
 			return FormatNumber(rounded(n, 2)) + "/" + period
 		}
 	}
@@ -64,6 +68,9 @@ func formatTime(d time.Duration) string {
 	}
 	return FormatNumber(milliseconds(d)) + " ms"
 }
+
+// FormatMilliseconds formats a time of a report, in the unit that suits it.
+func FormatMilliseconds(x float64) string { return formatTime(time.Duration(x * float64(ms))) }
 
 // FormatNumber formats x without an exponent. It keeps three significant digits, and all digits before the
 // point.

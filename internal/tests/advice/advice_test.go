@@ -21,9 +21,10 @@ import (
 var (
 	clusters = flag.Int("clusters", 2, "number of drawn clusters with some measurements")
 	wrong    = flag.Int("wrong", 0, "number of drawn clusters with complete measurements and a wrong timeout")
+	restless = flag.Int("restless", 2, "number of drawn clusters with complete measurements and many elections")
 	first    = flag.Int("first", 1, "seed of the first cluster")
 	quick    = flag.Bool("quick", true, "call tune with --quick")
-	released = flag.String("released", "", "path of raftzab 1.1, to test its advice instead")
+	released = flag.String("released", "", "path of raftzab 1.2, to test its advice instead")
 )
 
 func TestMain(m *testing.M) {
@@ -36,12 +37,15 @@ func TestMain(m *testing.M) {
 // A report has the fields of tune's JSON that the tests need.
 type report struct {
 	Reason   string
-	Settings []struct {
-		setting
-		Recommended bool
-	}
-	Steps []struct{ Lines []string }
-	Lines []string
+	Settings []outcome
+	Steps    []struct{ Lines []string }
+	Lines    []string
+}
+
+type outcome struct {
+	setting
+	Present, Recommended bool
+	Elections            float64 `json:"measured_elections_per_day"`
 }
 
 func (r report) recommended() (s setting) {
@@ -73,6 +77,9 @@ func tune(t *testing.T, dir string, flags ...string) (r report) {
 func measure(t *testing.T, c *cluster, r *rand.Rand, with func(*operator)) *operator {
 	o := &operator{cluster: c, t: t, r: r, dir: t.TempDir()}
 	with(o)
+	if o.pauses > 0 {
+		o.flags = append(o.flags, "--pause-every", fmt.Sprintf("%.1fs", o.pausesPeriod/o.pauses))
+	}
 	t.Logf("%v\n%s", c, strings.Join(o.flags, " "))
 	o.flags = append(o.flags, "--for", c.product, "--servers", fmt.Sprint(c.voters), "--timeout", fmt.Sprint(c.present.Timeout, "ms"))
 	if c.product == "etcd" {

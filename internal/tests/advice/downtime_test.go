@@ -44,9 +44,17 @@ disk.fsync = "lognormal(%.6fs, %v)"
 	return rows
 }
 
-// afterFault returns the mean downtime that writing clients see after a fault of the leader. A fault of length 0 is a
-// real failure, which does not end.
-func (c *cluster) afterFault(t *testing.T, s setting, kind string, length float64, trials int) (mean float64) {
+// An effect is what some events cause.
+type effect struct{ downtime, elections float64 }
+
+func (e *effect) add(n float64, each effect) {
+	e.downtime += n * each.downtime
+	e.elections += n * each.elections
+}
+
+// afterFault returns the mean downtime that writing clients see after a fault of the leader, and the share of elections.
+// A fault of length 0 is a real failure, which does not end.
+func (c *cluster) afterFault(t *testing.T, s setting, kind string, length float64, trials int) (mean effect) {
 	const limit = 300.0
 	start, lasts := 4000+3*s.Timeout, ""
 	if length > 0 {
@@ -63,33 +71,52 @@ fault = [{at = "uniform(%.0fms, %.0fms)", kind = %q, target = "leader"%s}]
 		case math.IsNaN(outage):
 			t.Fatalf("%v, %v: no write succeeded after %s%s", c, s, kind, lasts)
 		case length > 0 && row.LeaderStayed != 1:
-			mean += outage + electionCost
+			mean.add(1/float64(trials), effect{outage + electionCost, 1})
 		case length == 0 || outage > clientTimeout:
-			mean += outage
+			mean.add(1/float64(trials), effect{downtime: outage})
 		}
 	}
-	return mean / float64(trials)
+	return mean
 }
 
 // downtime returns the seconds of downtime per year. A whole year would take too long. So it simulates each length of
 // a stall and one idle hour, and multiplies by the true rates. It shares no code with tune.
+//
+// Each server leads for one term in turn. TestThePredictedElectionsOccur checks this assumption.
 func (c *cluster) downtime(t *testing.T, s setting) float64 {
-	silent := c.afterFault(t, s, "power-off", 0, 40)
-	total := failuresPerYear * (silent + c.afterFault(t, s, "crash", 0, 40)) / 2
-	pauses := []events{c.collector, c.host}
-	if c.product == "etcd" { // its leader sends nothing during an fsync
-		pauses = append(pauses, c.syncs, c.slowSyncs)
+	silent := c.afterFault(t, s, "power-off", 0, 40).downtime
+	var shared effect
+	shared.add(failuresPerYear, effect{(silent + c.afterFault(t, s, "crash", 0, 40).downtime) / 2, 1})
+	shared.add(c.idleElections(t, s, hour)*year/hour, effect{silent + electionCost, 1})
+	shared.add(1, c.fromStalls(t, s, "isolate", c.interruptions))
+	perYear := map[*server]effect{}
+	var downtime, years float64
+	for _, leader := range c.servers() {
+		e, known := perYear[leader]
+		if !known {
+			e = c.fromStalls(t, s, "pause", c.pauses(leader)...)
+			e.add(1, shared)
+			perYear[leader] = e
+		}
+		downtime += e.downtime / e.elections
+		years += 1 / e.elections
 	}
-	total += c.fromStalls(t, s, "pause", pauses...) + c.fromStalls(t, s, "isolate", c.interruptions)
-	if c.loss > 0 {
-		const idle = "warmup = '3m'\nobserve = '1h'\nlimit = '2h'\nrequest = [{at = '1s', to = 'node:1', read = 'local'}]"
-		total += float64(c.simulate(t, s, 1, idle)[0].LeaderChanges) * year / hour * (silent + electionCost)
-	}
-	return total
+	return downtime / years
 }
 
-// fromStalls returns the downtime per year that some kinds of events cause.
-func (c *cluster) fromStalls(t *testing.T, s setting, kind string, all ...events) (total float64) {
+// idle has the keys of a cluster without clients. Its place is for the seconds after the first three minutes.
+const idle = "warmup = '3m'\nobserve = '%.0fs'\nlimit = '24h'\nrequest = [{at = '1s', to = 'node:1', read = 'local'}]\n"
+
+// idleElections returns the number of elections that lost packets cause in a period.
+func (c *cluster) idleElections(t *testing.T, s setting, period float64) float64 {
+	if c.loss == 0 {
+		return 0
+	}
+	return float64(c.simulate(t, s, 1, fmt.Sprintf(idle, period))[0].LeaderChanges)
+}
+
+// fromStalls returns what some kinds of events cause in a year.
+func (c *cluster) fromStalls(t *testing.T, s setting, kind string, all ...events) (total effect) {
 	const step = 1.2
 	longerPerYear := func(x float64) (n float64) {
 		for _, e := range all {
@@ -102,9 +129,10 @@ func (c *cluster) fromStalls(t *testing.T, s setting, kind string, all ...events
 		switch {
 		case x < min(timeout, clientTimeout)/2:
 		case x > 3*timeout+2: // a new leader ends the outage, so the length no longer matters
-			return total + longerPerYear(x)*c.afterFault(t, s, kind, x, 40)
+			total.add(longerPerYear(x), c.afterFault(t, s, kind, x, 40))
+			return total
 		default:
-			total += (longerPerYear(x) - longerPerYear(step*x)) * c.afterFault(t, s, kind, x*math.Sqrt(step), 12)
+			total.add(longerPerYear(x)-longerPerYear(step*x), c.afterFault(t, s, kind, x*math.Sqrt(step), 12))
 		}
 	}
 	return total

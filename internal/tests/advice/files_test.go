@@ -18,26 +18,47 @@ type operator struct {
 	r     *rand.Rand
 	dir   string
 	flags []string
+
+	pauses, pausesPeriod float64 // sums of all files with pauses
+	suffix               string  // of the files of the present server
+}
+
+// onEachServer uses a tool once if the servers are alike, and otherwise on each of them.
+func (o *operator) onEachServer(tool func()) {
+	whole := o.cluster
+	if whole.slow == nil {
+		tool()
+		return
+	}
+	for i, s := range whole.servers() {
+		o.cluster, o.suffix = &cluster{product: whole.product, server: *s}, fmt.Sprint(".", i+1)
+		tool()
+	}
+	o.cluster, o.suffix = whole, ""
 }
 
 func (o *operator) save(flag, name, text string) {
+	name += o.suffix
 	if err := os.WriteFile(filepath.Join(o.dir, name), []byte(text), 0o666); err != nil {
 		o.t.Fatal(err)
 	}
 	o.flags = append(o.flags, flag, name)
 }
 
-// measureSomething uses one tool, or none, for each of the pauses, the disk and the network.
+// measureSomething uses one tool, or none, for each of the pauses, the disk and the network. Half of the operators
+// measure only a usual server, and miss a slow one.
 func (o *operator) measureSomething() {
 	nothing := func() {}
-	oneOf(o.r, nothing, o.collectorSummary, o.collectorLog, o.thresholdLog, func() { o.recordStalls(hour) }, func() { o.recordStalls(week) })()
-	oneOf(o.r, nothing, o.fio, o.diskMetrics, o.diskMetrics)()
+	use := oneOf(o.r, o.onEachServer, func(tool func()) { tool() })
+	use(oneOf(o.r, nothing, o.collectorSummary, o.collectorLog, o.thresholdLog,
+		func() { o.recordStalls(hour) }, func() { o.recordStalls(week) }))
+	use(oneOf(o.r, nothing, o.fio, o.diskMetrics, o.diskMetrics))
 	oneOf(o.r, nothing, func() { o.ping(20) }, func() { o.ping(10_000) })()
 }
 
 func (o *operator) measureEverything() {
-	o.recordStalls(week)
-	o.diskBuckets()
+	o.onEachServer(func() { o.recordStalls(week) })
+	o.onEachServer(o.diskBuckets)
 	o.ping(10_000)
 }
 
@@ -48,7 +69,8 @@ func (o *operator) savePauses(name string, lengths []float64, period float64) {
 	}
 	if len(lengths) > 0 {
 		o.save("--pauses", name, b.String())
-		o.flags = append(o.flags, "--pause-every", fmt.Sprintf("%.1fs", period/float64(len(lengths))))
+		o.pauses += float64(len(lengths))
+		o.pausesPeriod += period
 	}
 }
 
@@ -63,9 +85,7 @@ func (o *operator) thresholdLog() {
 func (o *operator) recordStalls(period float64) {
 	all := slices.Concat(o.collector.during(period, o.r), o.host.during(period, o.r), o.interruptions.during(period, o.r))
 	o.savePauses(fmt.Sprintf("stalls-%.0fh.txt", period/hour), all, period)
-	if *released == "" {
-		o.flags = append(o.flags, "--pauses-complete")
-	}
+	o.flags = append(o.flags, "--pauses-complete")
 }
 
 func quantile(sorted []float64, q float64) float64 { return sorted[int(q*float64(len(sorted)-1))] }

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -38,12 +39,30 @@ type product struct {
 	leads, hasLeader string // parts of the answer
 	lost             string // is logged when a server loses its leader
 	lostAtStart      int
+	hasTimeout       func(e *ensemble, i int, ms float64) bool // as the last step checks it
 }
 
 var products = []product{
 	{"etcd", []string{"--heartbeat-interval=500", "--election-timeout=5000"}, etcdCommand,
-		"GET /metrics HTTP/1.0\r\n\r\n", "etcd_server_is_leader 1", "etcd_server_has_leader 1", "lost leader", 0},
-	{"zookeeper", []string{"tickTime=2000", "syncLimit=5", "initLimit=10"}, zooKeeperCommand, "srvr", "Mode: leader", "Mode: ", "New election", 1},
+		"GET /metrics HTTP/1.0\r\n\r\n", "etcd_server_is_leader 1", "etcd_server_has_leader 1", "lost leader", 0, etcdHasTimeout},
+	{"zookeeper", []string{"tickTime=2000", "syncLimit=5", "initLimit=10"}, zooKeeperCommand,
+		"srvr", "Mode: leader", "Mode: ", "New election", 1, zooKeeperHasTimeout},
+}
+
+func etcdHasTimeout(e *ensemble, i int, ms float64) bool {
+	log, err := os.ReadFile(e.path(i, "log"))
+	e.must(err)
+	return strings.Contains(string(log), fmt.Sprintf(`"election-timeout":"%vs"`, ms/1000)) ||
+		strings.Contains(string(log), fmt.Sprintf("election = %vms", ms))
+}
+
+func zooKeeperHasTimeout(e *ensemble, i int, ms float64) bool {
+	settings := map[string]float64{}
+	for line := range strings.Lines(e.ask(i, "conf")) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		settings[key], _ = strconv.ParseFloat(value, 64)
+	}
+	return settings["tickTime"]*settings["syncLimit"] == ms
 }
 
 func (e *ensemble) must(err error) {
@@ -72,7 +91,7 @@ func etcdCommand(e *ensemble, i int, lines []string) *exec.Cmd {
 func zooKeeperCommand(e *ensemble, i int, lines []string) *exec.Cmd {
 	installed, err := zookeeper.Find()
 	e.must(err)
-	cfg := append([]string{"dataDir=" + e.path(i, ""), "admin.enableServer=false"}, lines...)
+	cfg := append([]string{"dataDir=" + e.path(i, ""), "admin.enableServer=false", "4lw.commands.whitelist=srvr,conf"}, lines...)
 	for id, p := range e.ports {
 		cfg = append(cfg, fmt.Sprintf("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d", id+1, p[1], p[2], p[0]))
 	}
@@ -120,16 +139,19 @@ func (e *ensemble) restart(i int, lines []string) {
 	e.running[i] = cmd
 }
 
-func (e *ensemble) says(i int, text string) bool {
+func (e *ensemble) says(i int, text string) bool { return strings.Contains(e.ask(i, e.request), text) }
+
+// ask returns a server's answer to a request, or "" if it has none.
+func (e *ensemble) ask(i int, request string) string {
 	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", e.ports[i][0]))
 	if err != nil {
-		return false
+		return ""
 	}
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(time.Second))
-	io.WriteString(conn, e.request)
+	io.WriteString(conn, request)
 	answer, _ := io.ReadAll(conn)
-	return strings.Contains(string(answer), text)
+	return string(answer)
 }
 
 // awaitLeader waits until all servers have a leader, and returns the leader.
@@ -203,6 +225,11 @@ func TestRealServersKeepTheirLeaderDuringTheSteps(t *testing.T) {
 					lines = slices.Concat(lines, step.Lines) // the last value of a setting counts
 					if e.round(lines) != 0 {
 						t.Fatal("a server lost its leader")
+					}
+				}
+				for i := range e.running {
+					if timeout := long.recommended().Timeout; !p.hasTimeout(e, i, timeout) {
+						t.Errorf("the check of the last step does not show %v ms on server %d", timeout, i)
 					}
 				}
 			})

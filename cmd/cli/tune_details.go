@@ -11,18 +11,22 @@ import (
 	"raftzab/internal/text/escape"
 )
 
-// printTuning prints the advice with all that it rests on, then what to do, and then the details.
-func printTuning(out io.Writer, r *tune.Report) {
+// printTuneDetails prints the answer of tune with all that it rests on.
+func printTuneDetails(out io.Writer, r *tune.Report) {
 	printAdvice(out, r)
-	for _, warning := range r.Warnings {
-		printHanging(out, "warning: ", warning)
+	printWarnings(out, r.Warnings)
+	if r.Diagnosis.Remedy != "" {
+		printHanging(out, "Remedy: ", r.Diagnosis.Remedy)
 	}
+	fmt.Fprintln(out)
+	printCauses(out, r)
+	fmt.Fprintln(out)
 	printTuneInputs(out, r, false, "Measured or given:")
 	printTuneInputs(out, r, true, "Assumed, with the range that was tried:")
 	printSteps(out, r)
 	fmt.Fprintln(out)
 	printSettings(out, r)
-	printHanging(out, "", r.Rule+" Simulated: "+r.System+".")
+	printHanging(out, "", "The table includes the assumed stalls. "+r.Rule+" Simulated: "+r.System+".")
 	fmt.Fprintln(out)
 	printLatency(out, r.Latency)
 	var files []string
@@ -32,29 +36,7 @@ func printTuning(out io.Writer, r *tune.Report) {
 	fmt.Fprintf(out, "figure: %s\nscenarios, for raftzab run: %s\n", r.Figure, strings.Join(files, " "))
 }
 
-func printAdvice(out io.Writer, r *tune.Report) {
-	chosen, present := r.Recommended(), r.Present()
-	advice := "Keep the timeout of " + formatSeconds(present.TimeoutMS/1000)
-	figures := func(header string, o *tune.Outcome) column {
-		return column{header: header, texts: []string{formatSeconds(o.FailoverMS.Value / 1000),
-			fmt.Sprintf("%s (at worst %s)", tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections)), formatDowntime(r, o)}}
-	}
-	columns := []column{{header: "predicted", texts: []string{"failover after a silent failure", "unnecessary elections", "downtime a year"}},
-		figures("now", present)}
-	if !chosen.Present {
-		advice = fmt.Sprintf("Change the timeout from %s to %s", formatSeconds(present.TimeoutMS/1000), formatSeconds(chosen.TimeoutMS/1000))
-		columns = append(columns, figures("after the change", chosen))
-	}
-	fmt.Fprintln(out)
-	printHanging(out, "", advice+": "+r.Reason+".")
-	if r.Diagnosis.Text != "" {
-		printHanging(out, "", r.Diagnosis.Text)
-	}
-	fmt.Fprintln(out)
-	printColumns(out, columns)
-	if r.Live != nil {
-		printHanging(out, "failover on real servers: ", formatCheck(r.Live))
-	}
+func printCauses(out io.Writer, r *tune.Report) {
 	causes := []column{{header: "cause of elections", texts: []string{"from your inputs", "from assumptions"}}}
 	for _, c := range r.Diagnosis.Causes {
 		causes = append(causes, column{header: c.Name, texts: []string{tune.FormatRate(c.Measured), tune.FormatRate(c.Assumed)}})
@@ -62,9 +44,7 @@ func printAdvice(out io.Writer, r *tune.Report) {
 			causes[len(causes)-1].texts[0] = "unknown"
 		}
 	}
-	fmt.Fprintln(out)
 	printColumns(out, causes)
-	fmt.Fprintln(out)
 }
 
 func printTuneInputs(out io.Writer, r *tune.Report, assumed bool, title string) {
@@ -85,9 +65,7 @@ func printSteps(out io.Writer, r *tune.Report) {
 	}
 	for _, q := range r.Questions {
 		printHanging(out, fmt.Sprintf("  %-18s ", q.Flag), q.Text)
-		for line := range strings.Lines(q.Command) {
-			fmt.Fprintln(out, "     ", strings.TrimRight(line, "\n"))
-		}
+		printCommand(out, q.Command)
 	}
 	fmt.Fprintln(out)
 	for i, step := range r.Steps {
@@ -116,7 +94,7 @@ func printSettings(out io.Writer, r *tune.Report) {
 		} else if o.Recommended {
 			choice = "recommended"
 		}
-		texts := []string{formatSeconds(o.TimeoutMS / 1000), formatSeconds(o.FailoverMS.Value / 1000),
+		texts := []string{tune.FormatMilliseconds(o.TimeoutMS), tune.FormatMilliseconds(o.FailoverMS.Value),
 			tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections), formatDowntime(r, &o), change, choice}
 		if o.Excluded != "" {
 			clear(texts[2:6])
@@ -140,24 +118,6 @@ func printLatency(out io.Writer, all []tune.Latency) {
 	if len(all) == 0 {
 		fmt.Fprintln(out, "latency: unknown, because too many simulated operations failed")
 	}
-}
-
-func formatCheck(c *tune.Check) string {
-	m := c.MeasuredMS
-	text := fmt.Sprintf("%s (%s to %s) in %d silent failures of %s: %+.0f %% from the prediction",
-		formatSeconds(m.Value/1000), formatSeconds(m.Low/1000), formatSeconds(m.High/1000), c.Trials, c.System, 100*m.Value/c.PredictedMS-100)
-	if c.Disturbed > 0 {
-		text += fmt.Sprintf("; other programs disturbed %d of them", c.Disturbed)
-	}
-	return text
-}
-
-// formatSeconds formats a time in the unit that suits it.
-func formatSeconds(s float64) string {
-	if s >= 1 {
-		return tune.FormatNumber(s) + " s"
-	}
-	return fmt.Sprintf("%.0f ms", 1000*s)
 }
 
 // formatDowntime formats the downtime of a setting. All settings have the unit that suits the recommended one.

@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/internal/study/tune"
+)
+
+// screenLines is the height of a small terminal.
+const screenLines = 24
+
+// printTuneAnswer prints the answer of tune on one screen. If the answer is too long, it first loses its empty lines, and
+// then similar warnings are joined. If that is not enough, the warnings come first, so that the advice stays visible.
+func printTuneAnswer(out io.Writer, r *tune.Report) {
+	var advice, action, warnings, joined strings.Builder
+	printAdvice(&advice, r)
+	printAction(&action, r)
+	printWarnings(&warnings, r.Warnings)
+	printWarnings(&joined, joinSimilar(r.Warnings))
+	dense := strings.NewReplacer("\n\n", "\n").Replace
+	for _, text := range []string{
+		advice.String() + warnings.String() + action.String(),
+		dense(advice.String() + warnings.String() + action.String()),
+		dense(advice.String() + joined.String() + action.String()),
+	} {
+		if strings.Count(text, "\n") <= screenLines {
+			fmt.Fprint(out, text)
+			return
+		}
+	}
+	fmt.Fprint(out, warnings.String(), dense(advice.String()+action.String()))
+}
+
+// printAdvice prints the advice, the cause of elections, and what changes. No number rests on assumptions alone.
+func printAdvice(out io.Writer, r *tune.Report) {
+	ms := tune.FormatMilliseconds
+	chosen, present := r.Recommended(), r.Present()
+	predictions := func(header string, o *tune.Outcome) column {
+		elections := "unknown"
+		if o.MeasuredElections != nil {
+			elections = tune.FormatRateBeside(*o.MeasuredElections, *present.MeasuredElections)
+		}
+		failover := fmt.Sprintf("%s (95 %%: %s)", ms(o.FailoverMS.Value), ms(o.FailoverP95MS))
+		return column{header: header, texts: []string{failover, "over " + ms(o.SafePauseMS), elections}}
+	}
+	advice := "Keep the timeout of " + ms(present.TimeoutMS)
+	rows := []string{"mean failover after a silent failure", "pause that can cause an election", "elections from measured causes"}
+	columns := []column{{header: "predicted for " + r.For, texts: rows}, predictions("now", present)}
+	if !chosen.Present {
+		advice = fmt.Sprintf("Change the timeout from %s to %s", ms(present.TimeoutMS), ms(chosen.TimeoutMS))
+		columns = append(columns, predictions("after the change", chosen))
+	}
+	printHanging(out, "", advice+": "+r.Reason+".")
+	printHanging(out, "Cause: ", describeCause(r.Diagnosis))
+	fmt.Fprintln(out)
+	printColumns(out, columns)
+	if r.Live != nil {
+		printHanging(out, "failover on real servers: ", formatCheck(r.Live))
+	}
+}
+
+func describeCause(d tune.Diagnosis) string {
+	var unknown []string
+	for _, c := range d.Causes {
+		if !c.Given {
+			unknown = append(unknown, c.Name)
+		}
+	}
+	text := d.Text
+	if text == "" && len(unknown) < len(d.Causes) {
+		text = "Your measurements show no cause of frequent elections."
+	}
+	if unknown != nil {
+		text += " Not measured: " + strings.Join(unknown, ", ") + "."
+	}
+	return text
+}
+
+func formatCheck(c *tune.Check) string {
+	m, ms := c.MeasuredMS, tune.FormatMilliseconds
+	text := fmt.Sprintf("%s (%s to %s) in %d silent failures of %s: %+.0f %% from the prediction",
+		ms(m.Value), ms(m.Low), ms(m.High), c.Trials, c.System, 100*m.Value/c.PredictedMS-100)
+	if c.Disturbed > 0 {
+		text += fmt.Sprintf("; other programs disturbed %d of them", c.Disturbed)
+	}
+	return text
+}
+
+func printWarnings(out io.Writer, warnings []string) {
+	for _, warning := range warnings {
+		printHanging(out, "warning: ", warning)
+	}
+}
+
+var amount = regexp.MustCompile(`\d[\d.,]*( (ms|s|min|h|days)\b)?`)
+
+// joinSimilar joins the warnings that differ only in their numbers and in their first word, which is a file.
+func joinSimilar(warnings []string) (joined []string) {
+	var patterns []string
+	for _, warning := range warnings {
+		file, rest, _ := strings.Cut(warning, " ")
+		pattern := amount.ReplaceAllString(rest, "")
+		if i := slices.Index(patterns, pattern); i < 0 {
+			patterns = append(patterns, pattern)
+			joined = append(joined, warning)
+		} else if strings.Contains(joined[i], " Similar: ") {
+			joined[i] += ", " + file
+		} else {
+			joined[i] += " Similar: " + file
+		}
+	}
+	return joined
+}
+
+// printAction prints the settings and the next step.
+func printAction(out io.Writer, r *tune.Report) {
+	fmt.Fprintln(out)
+	if len(r.Steps) > 0 {
+		printChange(out, r)
+		return
+	}
+	setting := slices.IndexFunc(r.Inputs, func(in tune.Input) bool { return in.Flag == "--config" || in.Flag == "--timeout" })
+	printHanging(out, "Settings: ", r.Inputs[setting].Text+".")
+	var q tune.Question
+	if len(r.Questions) > 0 {
+		q = r.Questions[0]
+	}
+	printHanging(out, "Next: ", cmp.Or(r.Diagnosis.Remedy, "Leave the settings as they are.")+" "+q.Action())
+	printCommand(out, q.Command)
+	printHanging(out, "All timeouts and the assumptions: ", r.Details)
+}
+
+func printChange(out io.Writer, r *tune.Report) {
+	fmt.Fprintf(out, "Settings for %s:\n%s\n\n", r.Syntax, strings.Join(r.Lines, "\n"))
+	next := "Change one server at a time."
+	if len(r.Steps) > 1 {
+		next = "Change the settings in two rounds of restarts, or the cluster will lose its leader."
+	}
+	printHanging(out, "Next: ", r.Diagnosis.Remedy+" "+next+" The steps and their side effects are in "+r.Details)
+}
+
+func printCommand(out io.Writer, command string) {
+	for line := range strings.Lines(command) {
+		fmt.Fprintln(out, "     ", strings.TrimRight(line, "\n"))
+	}
+}

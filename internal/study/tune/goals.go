@@ -1,0 +1,62 @@
+package tune
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// This file handles the goals that replace the least downtime: few elections, and a short failover.
+
+func (c *conditions) readGoals() (err error) {
+	if c.Given["max-failover"] {
+		if c.MaxFailover < ms {
+			return fmt.Errorf("--max-failover: write a time of 1ms or more, not %v", c.MaxFailover)
+		}
+		c.describe("max-failover", "the goal is that 95 %% of the failovers end within %s", formatTime(c.MaxFailover))
+	}
+	if !c.Given["max-elections"] {
+		return nil
+	}
+	c.describe("max-elections", "the goal is at most %s", c.MaxElections)
+	c.goal, err = parseRate("max-elections", c.MaxElections)
+	if err == nil && c.goal.events == 0 {
+		return errors.New("--max-elections: no timeout rules out all elections; write for instance 1/year")
+	}
+	return err
+}
+
+// missesGoal reports whether measurements show that the present setting has too many elections.
+func (j *judge) missesGoal() bool {
+	d := &j.diagnosis
+	goal := j.goal.perDay()
+	return d.measured > goal || d.Observed != nil && !d.unexplained() && *d.Observed-j.Failures/daysPerYear > goal
+}
+
+// decideByFailover returns the index of the longest timeout that meets --max-failover, and explains it in the report.
+// Of all timeouts that meet the goal, it has the fewest elections.
+func (j *judge) decideByFailover(r *Report) int {
+	r.Rule = "tune chooses the longest timeout with which 95 % of the silent failures end within your goal."
+	for _, q := range j.gaps {
+		r.Questions = append(r.Questions, q.because("This shows how often a stall would cause an election."))
+	}
+	goal, fallback := formatTime(j.MaxFailover), j.now
+	for i, o := range slices.Backward(r.Settings) {
+		switch {
+		case o.Excluded != "":
+		case o.FailoverP95MS <= milliseconds(j.MaxFailover):
+			r.Reason = "it is the longest tried timeout with which 95 % of the failovers end within " + goal
+			if j.goal != nil && o.MostElections > j.goal.perDay() {
+				r.Reason += ", but it may miss your goal for elections"
+			}
+			return i
+		default:
+			r.Reason = fmt.Sprintf("no timeout meets your goal of %s; even with a timeout of %s, a failover can take %s",
+				goal, formatTime(o.setting.timeout), FormatMilliseconds(o.FailoverP95MS))
+			if r.Present().Excluded != "" {
+				fallback = i
+			}
+		}
+	}
+	return fallback
+}
