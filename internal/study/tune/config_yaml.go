@@ -124,7 +124,8 @@ const namedValue = `- {name: %s, value: "%v"}`
 
 // readArguments reads the arguments that an owner passes to etcd. They are below a path of keys, which can be missing.
 func (w *yamlWalker) readArguments(n *yaml.Node, o *owner, pattern string, path ...string) {
-	f, indent, first := form{spelling: asKey, owner: o}, w.indentOf(n), len(w.options)
+	f := form{spelling: asKey, owner: o}
+	indent, first := w.indentOf(n), len(w.options)
 	for _, name := range path {
 		f.head = append(f.head, indent+name+":")
 		_, n = field(n, name)

@@ -178,7 +178,7 @@ func (j *judge) whyKeep(present *Outcome, questions []Question) string {
 	case j.goal != nil && j.missesGoal():
 		return "no timeout is sure to meet your goal; remove the cause, or allow more elections"
 	case flags != nil:
-		return "whether another one has less downtime depends on " + strings.Join(flags, ", ") + ", which you have not given"
+		return "whether another one has less downtime depends on " + strings.Join(flags, ", ") + " (missing or incomplete)"
 	}
 	return "no other timeout is clearly better"
 }

@@ -97,7 +97,8 @@ func (c *conditions) readFile(flag, value string, purpose measured.Purpose) (all
 		}
 		ref.File = copied
 		s := newSource(samples.Distribution)
-		s.text, s.name, s.samples = ref.String(), name, samples
+		s.text, s.name = ref.String(), name
+		s.samples = samples
 		all = append(all, s)
 	}
 	if purpose == measured.Delay || len(whole.Servers) < 2 || len(whole.Servers) > c.voters {
