@@ -130,7 +130,7 @@ func (s *planSource) pickTogether(now Time, v fault.View) {
 		return
 	}
 	s.pickedAt = now
-	var due []*pendingPlan
+	due := make([]*pendingPlan, 0, 8)
 	waits, halted := false, false
 	for i := range s.plans {
 		p := &s.plans[i]

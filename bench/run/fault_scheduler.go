@@ -74,7 +74,7 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 		fs.plans.add(p)
 	}
 	fs.chosen = slices.IndexFunc(s.Faults, func(f FaultSpec) bool { return f.Measure })
-	fs.background = faultstate.InBackground(fs.spans, fs.background[:0])
+	fs.background = faultstate.InBackground(fs.spans, fs.background)
 	if fs.foreground == nil {
 		fs.foreground = func(owner int) bool { return !fs.inBackground(owner) }
 	}

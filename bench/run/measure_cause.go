@@ -8,6 +8,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -68,7 +69,7 @@ func (c *causeTracker) reset(trial *trialHandler) {
 	c.timeout, c.open, c.hasBackgroundRow, c.leads, c.atLimit = timeout, false, false, false, false
 	c.leader, c.epoch, c.firstEpoch = protocols.None, 0, 0
 	c.lacksMajority = !s.Cluster.StartsWithMajority()
-	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.serverCount()+1)...)
+	c.beforePause = reuse.Zeroed(c.beforePause, s.serverCount()+1)
 	c.outage.stop()
 	c.foregroundHits.reset()
 	c.backgroundHits.reset()

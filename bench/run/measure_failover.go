@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/trace"
 	"raftzab/internal/trial/ballot"
 	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -85,7 +86,8 @@ var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBega
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
 func (m *failoverMeter) reset(members *protocols.Members, faults *faultstate.State, servers int) {
-	m.members, m.faults, m.nodes = members, faults, append(m.nodes[:0], make([]nodeState, servers+1)...)
+	m.members, m.faults = members, faults
+	m.nodes = reuse.Zeroed(m.nodes, servers+1)
 	m.stop()
 }
 

@@ -3,6 +3,7 @@ package run
 import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"
 	"raftzab/results"
 	"raftzab/zab"
@@ -25,7 +26,7 @@ type retryReporter interface {
 }
 
 func (r *electionRetries) reset(servers int) {
-	r.unheard = append(r.unheard[:0], make([]int, servers+1)...)
+	r.unheard = reuse.Zeroed(r.unheard, servers+1)
 	r.refused, r.fromLogs = 0, false
 }
 

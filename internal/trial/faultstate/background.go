@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"
 )
 
@@ -25,10 +26,10 @@ func SpanOf(kind fault.Kind, fail bool, drift float64, at, duration protocols.Ti
 	return s
 }
 
-// InBackground appends to out whether each fault is a background fault. A failover counts from such a fault
-// only if no other fault ends a leadership.
+// InBackground returns whether each fault is a background fault, in the memory of out. A failover counts from
+// such a fault only if no other fault ends a leadership.
 func InBackground(faults []Span, out []bool) []bool {
-	out = append(out, make([]bool, len(faults))...)
+	out = reuse.Zeroed(out, len(faults))
 	order := make([]int, 0, 8)
 	for i := range faults {
 		order = append(order, i)

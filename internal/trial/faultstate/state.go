@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"
 )
 
@@ -71,7 +72,7 @@ type State struct {
 func (s *State) Reset(members *protocols.Members, servers, owners int) {
 	s.members, s.servers = members, servers
 	s.entries, s.emptied = s.entries[:0], s.emptied[:0]
-	s.effective = append(s.effective[:0], make([]bool, owners)...)
+	s.effective = reuse.Zeroed(s.effective, owners)
 }
 
 // Apply records an event, and returns the faults that the driver must apply. If no other fault is involved,
