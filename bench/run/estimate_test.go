@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/random"
-	"raftzab/protocols"
 )
 
 func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
@@ -18,15 +16,6 @@ func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
 	cell.Boots = 6
 	if more := Estimate(cell) - once; more < 20*time.Second {
 		t.Errorf("five more boots take %v", more)
-	}
-}
-
-func TestNoLiveCellIsExpectedToEndBeforeItsFault(t *testing.T) {
-	cell := failoverCell("zab", fault.Crash, 3)
-	cell.Mode, cell.Trials = Live, 1
-	cell.Settings.Faults[0].At = random.Always(protocols.Time(time.Minute))
-	if got := Estimate(cell); got < time.Minute {
-		t.Errorf("a trial with a fault after a minute is expected to take %v", got)
 	}
 }
 

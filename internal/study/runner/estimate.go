@@ -60,6 +60,12 @@ func (j *job) expectedTimes(s *scenario.Scenario, out string, budget time.Durati
 			earlier = append(earlier, old)
 		}
 	}
+	liveCells := map[string]int{} // by system
+	for i := range s.Cells {
+		if cell := &s.Cells[i]; cell.Mode == run.Live && selected(cell) {
+			liveCells[cell.System]++
+		}
+	}
 	times = map[*run.Cell]time.Duration{}
 	var unknown []*run.Cell
 	for i := range s.Cells {
@@ -67,11 +73,11 @@ func (j *job) expectedTimes(s *scenario.Scenario, out string, budget time.Durati
 		if !selected(cell) {
 			continue
 		}
-		switch d, known := j.timeFrom(earlier, cell); {
+		switch d, known := j.timeFrom(earlier, cell, liveCells[cell.System]); {
 		case known:
 			times[cell] = d
 		case cell.Mode == run.Live:
-			times[cell] = liveTime(cell, j.trialsOf(cell))
+			times[cell] = liveTime(cell, j.trialsOf(cell), liveCells[cell.System])
 		default:
 			unknown = append(unknown, cell)
 		}
@@ -84,7 +90,7 @@ func (j *job) expectedTimes(s *scenario.Scenario, out string, budget time.Durati
 }
 
 // timeFrom derives the time of a cell from the first earlier run that has the cell with the same settings.
-func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell) (d time.Duration, known bool) {
+func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell, liveCells int) (d time.Duration, known bool) {
 	for _, old := range earlier {
 		ran, was := old.cellRuns[keyOf(cell)], old.cells()[keyOf(cell)]
 		if ran == nil || was == nil || ran.Rows < len(was.Passes()) || !reflect.DeepEqual(jsonTree(was.Settings), jsonTree(cell.Settings)) {
@@ -96,7 +102,8 @@ func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell) (d time.Duratio
 			if ran.Live != nil && ran.Live.Clusters > 1 {
 				then.LiveJobs = run.AutoJobs
 			}
-			return time.Duration(took * float64(liveTime(cell, j.trialsOf(cell))) / float64(max(1, liveTime(&then, trials)))), true
+			factor := float64(liveTime(cell, j.trialsOf(cell), liveCells)) / float64(max(1, liveTime(&then, trials, liveCells)))
+			return time.Duration(took * factor), true
 		}
 		return time.Duration(took) / waves(trials, old.Run.Machine.Cores) * j.waves(cell), true
 	}
@@ -116,11 +123,13 @@ func waves(trials, cores int) time.Duration {
 	return time.Duration((trials + cores - 1) / cores)
 }
 
-// liveTime returns the time that the settings of a live cell imply for a number of trials.
-func liveTime(cell *run.Cell, trials int) time.Duration {
-	part := *cell
-	part.Trials, part.Boots = trials, min(trials, cell.Boots)
-	return run.Estimate(&part)
+// liveTime returns the time that the settings of a live cell imply for a number of trials. Clusters of different cells
+// can run side by side, so the result is the cell's share of the time of that many equal cells.
+func liveTime(cell *run.Cell, trials, cells int) time.Duration {
+	all := *cell
+	all.Trials = cells * trials
+	all.Boots = cells * min(trials, max(1, cell.Boots))
+	return run.Estimate(&all) / time.Duration(cells)
 }
 
 // OutputTime returns roughly how long the verdicts, the summary and the figures of a scenario take.

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -78,5 +79,24 @@ func TestALongTrialIsEstimatedFromItsBeginning(t *testing.T) {
 	times, err := Estimate(t.Context(), all[0])
 	if err != nil || len(times) != len(all[0].Cells) || slices.Max(slices.Collect(maps.Values(times))) < time.Second {
 		t.Errorf("estimates = %v (error %v), want one for each cell, the longest at least 1 s", times, err)
+	}
+}
+
+func TestLiveCellsThatRunSideBySideShareTheirTime(t *testing.T) {
+	total := func(delays string) time.Duration {
+		path := filepath.Join(t.TempDir(), "late.toml")
+		text := "[[run]]\nmode = 'live'\nsystems = ['zab']\ntrials = 1\n[cluster]\nvoters = 3\n" +
+			"[[fault]]\nat = '30s'\nkind = 'crash'\ntarget = 'leader'\n[sweep]\n'network.delay' = " + delays
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		s := loadLive(t, path, scenario.Options{})
+		newJob(t.Context(), Config{LiveJobs: 4}).setLiveJobs(s)
+		return expectedTotal(t, s, t.TempDir())
+	}
+	for _, delays := range []string{"['1ms']", "['1ms', '2ms', '3ms', '4ms']"} {
+		if got := total(delays); got < 30*time.Second || got > 40*time.Second {
+			t.Errorf("delays %s: trials with a fault after 30 s are expected to take %v", delays, got)
+		}
 	}
 }
