@@ -16,8 +16,8 @@ import (
 // drawRun derives the settings of a run from a seed. It also returns the driver that generates the run's
 // faults and requests.
 func drawRun(system string, seed uint64) (*Story, *randomDriver) {
-	if rng := random.Stream(seed, 0, random.Swarm, 3); rng.IntN(strainEvery) == 0 {
-		return drawStrain(system, seed, rng)
+	if rng := random.Stream(seed, 0, random.Swarm, 3); rng.IntN(overloadEvery) == 0 {
+		return drawOverload(system, seed, rng)
 	}
 	rng := random.Stream(seed, 0, random.Swarm, 1)
 	s := &Story{System: system, Seed: seed, Payload: putSize, Keys: keys, Air: drawAir(rng)}

@@ -24,7 +24,7 @@ type Settings [len(settings)]int8
 var settings = [...]setting{
 	{"voters", []string{"1", "2", "3", "4", "5", "6", "7"}, func(s *Story, _ *randomDriver) int { return s.Voters - 1 }},
 	{"learners", []string{"0", "1", "2", "3", "4"}, func(s *Story, _ *randomDriver) int { return s.Learners }},
-	{"strain", onOff, func(_ *Story, c *randomDriver) int { return btoi(c.faultAt == never) }},
+	{"overload", onOff, func(_ *Story, c *randomDriver) int { return btoi(c.faultAt == never) }},
 	{"channel", []string{"stream", "datagram"}, ofRaft(func(s *Story, _ *randomDriver) int { return btoi(s.Air.Channel == network.Datagram) })},
 	{"loss", onOff, func(s *Story, _ *randomDriver) int { return btoi(s.Air.Loss > 0) }},
 	{"duplication", onOff, ofRaft(func(s *Story, _ *randomDriver) int { return btoi(s.Air.Duplicate > 0) })},

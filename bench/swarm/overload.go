@@ -11,13 +11,13 @@ import (
 	"raftzab/zab"
 )
 
-// On average, one in strainEvery runs is an overload run. Such a run has a high load, and its links and disks
+// On average, one in overloadEvery runs is an overload run. Such a run has a high load, and its links and disks
 // are only just fast enough for the timeouts. Its faults leave a majority connected for most of the time, so
 // the liveness checks apply. Other runs inject faults so quickly that a majority rarely stays connected.
-const strainEvery = 8
+const overloadEvery = 8
 
-// drawStrain draws the settings of an overload run, and schedules its faults.
-func drawStrain(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriver) {
+// drawOverload draws the settings of an overload run, and schedules its faults.
+func drawOverload(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriver) {
 	s := &Story{System: system, Seed: seed, Payload: putSize, Keys: keys}
 	s.Voters = pickOne(rng, 1, 2, 3, 3, 3, 4, 5, 5)
 	s.Learners = pickOne(rng, 0, 0, 1)
@@ -30,11 +30,11 @@ func drawStrain(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriv
 	every := randomTime(rng, 20*ms, 80*ms)
 	switch sectionOf(system) {
 	case "raft":
-		strainRaft(rng, s, every)
+		overloadRaft(rng, s, every)
 		s.restrict(&c.chaos.Options)
 		c.scheduleOutages(s)
 	case "zab":
-		strainZab(rng, s)
+		overloadZab(rng, s)
 		s.restrict(&c.chaos.Options)
 		// Allow more time for recovery. A leader without followers waits for initLimit. An observer may find
 		// the next leader only when the observer repeats its notification.
@@ -54,9 +54,9 @@ func upTo(most Time) random.Distribution {
 	return random.Distribution{Shape: random.Uniform, A: most / 2, B: most}
 }
 
-// strainRaft draws the Raft settings of an overload run. It picks one bottleneck, such as slow disks, and makes
+// overloadRaft draws the Raft settings of an overload run. It picks one bottleneck, such as slow disks, and makes
 // the timeouts just long enough for this bottleneck.
-func strainRaft(rng *rand.Rand, s *Story, every Time) {
+func overloadRaft(rng *rand.Rand, s *Story, every Time) {
 	cfg := raft.Default()
 	cfg.PreVote, cfg.CheckQuorum = pickOne(rng, false, true), pickOne(rng, false, true)
 	cfg.CommitNotice = pickOne(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
@@ -141,9 +141,9 @@ func (c *randomDriver) scheduleOutages(s *Story) {
 	}
 }
 
-// strainZab draws the Zab settings of an overload run. The timeouts are ZooKeeper's defaults or shorter. The
+// overloadZab draws the Zab settings of an overload run. The timeouts are ZooKeeper's defaults or shorter. The
 // interval at which a server repeats its vote can grow to ZooKeeper's default maximum.
-func strainZab(rng *rand.Rand, s *Story) {
+func overloadZab(rng *rand.Rand, s *Story) {
 	delay, fsync := randomTime(rng, ms, 20*ms), randomTime(rng, ms/10, 20*ms)
 	s.Air.Delay, s.Air.Fsync = upTo(delay), upTo(fsync)
 	s.Images = pickOne(rng, 0, 2+rng.IntN(15), 20+rng.IntN(200))
