@@ -159,8 +159,10 @@ func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
 		}
 	}
 	if n > 0 {
-		printWrapped(out, fmt.Sprintf("%s: each trial ran with and without probing writes. In %d of them the leader stayed in only one of the two runs, "+
-			"for instance in %s. The election is taken from the run that had one, and outage_ms from the run with writes", label, n, example))
+		printWrapped(out, fmt.Sprintf("%s: each trial ran twice, with and without probing writes. "+
+			"In %d of them the leader stayed in only one of the two runs, for instance in %s. "+
+			"Do not compare elect_ms with outage_ms in these trials: elect_ms comes from the run with an election, "+
+			"and outage_ms from the run with writes", label, n, example))
 	}
 }
 
