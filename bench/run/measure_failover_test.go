@@ -1,11 +1,13 @@
 package run
 
 import (
+	"math"
 	"slices"
 	"testing"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -165,6 +167,21 @@ func TestVotesOfWinnersAndRefusalsAreCounted(t *testing.T) {
 		}
 		if least != 3 || refused < 20 {
 			t.Errorf("%s: the least votes of a winner are %v; votes were refused in %d trials", system, least, refused)
+		}
+	}
+}
+
+// A formula can name a column of a system only if the catalog lists it.
+func TestTheCatalogListsEachColumnThatASimulatedSystemFills(t *testing.T) {
+	for _, system := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {
+		cell := failoverCell(system, fault.PowerOff, 1)
+		cell.Settings.Columns = results.ColumnsIn("columns")
+		rows, _ := measure(t, cell, 1)
+		for _, column := range results.Columns {
+			value, isNumber := rows[0].Value(column.Name).(results.Number)
+			if isNumber && !math.IsNaN(float64(value)) && !catalog.Of(system).Measures(column.Name) {
+				t.Errorf("%s has %s = %v, but the catalog does not list the column", system, column.Name, value)
+			}
 		}
 	}
 }

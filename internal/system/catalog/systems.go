@@ -48,7 +48,7 @@ var systems = []*System{
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer))},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true,
-		Columns: []string{"paper_ms"},
+		Columns: []string{"paper_ms", "votes_refused", "winner_votes"},
 		Look:    Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
@@ -81,7 +81,7 @@ var systems = []*System{
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withChanges(withProcessFaults(fault.Stop)), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true, Library: "go-zookeeper/zk",
-		Columns: []string{"connect_retries", "votes_unheard"},
+		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"}, // only the model has the first
 		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
 	},
 }
