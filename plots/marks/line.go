@@ -79,7 +79,7 @@ func drawLines(p *chart, published []cross) drawing {
 		xs.low = slices.Min(places)
 	}
 	if len(l.shifts) > 0 {
-		p.notes = append(p.notes, "Overlapping marks are moved sideways by less than their radius")
+		p.notes = append(p.notes, "Overlapping points are moved sideways by less than their radius")
 	}
 	xs = xs.withPadding(0.04, 0.04)
 	if !xs.zero && !measured && xLimits.Min == nil && xLimits.Max == nil {
