@@ -113,7 +113,7 @@ test-slow:
 test-claims:
 	@$(TEST) ./$(CLAIMS)
 
-data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, 13 minutes
+data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, 24 minutes
 	@$(BIN) data
 
 figures: $(BIN) ## draw the figures of your results again (or of the reference results, after make data)
@@ -205,7 +205,7 @@ test-race:
 race: ## tests of all that has goroutines, with the race detector
 	@$(RACE) -timeout 90m -skip "$(SKIPPED)" ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
 
-slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages
+slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages; 95 minutes
 	@$(MAKE) --no-print-directory -k -j1 race bugs swarm fuzz dist
 
 fuzz: ## every fuzz target for FUZZTIME=20s
