@@ -164,14 +164,17 @@ func withPanels(mark func(b *builder, published []cross) (drawn bool)) func(*bui
 	}
 }
 
-const filledOrHollow = "Filled points: real processes; hollow: simulated"
+const (
+	filledOrHollow = "Filled points: real processes; hollow: simulated"
+	linesOrPoints  = "Lines: simulated; points: real processes"
+)
 
 func (b *builder) line(published []cross) bool {
 	if !b.chart.hasPositions() {
 		return false
 	}
 	t := tallyOf(b.chart, false)
-	b.caption.addStatistics(b.chart, t, wording{statistics: t.withIntervals(), bothModes: "Lines: simulated; points: real processes", arrows: t.arrowsMean()})
+	b.caption.addStatistics(b.chart, t, wording{statistics: t.withIntervals(), bothModes: linesOrPoints, arrows: t.arrowsMean()})
 	if along := b.chart.panels[0].Along; along != "" {
 		b.caption.addf("The points of a line differ in the %s", nameOfKey(along))
 	}
