@@ -114,15 +114,15 @@ const figuresOf506c419 = `election-cases winners join raft-figure16 settled mess
 
 // adoptFigures adds the summary and the files of all drawn figures to the list.
 func adoptFigures(l *owned.List, figures []figure.Figure) {
-	names, filesOf := []string{Summary}, unlistedFiles
-	if owned.IsReference(l.Path("..")) { // these folders store no list, although the present version wrote them
-		filesOf = FigureFiles
-	}
+	names := []string{Summary}
 	for _, f := range figures {
 		if !l.Exists(Figures + f.Name + ".txt") {
 			continue
 		}
-		names = append(append(names, Notes), filesOf(f)...)
+		names = append(append(names, Notes), unlistedFiles(f)...)
+		if name, beginning := laterFile(f); name != "" && begins(l, name, beginning) {
+			names = append(names, name)
+		}
 		if f.Published != "" {
 			names = append(names, path.Base(f.Published))
 		}
@@ -130,18 +130,32 @@ func adoptFigures(l *owned.List, figures []figure.Figure) {
 	l.Adopt(slices.DeleteFunc(names, func(name string) bool { return !l.Exists(name) })...)
 }
 
+func begins(l *owned.List, name, beginning string) bool {
+	text, err := l.Read(name)
+	return err == nil && bytes.HasPrefix(text, []byte(beginning))
+}
+
 // FigureFiles returns the files that a figure can have.
 func FigureFiles(f figure.Figure) []string {
-	switch stem := Figures + f.Name; f.Mark {
-	case figure.Rate:
-		return append(unlistedFiles(f), stem+".csv")
-	case figure.Table:
-		return append(unlistedFiles(f), stem+".tex")
+	if name, _ := laterFile(f); name != "" {
+		return append(unlistedFiles(f), name)
 	}
 	return unlistedFiles(f)
 }
 
-// unlistedFiles returns the files that a figure can have in a folder without a stored list.
+// laterFile returns the file of a figure that version 1.0 did not write, or "". In a folder of that version, a file of
+// this name is the user's. The reference results and their copies have no list either, so the beginning of the text decides.
+func laterFile(f figure.Figure) (name, beginning string) {
+	switch stem := Figures + f.Name; f.Mark {
+	case figure.Rate:
+		return stem + ".csv", "panel,series,mode,x,measure,"
+	case figure.Table:
+		return stem + ".tex", "\\begingroup\n\\footnotesize\\setlength{\\tabcolsep}"
+	}
+	return "", ""
+}
+
+// unlistedFiles returns the files that a figure can have in a folder of version 1.0.
 func unlistedFiles(f figure.Figure) []string {
 	stem := Figures + f.Name
 	names := []string{stem + ".txt", stem + TeXCaption}

@@ -91,8 +91,23 @@ func TestACrashBetweenAnyTwoMovesMixesAndLosesNothing(t *testing.T) {
 	}
 }
 
-func TestTheTablesOfTheReferenceResultsCanBeDrawnAgain(t *testing.T) {
-	if !Files("../../../results/reference/returning-leader", nil).Has("figures/messages.tex") {
-		t.Error("a table for LaTeX does not count as a file of raftzab")
+func TestCopiesOfTheReferenceResultsCanBeDrawnAgain(t *testing.T) {
+	for scenario, name := range map[string]string{
+		"returning-leader":     "figures/messages.tex",
+		"throughput-over-time": "figures/throughput-over-time.csv",
+	} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS(filepath.Join("../../../results/reference", scenario))); err != nil {
+			t.Fatal(err)
+		}
+		if !Files(dir, nil).Has(name) {
+			t.Errorf("%s does not count as a file of raftzab", name)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("mine"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if Files(dir, nil).Has(name) {
+			t.Errorf("the user's %s counts as a file of raftzab", name)
+		}
 	}
 }
