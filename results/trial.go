@@ -163,7 +163,7 @@ type Trial struct {
 	ChangeMS       Number    `csv:"change_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"45" label:"time for the changes (ms)" doc:"time from the first fault of kind add or remove until the last commit of a change is acknowledged; empty if all were refused. Scenarios with such faults always have this and the next two columns."`
 	ChangesRefused Number    `csv:"changes_refused" asked:"columns" is:"observed" summary:"46" label:"refused changes" doc:"changes that the system has finally refused"`
 	Members        Number    `csv:"members" asked:"columns" is:"observed" summary:"47" label:"voters at the end" doc:"number of voters after the last acknowledged change"`
-	CoreWait       Number    `csv:"core_wait_ms" unit:"ms" asked:"live" label:"wait for a core (ms)" doc:"mean time for which a thread of a server waited for a core because of other work, each time that it could run; empty with cpu.quota"`
+	CoreWait       Number    `csv:"core_wait_ms" unit:"ms" asked:"live" label:"wait for a core (ms)" doc:"mean time for which a thread of a server waited for a core because of other work or a container's CPU limit, each time that it could run; empty with cpu.quota"`
 	Clusters       Number    `csv:"clusters" asked:"live" label:"clusters side by side" doc:"greatest number of live clusters of this run that ran at once during the trial"`
 	WarmupShort    Number    `csv:"warmup_short" asked:"added" is:"observed" label:"warm-ups that were too short" doc:"1 if the first client or fault came before all running servers had followed one leader, else 0. Empty if raftzab does not [check it](../measurement.md#the-start-of-a-trial)"`
 

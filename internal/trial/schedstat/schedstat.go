@@ -15,59 +15,6 @@ import (
 	"raftzab/internal/system/proctree"
 )
 
-// A Machine is a reading of the cores that this process may use.
-type Machine struct {
-	at    time.Time
-	cores int
-	idle  time.Duration // sum over the cores
-}
-
-// clockTick is the unit of the times in /proc.
-const clockTick = 10 * time.Millisecond
-
-// ReadMachine returns the current reading.
-func ReadMachine() Machine {
-	status, _ := os.ReadFile("/proc/self/status")
-	stat, _ := os.ReadFile("/proc/stat")
-	m := parseMachine(string(status), string(stat))
-	m.at = time.Now()
-	return m
-}
-
-func parseMachine(status, stat string) (m Machine) {
-	_, allowed, _ := strings.Cut(status, "Cpus_allowed_list:")
-	allowed, _, _ = strings.Cut(allowed, "\n")
-	for line := range strings.Lines(stat) {
-		var core int
-		var user, nice, system, idle, waitsForDisk int64
-		_, err := fmt.Sscanf(line, "cpu%d %d %d %d %d %d", &core, &user, &nice, &system, &idle, &waitsForDisk)
-		if err == nil && !strings.HasPrefix(line, "cpu ") && inList(allowed, core) {
-			m.cores++
-			m.idle += time.Duration(idle+waitsForDisk) * clockTick
-		}
-	}
-	return m
-}
-
-// inList reports whether a list such as "0-3,8" has a number.
-func inList(list string, n int) bool {
-	for part := range strings.SplitSeq(strings.TrimSpace(list), ",") {
-		var low, high int
-		if found, _ := fmt.Sscanf(part, "%d-%d", &low, &high); found > 0 && (n == low || low < n && n <= high) {
-			return true
-		}
-	}
-	return false
-}
-
-// BusySince returns the mean number of cores that were busy since an earlier reading. It returns NaN without readings.
-func (m Machine) BusySince(earlier Machine) float64 {
-	if m.cores == 0 || !m.at.After(earlier.at) {
-		return math.NaN()
-	}
-	return max(0, float64(m.cores)-float64(m.idle-earlier.idle)/float64(m.at.Sub(earlier.at)))
-}
-
 // A Group is a set of processes with their descendants. It is safe for concurrent use.
 type Group struct {
 	mu   sync.Mutex
@@ -142,24 +89,28 @@ func processorTime(name string) (own, children time.Duration) {
 	return at(0) + at(1), at(2) + at(3)
 }
 
-// WaitSince returns how long a thread of the group has waited for a core because of other work, on average each time that it
-// could run. The result is in milliseconds, or NaN without readings. This process has served the given number of groups.
+// WaitSince returns how long a thread of the group has waited for a core because of other work or a container's CPU limit, on
+// average each time that it could run. The result is in milliseconds, or NaN without readings. This process has served the given
+// number of groups.
 //
-// The kernel does not say who had the core. So the waits are divided between the group and all other work by their processor times.
+// The kernel does not say why a thread waited. So the waits count fully up to the time for which a limit has stopped threads. The
+// rest is divided between the group and all other work by their processor times. Stolen time counts as other work.
 func (r Reading) WaitSince(earlier Reading, groups int) float64 {
 	var sum thread
 	for id, t := range r.threads {
 		before := earlier.threads[id]
 		sum.ran, sum.waited, sum.turns = sum.ran+t.ran-before.ran, sum.waited+t.waited-before.waited, sum.turns+t.turns-before.turns
 	}
-	if sum.turns <= 0 {
+	if sum.turns <= 0 || math.IsNaN(r.machine.nanosecondsSince(earlier.machine)) {
 		return math.NaN()
 	}
-	all := r.machine.BusySince(earlier.machine) * float64(r.machine.at.Sub(earlier.machine.at))
+	all := float64(r.machine.occupiedSince(earlier.machine))
 	own := float64(sum.ran) + float64(r.own-earlier.own)/float64(groups)
 	if groups == 1 { // only then do all ended processes belong to the group, such as a crashed leader
 		own = max(own, float64(r.family-earlier.family))
 	}
 	others := max(0, all-own) / max(all, 1)
-	return others * float64(sum.waited) / float64(sum.turns) / float64(time.Millisecond)
+	throttled := min(sum.waited, r.machine.throttledSince(earlier.machine))
+	waited := float64(throttled) + others*float64(sum.waited-throttled)
+	return waited / float64(sum.turns) / float64(time.Millisecond)
 }

@@ -7,9 +7,20 @@ import (
 )
 
 func TestOnlyTheAllowedCoresCount(t *testing.T) {
-	m := parseMachine("Cpus_allowed_list:\t0,2-3\n", "cpu  9 9 9 999 9\ncpu0 1 1 1 100 1\ncpu1 1 1 1 500 0\ncpu2 1 1 1 200 2\ncpu3 1 1 1 300 3\nintr 5\n")
-	if want := 606 * clockTick; m.cores != 3 || m.idle != want {
-		t.Errorf("%d cores were idle for %v, want 3 and %v", m.cores, m.idle, want)
+	_, m := oneSecond("1 1 1 100 1 0 0 0", nil)
+	if want := 808 * clockTick; m.cores != 8 || m.idle != want {
+		t.Errorf("%d cores were idle for %v, want 8 and %v", m.cores, m.idle, want)
+	}
+}
+
+func TestTheWaitCountsTheLimitOfAContainer(t *testing.T) {
+	for throttled, want := range map[string]float64{"0": 0, "+100000": 1, "+900000": 2} {
+		before, after := oneSecond("+10 0 0 +90 0 0 0 0", map[string]string{"proc/self/cgroup": "0::/\n",
+			"sys/fs/cgroup/cpu.max": "80000 100000\n", "sys/fs/cgroup/cpu.stat": "throttled_usec " + throttled})
+		alone := Reading{machine: after, threads: map[string]thread{"1": {800 * time.Millisecond, 200 * time.Millisecond, 100}}}
+		if got := alone.WaitSince(Reading{machine: before}, 1); got != want {
+			t.Errorf("a group that was throttled for %s us has waited %v ms, want %v", throttled, got, want)
+		}
 	}
 }
 
