@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftzab/internal/system/proctree"
 )
 
 // A Run describes the part of a run that depends on the machine. It is stored in run.json. Another machine or
@@ -164,7 +166,7 @@ func kernelVersion() string {
 }
 
 func commandOutput(name string, args ...string) string {
-	text, err := exec.Command(name, args...).Output()
+	text, err := proctree.Output(exec.Command(name, args...))
 	if err != nil {
 		return ""
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftzab/internal/system/effective"
+	"raftzab/internal/system/proctree"
 	"raftzab/internal/system/stock"
 )
 
@@ -95,7 +96,7 @@ func writeEtcdState(ctx context.Context, file string, state firstState) error {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, program, "snapshot", file, fmt.Sprint(state.keys), fmt.Sprint(state.size))
-	output, err := cmd.CombinedOutput()
+	output, err := proctree.CombinedOutput(cmd)
 	if err != nil {
 		return fmt.Errorf("%w: %s; if raftzab was upgraded, run make servers in its clone", err, bytes.TrimSpace(output))
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"raftzab/internal/files/owned"
+	"raftzab/internal/system/proctree"
 	"raftzab/plots/paper"
 )
 
@@ -86,7 +87,7 @@ func typeset(ctx context.Context, dir owned.Dir, document string, bibliography b
 func runTeX(ctx context.Context, dir owned.Dir, args ...string) error {
 	c := exec.CommandContext(ctx, args[0], args[1:]...)
 	c.Dir, c.Env = string(dir), append(os.Environ(), "SOURCE_DATE_EPOCH=0", "FORCE_SOURCE_DATE=1", "openout_any=p")
-	output, err := c.CombinedOutput()
+	output, err := proctree.CombinedOutput(c)
 	if err == nil {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/internal/files/glob"
+	"raftzab/internal/system/proctree"
 )
 
 // aptCommand installs Java and ZooKeeper. The packages of Debian 11 and Ubuntu 22.04 are too old (3.4.13).
@@ -83,7 +84,7 @@ func locate() (i Installation, noJava, noZooKeeper error) {
 	i.Java, err = findJava(os.Getenv("JAVA_HOME"))
 	if err != nil {
 		noJava = fmt.Errorf("no Java: %w", err)
-	} else if out, err := exec.Command(i.Java, "-version").CombinedOutput(); err != nil {
+	} else if out, err := proctree.CombinedOutput(exec.Command(i.Java, "-version")); err != nil {
 		noJava = fmt.Errorf("%s -version: %w", i.Java, err)
 	} else {
 		i.JavaVersion, noJava = javaVersion(string(out))
@@ -92,7 +93,7 @@ func locate() (i Installation, noJava, noZooKeeper error) {
 	if noJava != nil || noZooKeeper != nil {
 		return i, noJava, noZooKeeper
 	}
-	out, err := exec.Command(i.Java, "-cp", i.classPath(""), "org.apache.zookeeper.version.VersionInfoMain").CombinedOutput()
+	out, err := proctree.CombinedOutput(exec.Command(i.Java, "-cp", i.classPath(""), "org.apache.zookeeper.version.VersionInfoMain"))
 	if err != nil {
 		return i, nil, fmt.Errorf("it does not start: %w: %s", err, firstLine(string(out)))
 	}

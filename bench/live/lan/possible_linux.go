@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"raftzab/internal/system/proctree"
 )
 
 // An unavailableError names a missing feature of this machine and its remedy.
@@ -145,7 +147,7 @@ func tryPrivileges() error {
 func checkUserNamespaces() *unavailableError {
 	cmd := exec.Command("/proc/self/exe")
 	cmd.Env, cmd.SysProcAttr = append(os.Environ(), containedKey+"="+probeMode), namespaceAttr()
-	output, err := cmd.CombinedOutput()
+	output, err := proctree.CombinedOutput(cmd)
 	if err == nil {
 		return nil
 	}

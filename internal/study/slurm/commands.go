@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/system/proctree"
 )
 
 // call runs a command of Slurm and returns its output.
@@ -23,7 +24,7 @@ func call(ctx context.Context, input, name string, args ...string) (string, erro
 	}
 	var out, errs bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errs
-	switch err := cmd.Run(); {
+	switch err := proctree.Run(cmd); {
 	case err == nil:
 		return strings.TrimSpace(out.String()), nil
 	case ctx.Err() != nil:

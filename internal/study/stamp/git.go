@@ -5,6 +5,8 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+
+	"raftzab/internal/system/proctree"
 )
 
 var ownFilter = regexp.MustCompile(`(?m)^(local|worktree)\s+filter\.`)
@@ -17,7 +19,7 @@ func Git(dir string, args ...string) ([]byte, error) {
 	git := func(args ...string) ([]byte, error) {
 		cmd := exec.Command("git", append([]string{"-C", dir, "--no-optional-locks", "-c", "core.fsmonitor=", "-c", "core.hooksPath=" + os.DevNull}, args...)...)
 		cmd.Env = append(os.Environ(), "GIT_ALLOW_PROTOCOL=")
-		return cmd.Output()
+		return proctree.Output(cmd)
 	}
 	settings, err := git("config", "--list", "--name-only", "--show-scope")
 	if err != nil || ownFilter.Match(settings) {

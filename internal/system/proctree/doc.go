@@ -3,4 +3,6 @@
 //
 // A supervisor is the parent of the program. It leads a process group, and it adopts orphans. So each process
 // of the program stays a descendant of the supervisor, even if the process leaves the group.
+//
+// Short commands need no supervisor. Run and its variants end them together with this process.
 package proctree

@@ -132,15 +132,3 @@ func reapChildren() bool {
 		}
 	}
 }
-
-// RunGroup runs a command in a process group of its own. It kills the rest of the group afterwards.
-func RunGroup(cmd *exec.Cmd) error {
-	runtime.LockOSThread() // the child gets its signal when this thread ends
-	defer runtime.UnlockOSThread()
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	defer signalGroup(cmd.Process.Pid, unix.SIGKILL)
-	return cmd.Wait()
-}
