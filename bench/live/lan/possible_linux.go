@@ -168,3 +168,11 @@ func namespaceAttr() *syscall.SysProcAttr {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 	}
 }
+
+// rootRemedy says how to get a right that root has. If root lacks the right, it is probably in a container.
+func rootRemedy(containerFlags string) string {
+	if os.Getuid() != 0 {
+		return "run as root"
+	}
+	return "in a container, add " + containerFlags
+}

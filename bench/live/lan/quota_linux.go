@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -52,9 +53,32 @@ func GroupFolders(name string) (folders []string) {
 	return folders
 }
 
+// createChild creates a cgroup that has the cpu controller and can hold processes.
+//
+// In version 2, the top group of a container is not the kernel's root group. If the top group has processes, enabling the
+// controller makes it a "threaded domain". Groups below it are then invalid until they are threaded too. See the section
+// "Threads" of the kernel's admin-guide/cgroup-v2.rst.
+func (h hierarchy) createChild(dir string) error {
+	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	if !h.unified {
+		return nil
+	}
+	if err := os.WriteFile(filepath.Join(filepath.Dir(dir), "cgroup.subtree_control"), []byte("+cpu"), 0); err != nil {
+		return err
+	}
+	typeFile := filepath.Join(dir, "cgroup.type")
+	kind, err := os.ReadFile(typeFile)
+	if err != nil || !strings.Contains(string(kind), "invalid") {
+		return err
+	}
+	return os.WriteFile(typeFile, []byte("threaded"), 0)
+}
+
 // createCgroup creates a cgroup whose processes share a quota of the given number of cores.
 func (h hierarchy) createCgroup(dir string, cores float64) error {
-	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := h.createChild(dir); err != nil {
 		return err
 	}
 	quota, period := strconv.FormatInt(int64(cores*float64(quotaPeriod.Microseconds())), 10), strconv.FormatInt(quotaPeriod.Microseconds(), 10)
@@ -70,14 +94,14 @@ func (h hierarchy) createCgroup(dir string, cores float64) error {
 func Limitable() error {
 	h, ok := findHierarchy()
 	if !ok {
-		return &unavailableError{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
+		return &unavailableError{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; a container needs the controller from its host"}
 	}
 	name := fmt.Sprintf("raftzab-live-try-%d", os.Getpid())
 	l := &limitedNetwork{hierarchy: h, dir: filepath.Join(h.root, name)}
 	err := l.group(1, 0.5)
-	err = errors.Join(err, l.removeCgroups())
+	err = cmp.Or(err, l.removeCgroups()) // on a read-only mount, the removal fails too
 	if err != nil {
-		return &unavailableError{fmt.Sprintf("cgroups are not available: %v", err), "run as root; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
+		return &unavailableError{fmt.Sprintf("cgroups are not available: %v", err), rootRemedy("--privileged")}
 	}
 	return nil
 }
@@ -112,15 +136,8 @@ func (l *limitedNetwork) folder(id NodeID) string {
 }
 
 func (l *limitedNetwork) group(id NodeID, quota float64) error {
-	if err := os.Mkdir(l.dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := l.createChild(l.dir); err != nil {
 		return err
-	}
-	if l.unified {
-		for _, dir := range []string{l.root, l.dir} { // a cgroup has only the controllers that its parent enables
-			if err := os.WriteFile(filepath.Join(dir, "cgroup.subtree_control"), []byte("+cpu"), 0); err != nil {
-				return err
-			}
-		}
 	}
 	l.made = append(l.made, id)
 	return l.createCgroup(l.folder(id), quota)

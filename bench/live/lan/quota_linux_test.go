@@ -4,6 +4,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -81,4 +82,24 @@ func TestAClosedLimitLeavesNothingEvenWithProcessesRunning(t *testing.T) {
 		t.Errorf("closed with %v left: %v", existingCgroups(name), err)
 	}
 	waitExited(t, cmd.Process.Pid)
+}
+
+func TestGroupsAreThreadedOnlyIfTheKernelDemandsIt(t *testing.T) {
+	for kind, want := range map[string]string{"domain invalid\n": "threaded", "domain\n": "domain\n"} {
+		top := t.TempDir()
+		files := fstest.MapFS{"cgroup.subtree_control": {}, "run/cgroup.subtree_control": {}, "run/node1/cpu.max": {},
+			"run/cgroup.type": {Data: []byte(kind)}, "run/node1/cgroup.type": {Data: []byte(kind)}}
+		if err := os.CopyFS(top, files); err != nil {
+			t.Fatal(err)
+		}
+		l := &limitedNetwork{hierarchy: hierarchy{top, true}, dir: top + "/run"}
+		if err := l.group(1, 0.5); err != nil {
+			t.Fatal(err)
+		}
+		for _, dir := range []string{l.dir, l.folder(1)} {
+			if got, _ := os.ReadFile(dir + "/cgroup.type"); string(got) != want {
+				t.Errorf("%s had the type %q and has %q, want %q", dir, kind, got, want)
+			}
+		}
+	}
 }
