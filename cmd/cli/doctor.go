@@ -2,11 +2,11 @@ package cli
 
 import (
 	"fmt"
-	"io"
+	"math"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,10 +17,12 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
 	"raftzab/internal/trial/limit"
+	"raftzab/internal/trial/schedstat"
 )
 
 func doctorCommand() *cobra.Command {
 	var out string
+	var verbose bool
 	var asJSON *bool
 	cmd := &cobra.Command{
 		Use:   "doctor",
@@ -29,53 +31,56 @@ func doctorCommand() *cobra.Command {
 versions of Java and ZooKeeper, the load of the cores, the time of an fsync, and the accuracy of timers. Live results
 depend on all of these. Simulated results depend on none of them.
 
-Each line shows a result and what it affects. If something should be changed, the next line says how.`,
+The first line says what runs here. Each problem follows with its remedy, and then come the main checks.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			facts := checkMachine(out)
+			c := checkMachine(out)
 			if cmd.Context().Err() != nil {
 				return run.ErrInterrupted
 			}
 			if *asJSON {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"checks": facts})
+				return printJSON(cmd.OutOrStdout(), map[string]any{"checks": c.facts()})
 			}
-			return printFacts(cmd.OutOrStdout(), facts)
+			return c.print(cmd.OutOrStdout(), verbose)
 		},
 	}
 	asJSON = jsonFlag(cmd)
 	cmd.Flags().StringVar(&out, "out", os.TempDir(), "`folder` whose disk is measured; live servers write to TMPDIR")
+	cmd.Flags().BoolVar(&verbose, "verbose", false, "print all checks and what they affect")
 	return cmd
 }
 
-// checkMachine runs all checks of this machine. It takes two seconds.
-func checkMachine(dir string) []lan.Fact {
-	facts := []lan.Fact{{Name: "program", State: fmt.Sprintf("%s/%s, %s, commit %v", runtime.GOOS, runtime.GOARCH, runtime.Version(), stamp.Source()),
-		Meaning: "recorded in the manifest of each run"}}
-	for _, s := range run.Systems {
-		facts = append(facts, systemFact(s.Name, s.Worlds(), s.Missing))
-	}
-	facts = append(facts, zookeeper.Facts()...)
-	facts = append(facts, coresFact(runtime.NumCPU()), pressureFact(runner.CPUPressure()))
-	facts = append(facts, fsyncFact(dir), spaceFact(dir), loopbackFact())
-	return append(facts, lan.Facts()...)
+// A checkup holds the results of all checks of this machine.
+type checkup struct {
+	program                             lan.Fact
+	systems, software, machine, network []lan.Fact
+
+	noNetwork   error // why the faulty network is not available
+	hasLoopback bool  // real servers can run on loopback
 }
 
-// printFacts prints the result of each check, followed by its remedy.
-func printFacts(out io.Writer, facts []lan.Fact) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	for _, f := range facts {
-		fmt.Fprintf(w, "%s\t%s; %s\n", f.Name, f.State, f.Meaning)
-		for i, line := range strings.Split(f.Remedy, "\n") {
-			switch {
-			case f.Remedy == "":
-			case i == 0:
-				fmt.Fprintf(w, "\tto fix it: %s\n", line)
-			default:
-				fmt.Fprintf(w, "\t           %s\n", line)
-			}
-		}
+// checkMachine runs all checks of this machine. It takes two seconds.
+func checkMachine(dir string) *checkup {
+	start := schedstat.ReadMachine() // time is stolen only from cores that have work, such as these checks
+	c := &checkup{noNetwork: lan.Possible(), software: zookeeper.Facts(), network: lan.Facts()}
+	c.program = lan.Fact{Name: "program", State: fmt.Sprintf("%s/%s, %s, commit %v", runtime.GOOS, runtime.GOARCH, runtime.Version(), stamp.Source()),
+		Meaning: "recorded in the manifest of each run"}
+	for _, s := range run.Systems {
+		c.systems = append(c.systems, systemFact(s.Name, s.Worlds(), s.Missing))
 	}
-	return w.Flush()
+	if n, err := lan.Loopback(1); err == nil {
+		c.hasLoopback = n.Close() == nil
+	}
+	before := schedstat.ReadMachine()
+	pressure, counted := runner.CPUPressure()
+	after := schedstat.ReadMachine()
+	c.machine = []lan.Fact{coresFact(schedstat.Cores(), runtime.NumCPU()), pressureFact(pressure, counted, after.BusySince(before)),
+		stolenFact(after.StolenSince(start)), fsyncFact(dir), spaceFact(dir), loopbackFact()}
+	return c
+}
+
+func (c *checkup) facts() []lan.Fact {
+	return slices.Concat([]lan.Fact{c.program}, c.systems, c.software, c.machine, c.network)
 }
 
 // systemFact reports in which modes a system can run here, and what is missing for the other modes.
@@ -101,22 +106,42 @@ func systemFact(name string, worlds []run.World, missing func(run.World) string)
 	return f
 }
 
-func coresFact(n int) lan.Fact {
-	f := lan.Fact{Name: "cores", State: fmt.Sprint(n), Meaning: "in a live run, servers, clients and network share them; simulated trials run in parallel on all of them"}
-	if n < 2 {
+// coresFact reports the usable cores. Under a CPU limit, they are fewer than the visible cores.
+func coresFact(usable float64, visible int) lan.Fact {
+	f := lan.Fact{Name: "cores", State: fmt.Sprintf("%.4g", usable), Meaning: "in a live run, servers, clients and network share them; simulated trials run in parallel on all of them"}
+	switch {
+	case visible < 2:
 		f.Remedy = "for live runs use a machine with 2 or more, or leave ZooKeeper out: --systems raft,zab,hashicorp"
+	case usable < 2:
+		f.Remedy = "for live runs raise the CPU limit of this container or service to 2 or more"
 	}
 	return f
 }
 
-func pressureFact(share float64, counted bool) lan.Fact {
+// pressureFact blames other programs only if they keep cores busy, because stolen time makes processes wait too.
+func pressureFact(share float64, counted bool, busyCores float64) lan.Fact {
+	const minBusyCores = 0.5
 	f := lan.Fact{Name: "CPU pressure", State: fmt.Sprintf("processes waited for a core during %.0f %% of %v", 100*share, runner.PressureWindow),
 		Meaning: "other programs slow down live trials; trials that are disturbed too much run again"}
 	switch {
 	case !counted:
 		f.State, f.Remedy = "not available", "on Linux, boot with psi=1; otherwise make sure that no other program uses the machine"
-	case share > runner.MaxPressure:
+	case share > runner.MaxPressure && busyCores >= minBusyCores:
 		f.Remedy = "stop other programs before a live run"
+	}
+	return f
+}
+
+func stolenFact(share float64) lan.Fact {
+	const maxShare = 0.05
+	f := lan.Fact{Name: "stolen time", State: fmt.Sprintf("%.0f %%", 100*share),
+		Meaning: "time in which the host of a virtual machine withholds the cores; it disturbs live trials"}
+	switch {
+	case math.IsNaN(share):
+		f.State = "not available"
+	case share > maxShare:
+		f.State += " of the cores' time went to the host of this virtual machine, so more live trials are repeated"
+		f.Remedy = "use a machine with dedicated cores, or measure at a quieter time"
 	}
 	return f
 }

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"bytes"
+	"errors"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +17,7 @@ func TestDoctorExplainsEachCheck(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	facts := checkMachine(t.TempDir())
+	facts := checkMachine(t.TempDir()).facts()
 	names := map[string]bool{}
 	for _, f := range facts {
 		names[f.Name] = true
@@ -39,17 +41,58 @@ func TestDoctorExplainsEachCheck(t *testing.T) {
 }
 
 func TestTheDoctorAlignsStatesAndPutsRemediesBelow(t *testing.T) {
+	c := checkup{noNetwork: errors.New("closed; open it"), hasLoopback: true, program: lan.Fact{Name: "program", State: "linux"},
+		systems: []lan.Fact{{Name: "raft", State: "runs live on loopback, cannot run live", Remedy: "closed; open it"},
+			{Name: "etcd-server", State: "cannot run live", Remedy: "raftzab-etcd-server is not here"}},
+		software: []lan.Fact{{Name: "ZooKeeper", State: "3.8.0", Meaning: "the real one"}},
+		machine: []lan.Fact{{Name: "fsync", State: "slow", Remedy: "buy a disk\nor wait"}, {Name: "cores", State: "2"},
+			{Name: "space", State: "none", Remedy: "buy a disk\nor wait"}},
+		network: []lan.Fact{{Name: "kernel"}, {Name: "faulty network", State: "closed", Remedy: "open it"}, {Name: "SCHED_FIFO", Remedy: "run as root"}},
+	}
 	var out bytes.Buffer
-	if err := printFacts(&out, []lan.Fact{{Name: "wheels", State: "two", Meaning: "it rolls"}, {Name: "a motor", State: "none", Meaning: "it hums", Remedy: "buy one\nor pedal"}}); err != nil {
+	if err := c.print(&out, false); err != nil {
 		t.Fatal(err)
 	}
-	const want = `wheels   two; it rolls
-a motor  none; it hums
-         to fix it: buy one
-                    or pedal
+	const want = `Simulations work. Real servers, including ZooKeeper, run only on loopback (loopback = true),
+without delays or network faults.
+
+faulty network: closed
+  to fix it: open it
+
+fsync: slow
+space: none
+  to fix it: buy a disk
+             or wait
+
+etcd-server: not built (optional)
+  to fix it: run make servers in a clone; for an installed server, see raftzab init --help
+
+program      linux
+raft         runs live on loopback
+etcd-server  cannot run live
+ZooKeeper    3.8.0; the real one
+cores        2
+
+--verbose shows all checks and what they affect.
 `
 	if out.String() != want {
 		t.Errorf("got\n%swant\n%s", out.String(), want)
+	}
+}
+
+func TestTheDoctorAdvisesOnlyWhatHelps(t *testing.T) {
+	java := []lan.Fact{{Name: "Java", Remedy: "install it"}}
+	for _, c := range []struct {
+		checkup
+		verdict, problem string
+	}{
+		{checkup{software: java, network: []lan.Fact{{Name: "user namespaces", Remedy: "allow them"}}}, "except ZooKeeper, run with delays", "Java"},
+		{checkup{software: java, network: []lan.Fact{{Name: "live runs", Remedy: "use Linux"}}, noNetwork: errors.ErrUnsupported}, "do not run", "live runs"},
+	} {
+		verdict, problems := c.checkup.verdict(), c.problems()
+		if !strings.Contains(verdict, c.verdict) || len(problems) != 1 || problems[0].Name != c.problem {
+			t.Errorf("got %q and %v, want %q and only the problem %q", verdict, problems, c.verdict, c.problem)
+		}
 	}
 }
 
@@ -74,11 +117,16 @@ func TestOnlyFailedChecksHaveARemedy(t *testing.T) {
 		{missing(), "runs simulated, live", false},
 		{missing(worlds[1]), "runs simulated, cannot run live", true},
 		{missing(worlds...), "cannot run simulated, live", true},
-		{coresFact(1), "1", true},
-		{coresFact(2), "2", false},
-		{pressureFact(0.1, true), "processes waited for a core during 10 % of 500ms", false},
-		{pressureFact(0.9, true), "processes waited for a core during 90 % of 500ms", true},
-		{pressureFact(0, false), "not available", true},
+		{coresFact(1, 1), "1", true},
+		{coresFact(1.5, 64), "1.5", true},
+		{coresFact(2, 2), "2", false},
+		{pressureFact(0.1, true, 2), "processes waited for a core during 10 % of 500ms", false},
+		{pressureFact(0.9, true, 2), "processes waited for a core during 90 % of 500ms", true},
+		{pressureFact(0.9, true, 0.1), "processes waited", false},
+		{stolenFact(0.01), "1 %", false},
+		{stolenFact(0.2), "20 % of the cores' time went to the host", true},
+		{stolenFact(math.NaN()), "not available", false},
+		{pressureFact(0, false, 0), "not available", true},
 		{fsyncFact("nowhere"), "cannot be measured: ", true},
 		{spaceFact("nowhere"), "unknown: ", true},
 	} {

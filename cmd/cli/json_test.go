@@ -267,7 +267,7 @@ func TestListAndDoctorJSONMatchesText(t *testing.T) {
 	for _, s := range all.Scenarios {
 		wantLines(t, text, s.Title)
 	}
-	text = mustRun(t, "doctor")
+	text = mustRun(t, "doctor", "--verbose")
 	var document struct {
 		Checks []struct{ Name, State, Meaning, Remedy string }
 	}

@@ -15,7 +15,7 @@ import (
 
 // Facts checks whether this machine has the features that live runs use. It takes about 200 ms.
 func Facts() []Fact {
-	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), backoffFact(), realtimeFact(), timerFact(), quotaFact()}
+	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), sysctlFact(), backoffFact(), realtimeFact(), timerFact(), quotaFact()}
 }
 
 func kernelFact() Fact {
@@ -78,6 +78,22 @@ func congestionFact() Fact {
 	return f
 }
 
+// sysctlFact checks whether a machine can get its sysctls. Docker mounts them read-only, and its AppArmor profile forbids writing.
+func sysctlFact() Fact {
+	f := Fact{Name: "TCP settings", State: "no restriction found", Meaning: "the faulty network sets them, so results do not depend on the kernel's defaults"}
+	err := onThread(func() error {
+		if unshareNetwork() != nil { // only a run can try it, in its user namespace
+			return nil
+		}
+		return os.WriteFile("/proc/sys/net/ipv4/tcp_congestion_control", []byte("reno"), 0)
+	})
+	if err != nil {
+		f.State = "read-only, so the kernel's defaults apply"
+		f.Remedy = rootRemedy("--security-opt systempaths=unconfined --security-opt apparmor=unconfined")
+	}
+	return f
+}
+
 func backoffFact() Fact {
 	f := Fact{Name: "tcp_rto_max_ms", State: "available", Meaning: "limits the time until TCP retransmits after a partition to 1 s; without it the limit is two minutes"}
 	if _, err := os.Stat("/proc/sys/net/ipv4/tcp_rto_max_ms"); err != nil {
@@ -89,7 +105,8 @@ func backoffFact() Fact {
 func realtimeFact() Fact {
 	f := Fact{Name: "SCHED_FIFO", State: "allowed", Meaning: "the switch has priority over busy servers"}
 	if err := onThread(func() error { return setRealtime(dispatcherPriority) }); err != nil {
-		f.State, f.Remedy = fmt.Sprintf("refused (%v)", err), "run as root, or check the lateness in run.json"
+		f.State = fmt.Sprintf("refused (%v), so busy servers can delay packets", err)
+		f.Remedy = rootRemedy("--cap-add SYS_NICE")
 	}
 	return f
 }
@@ -131,7 +148,7 @@ func timerFact() Fact {
 	median := late[len(late)/2]
 	f.State = fmt.Sprintf("a wait of %v ends %v late (median), at most %v (of %d)", timerWait, median.Round(time.Microsecond), late[len(late)-1].Round(time.Microsecond), len(late))
 	if median > maxLead {
-		f.Remedy = "use a kernel with CONFIG_HIGH_RES_TIMERS, stop other programs, or use delays of 5 ms and more"
+		f.Remedy = "use delays of 5 ms and more, or dedicated cores and a kernel with CONFIG_HIGH_RES_TIMERS"
 	}
 	return f
 }

@@ -7,7 +7,9 @@ import (
 	"runtime"
 )
 
-var errUnsupported = errors.New("lan: live runs need Linux: its network namespaces, and signals at a parent's death")
+const linuxRemedy = "use Linux 5.4 or later, or a container: see raftzab manual install"
+
+var errUnsupported = errors.New("real servers do not run on " + runtime.GOOS + "; " + linuxRemedy)
 
 // Possible returns an error, because a LAN needs Linux.
 func Possible() error { return errUnsupported }
@@ -29,5 +31,5 @@ func Reexec() error { return errUnsupported }
 
 // Facts returns a single fact, which states that live runs need Linux.
 func Facts() []Fact {
-	return []Fact{{"live runs", "none on " + runtime.GOOS, "real processes on a faulty network", "use Linux 5.4 or later; simulated runs work everywhere"}}
+	return []Fact{{"live runs", "none on " + runtime.GOOS, "real processes on a faulty network", linuxRemedy}}
 }

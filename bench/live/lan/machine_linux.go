@@ -36,7 +36,7 @@ type setting struct {
 }
 
 // sysctls lists the kernel settings for every machine. With each kernel's own defaults, differences between
-// kernels would look like differences between the measured systems. The file run.json lists the values that
+// kernels would look like differences between the measured systems. Observed lists the values that
 // the kernel rejected.
 var sysctls = []setting{
 	{name: "net.ipv6.conf.all.disable_ipv6", value: "1"}, // avoid neighbor discovery traffic

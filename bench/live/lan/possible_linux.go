@@ -18,7 +18,7 @@ import (
 // An unavailableError names a missing feature of this machine and its remedy.
 type unavailableError struct{ what, remedy string }
 
-func (l *unavailableError) Error() string { return "lan: " + l.what + "; " + l.remedy }
+func (l *unavailableError) Error() string { return l.what + "; " + l.remedy }
 
 // Possible returns nil if a LAN can be created, either directly or after Reexec. Otherwise the error names
 // the missing feature and the remedy. The result is computed once.
@@ -28,14 +28,19 @@ var possible = sync.OnceValue(func() error {
 	if tryNamespace() == nil {
 		return nil
 	}
-	if l := checkTUN(); l != nil {
-		return l
-	}
-	if l := checkUserNamespaces(); l != nil {
-		return l
+	return mainObstacle(checkTUN(), checkUserNamespaces())
+})
+
+// mainObstacle chooses the failure that the user should fix first. It returns nil if there is no failure.
+func mainObstacle(tun, namespaces *unavailableError) error {
+	switch {
+	case namespaces != nil && (tun == nil || namespaces.remedy == containerRemedy): // that remedy includes the device
+		return namespaces
+	case tun != nil:
+		return tun
 	}
 	return nil
-})
+}
 
 // tryNamespace checks that this process can create a network namespace with a TUN device.
 func tryNamespace() error {
@@ -85,6 +90,9 @@ func explainTUN(err error) *unavailableError {
 	return &unavailableError{fmt.Sprintf("/dev/net/tun cannot be opened: %v", err), "use a kernel with CONFIG_TUN"}
 }
 
+// appArmorSysctl is 1 by default on Ubuntu 24.04.
+const appArmorSysctl = "kernel.apparmor_restrict_unprivileged_userns"
+
 // blockingSysctls lists the sysctl values that keep ordinary users from creating namespaces.
 var blockingSysctls = [...]struct {
 	name, value, better string
@@ -93,7 +101,7 @@ var blockingSysctls = [...]struct {
 	{"user.max_net_namespaces", "0", "10000", false},
 	{"user.max_user_namespaces", "0", "10000", true},
 	{"kernel.unprivileged_userns_clone", "0", "1", true},
-	{"kernel.apparmor_restrict_unprivileged_userns", "1", "0", true},
+	{appArmorSysctl, "1", "0", true},
 }
 
 const containerRemedy = "for a container: --cap-add SYS_ADMIN --cap-add NET_ADMIN --device /dev/net/tun"
@@ -103,6 +111,9 @@ func namespaceRemedy(sysctls fs.FS, isRoot bool) string {
 	for _, s := range blockingSysctls {
 		text, err := fs.ReadFile(sysctls, strings.ReplaceAll(s.name, ".", "/"))
 		if err != nil || strings.TrimSpace(string(text)) != s.value {
+			continue
+		}
+		if s.name == appArmorSysctl && isRoot { // a container shows the value of its host, but needs other rights
 			continue
 		}
 		remedy := fmt.Sprintf("sudo sysctl %s=%s", s.name, s.better)
@@ -151,11 +162,24 @@ func checkUserNamespaces() *unavailableError {
 	if err == nil {
 		return nil
 	}
+	var refusal syscall.Errno
+	if errors.As(err, &refusal) {
+		err = refusal
+	}
 	what := fmt.Sprintf("user namespaces are not available: %v", err)
 	if len(output) > 0 {
-		what = "user namespaces have no network privileges: " + strings.TrimSpace(string(output))
+		what = "user namespaces have no network privileges: " + strings.TrimPrefix(strings.TrimSpace(string(output)), "lan: ")
 	}
-	return &unavailableError{what, namespaceRemedy(os.DirFS("/proc/sys"), os.Getuid() == 0)}
+	return explainNamespaces(what, os.DirFS("/proc/sys"), os.Getuid() == 0)
+}
+
+// explainNamespaces returns the cause and the remedy for a failure of the probe.
+func explainNamespaces(failure string, sysctls fs.FS, isRoot bool) *unavailableError {
+	remedy := namespaceRemedy(sysctls, isRoot)
+	if strings.Contains(remedy, appArmorSysctl) {
+		failure = "AppArmor restricts user namespaces"
+	}
+	return &unavailableError{failure, remedy}
 }
 
 // namespaceAttr returns the attributes that start a process as root in new namespaces. The PID namespace

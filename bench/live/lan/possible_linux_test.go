@@ -73,3 +73,15 @@ func TestEachRefusalOfUserNamespacesHasItsRemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestUbuntuAndItsContainersGetOneCompleteRemedy(t *testing.T) {
+	ubuntu := fstest.MapFS{"kernel/apparmor_restrict_unprivileged_userns": {Data: []byte("1\n")}}
+	user := mainObstacle(nil, explainNamespaces("refused", ubuntu, false))
+	if want := "AppArmor restricts user namespaces; sudo sysctl "; !strings.HasPrefix(user.Error(), want) {
+		t.Errorf("a user reads %q, want the beginning %q", user, want)
+	}
+	container := mainObstacle(explainTUN(unix.ENOENT), explainNamespaces("refused", ubuntu, true))
+	if want := "refused; " + containerRemedy; container.Error() != want {
+		t.Errorf("root in a container reads %q, want %q", container, want)
+	}
+}

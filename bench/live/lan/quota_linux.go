@@ -204,7 +204,7 @@ func quotaFact() Fact {
 	f := Fact{Name: "quota of cores", State: "possible", Meaning: "limits the CPU time of each live server ([cpu] quota), so that servers do not compete for cores"}
 	var l *unavailableError
 	if errors.As(Limitable(), &l) {
-		f.State, f.Remedy = "impossible: "+l.what, l.remedy
+		f.State, f.Remedy = "impossible: "+l.what+" (needed only for cpu.quota)", l.remedy
 	}
 	return f
 }

@@ -121,7 +121,7 @@ func runUnprivileged([]string) error {
 func TestUserNamespacesWithoutNetworkPrivilegesAreNotEnough(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("unprivileged")
-	if line := startAndReadLine(t, cmd, cmd.Start); !strings.HasPrefix(line, "lan: user namespaces have no network privileges: ") {
+	if line := startAndReadLine(t, cmd, cmd.Start); !strings.HasPrefix(line, "user namespaces have no network privileges: ") {
 		t.Errorf("it says %s", line)
 	}
 	waitExitCode(t, cmd)
@@ -219,7 +219,7 @@ func TestAnUnprivilegedUserGetsALANOrARemedy(t *testing.T) {
 	var exit *exec.ExitError
 	switch said := strings.TrimSpace(string(text)); {
 	case err == nil && strings.HasPrefix(said, "works, as process 1 "):
-	case errors.As(err, &exit) && exit.ExitCode() == 1 && tunIsClosed(t) && said == "lan: this user may not open /dev/net/tun; run as root, or allow it until the next boot: sudo chmod 666 /dev/net/tun":
+	case errors.As(err, &exit) && exit.ExitCode() == 1 && tunIsClosed(t) && said == "this user may not open /dev/net/tun; run as root, or allow it until the next boot: sudo chmod 666 /dev/net/tun":
 		need.Feature(t, "/dev/net/tun for all users", errors.New(said))
 	case errors.As(err, &exit) && exit.ExitCode() == 1 && (strings.Contains(said, "user namespaces") || strings.Contains(said, "there is no /dev/net/tun")):
 		need.Feature(t, "user namespaces", errors.New(said))
