@@ -323,7 +323,7 @@ func textFiles(t *testing.T) (names []string) {
 			return fs.SkipDir
 		case d.IsDir():
 			return nil
-		case slices.Contains([]string{".go", ".md", ".toml", ".txt", ".cff", ".yml", ".mod"}, path.Ext(name)), name == "Makefile", name == ".ci/run":
+		case slices.Contains([]string{".go", ".md", ".toml", ".txt", ".cff", ".yml", ".mod"}, path.Ext(name)), name == "Makefile", name == "Dockerfile", name == ".ci/run":
 			names = append(names, name)
 		}
 		return nil
