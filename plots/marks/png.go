@@ -25,6 +25,6 @@ func (c pngCanvas) FillString(f font.Face, at vg.Point, line string) {
 
 func (c pngCanvas) encode() ([]byte, error) {
 	var b bytes.Buffer
-	err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&b, toPaletted(c.Image().(*image.RGBA)))
+	err := png.Encode(&b, toPaletted(c.Image().(*image.RGBA)))
 	return b.Bytes(), err
 }
