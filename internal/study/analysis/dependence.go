@@ -77,11 +77,17 @@ func (c *Cell) compareWithReplaced(column *results.Column, replaced []results.Tr
 			reported, first = append(reported, x), append(first, y)
 		}
 	}
-	if len(reported) == 0 || math.Abs(first.Mean()-reported.Mean()) <= relevantShare*reported.Mean() {
+	if len(reported) < results.LeastForInterval {
+		return ""
+	}
+	// Even without a disturbance, each further attempt draws other timeouts, and so moves the mean.
+	n := float64(len(reported))
+	standardError := math.Sqrt(2*float64(len(firstAttempts))*squares(reported)/(n-1)) / n
+	if math.Abs(first.Mean()-reported.Mean()) <= max(2*standardError, relevantShare*reported.Mean()) {
 		return ""
 	}
 	return fmt.Sprintf("the mean of %s is %.4g, but %.4g with the disturbed attempts that were replaced; "+
-		"stop other programs, or use a lower --live-jobs, and run again", column.Name, reported.Mean(), first.Mean())
+		"run again when the machine is quieter", column.Name, reported.Mean(), first.Mean())
 }
 
 // squares returns the sum of the squared distances from the mean.

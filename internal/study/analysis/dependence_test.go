@@ -44,3 +44,12 @@ func TestReplacedAttemptsThatChangeTheMeanGetAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplacedAttemptIsNotComparedWithAFewTrials(t *testing.T) {
+	c, attempt := liveTrials(1, 1), results.NewTrial()
+	c.Rows = c.Rows[:2]
+	attempt.Outcome, attempt.OutageMS = results.OK, 3000
+	if warnings := c.Dependence([]results.Trial{attempt}); warnings != nil {
+		t.Errorf("two trials get the warnings %q", warnings)
+	}
+}
