@@ -199,7 +199,7 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	}
 	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
-	w.guard.reset()
+	w.guard.reset(&h.base)
 	h.prepare(w.cluster, trial, probed, 0)
 	h.resetSequences()
 	faults := h.cell.Settings.clockFaults()

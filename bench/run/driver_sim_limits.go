@@ -18,10 +18,12 @@ type guard struct {
 	ctx  context.Context
 	cell *Cell
 	work limit.Work
+	base *Time // the start of the trial's schedule, which the trial can postpone
 }
 
 // reset prepares the guard for a trial.
-func (g *guard) reset() {
+func (g *guard) reset(base *Time) {
+	g.base = base
 	s := &g.cell.Settings
 	start := s.Warmup.Time() // earliest time of the first fault, or the end of the warm-up
 	for i := range s.Faults {
@@ -33,7 +35,9 @@ func (g *guard) reset() {
 		start = 0 // the trial ends with the first election
 	}
 	g.work = limit.Work{Parties: s.serverCount() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
-	if s.Workload.Clients > 0 || s.Probe.Interval > 0 {
+	if s.Workload.Clients > 0 {
+		g.work.Start = max(0, s.Warmup.Time()-connectTime)
+	} else if s.Probe.Interval > 0 {
 		g.work.Start = s.Warmup.Time()
 	}
 }
@@ -44,6 +48,7 @@ func (g *guard) check(now Time, events uint64) error {
 	if err := g.ctx.Err(); err != nil {
 		return err
 	}
+	g.work.Delay = *g.base
 	err := g.work.Check(now, events)
 	switch s := &g.cell.Settings; {
 	case err == nil:

@@ -142,7 +142,7 @@ func (w *hashicorpWorker) close() error { return nil }
 func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
 	w.cfg.Trial = trial
-	w.guard.reset()
+	w.guard.reset(&h.base)
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
 		h.prepare(sys, trial, probed, 0)
 		h.resetSequences()

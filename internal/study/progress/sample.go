@@ -23,18 +23,23 @@ const minSample = 15 * time.Millisecond
 func Sample(ctx context.Context, cells []*run.Cell, budget time.Duration) (perTrial map[*run.Cell]time.Duration, risky []*run.Cell, err error) {
 	perTrial = map[*run.Cell]time.Duration{}
 	times, sizes := map[string]float64{}, map[string]float64{} // sums over the sampled cells of each system; "" has all
-	end := time.Now().Add(budget)
+	end, shortest := time.Now().Add(budget), minSample
 	for i, cell := range sampleOrder(cells) {
 		left := time.Until(end)
-		if i > 0 && left < minSample {
+		if i > 0 && left < shortest {
 			break
 		}
-		each, nearsLimit, err := sampleCell(ctx, cell, max(minSample, left/time.Duration(len(cells)-i)))
+		length := max(shortest, left/time.Duration(len(cells)-i))
+		each, nearsLimit, err := sampleCell(ctx, cell, length)
 		if err != nil {
 			return nil, nil, err
 		}
 		if nearsLimit {
 			risky = append(risky, cell)
+		}
+		if each == 0 { // the samples are too short for these cells
+			shortest = 2 * length
+			continue
 		}
 		perTrial[cell] = each
 		for _, system := range []string{cell.System, ""} {
@@ -47,7 +52,11 @@ func Sample(ctx context.Context, cells []*run.Cell, budget time.Duration) (perTr
 		if sizes[system] == 0 {
 			system = ""
 		}
-		if _, sampled := perTrial[cell]; !sampled {
+		switch _, sampled := perTrial[cell]; {
+		case sampled:
+		case sizes[system] == 0: // only a lower bound is known
+			perTrial[cell] = shortest
+		default:
 			perTrial[cell] = time.Duration(sizeOf(cell) * times[system] / sizes[system])
 		}
 	}
@@ -76,7 +85,8 @@ func sizeOf(cell *run.Cell) float64 {
 	return float64(max(1, s.Cluster.Servers())) * length.Seconds() * (idleRate + s.Workload.Rate)
 }
 
-// sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial.
+// sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial. That time is 0
+// if the budget has ended before the clients began.
 func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (each time.Duration, nearsLimit bool, err error) {
 	ctx, stop := context.WithTimeout(parent, budget)
 	defer stop()
@@ -95,10 +105,10 @@ func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (e
 		return took / time.Duration(few.Trials), false, nil
 	}
 	trials := (float64(reached.Begun-1) + reached.Share) / float64(len(cell.Passes()))
-	if trials <= 0 { // only a lower bound is known
-		trials = 1
+	if trials > 0 {
+		each = time.Duration(float64(took) / trials)
 	}
 	s := &cell.Settings
 	unknownMemory := s.Probe.Interval > 0 || s.Workload.Clients > 0 && s.Workload.Rate == 0 // otherwise it follows from the settings
-	return time.Duration(float64(took) / trials), reached.NearsWorkLimit() || unknownMemory && reached.NearsMemoryLimit(), nil
+	return each, reached.NearsWorkLimit() || unknownMemory && reached.NearsMemoryLimit(), nil
 }

@@ -44,6 +44,7 @@ type Work struct {
 
 	Progress *Progress      // receives the state at each check; can be nil
 	Start    protocols.Time // Progress.Share counts from this time, because little happens before it
+	Delay    protocols.Time // by how much the trial has postponed Start and End; only Progress.Share uses it
 
 	instant mark // first check at the current simulated time
 	pace    mark // check at which the last forecast was made
@@ -62,7 +63,7 @@ func (w *Work) Check(now protocols.Time, events uint64) error {
 		w.instant = mark{now, events}
 	}
 	if p := w.Progress; p != nil {
-		p.Share = min(1, float64(max(0, now-w.Start))/float64(max(1, w.End-w.Start)))
+		p.Share = min(1, float64(max(0, now-w.Delay-w.Start))/float64(max(1, w.End-w.Start)))
 		p.events, p.instant = events, events-w.instant.events
 	}
 	allowed := InstantEvents + InstantEventsPerParty*uint64(w.Parties) + InstantEventsPerEarlier*w.instant.events
