@@ -2,12 +2,14 @@ package run
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/admission"
 	"raftzab/internal/trial/limit"
+	"raftzab/internal/trial/schedstat"
 )
 
 // This file says what the live trials of a cell need: how often their servers start, and beside which other clusters they run.
@@ -70,15 +72,15 @@ func (c *Cell) waitBeforeTrial() (wait Time) {
 	return wait
 }
 
-// machineCores is read before a switch adds its threads.
-var machineCores = Jobs()
+// machineCores returns the cores that live clusters may use. In a container, this can be a fraction.
+var machineCores = sync.OnceValue(schedstat.Cores)
 
 func newController(c *Cell) *admission.Controller {
 	fixed := max(c.LiveJobs, 1)
 	if c.LiveJobs == AutoJobs {
 		fixed = 0
 	}
-	return admission.New(fixed, machineCores, limit.AvailableMemory())
+	return admission.New(fixed, machineCores(), limit.AvailableMemory())
 }
 
 // A company is a kind of clusters that may run side by side.
@@ -99,7 +101,7 @@ func (c *Cell) company() company {
 	s := &c.Settings
 	isAsked, isJVM := c.LiveJobs > 1, c.runtime() == catalog.JVM
 	switch {
-	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, s.CPU.Quota > 0, s.hasClosedLoop(), c.demand().Cores > float64(machineCores)/2:
+	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, s.CPU.Quota > 0, s.hasClosedLoop(), c.demand().Cores > machineCores()/2:
 		return noCompany
 	case c.firstState().keys > 0: // loading fills the cores and the memory
 		return noCompany

@@ -4,6 +4,7 @@ package run
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"raftzab/results"
@@ -22,6 +23,9 @@ func newShift(turns ...turn) *shift {
 func planShifts(cells []*pooledCell) []*shift {
 	if cells[0].cell.Turns {
 		return planRounds(cells)
+	}
+	if cells[0].options.Budget > 0 {
+		return planForBudget(cells)
 	}
 	var shifts []*shift
 	count := map[company]int{}
@@ -49,6 +53,52 @@ func planShifts(cells []*pooledCell) []*shift {
 func (s *shift) progress() float64 {
 	t := s.turns[0]
 	return float64(t.cell.bootIndex(t.trial())) / float64(t.cell.bootCount())
+}
+
+// maxLead is the most trials that a cell gets within a budget for each trial of the smallest cell.
+const maxLead = 10
+
+// planForBudget returns shifts in an order that treats the cells alike, wherever the run stops. Each cell first gets one trial.
+// The cells then advance in proportion to their numbers of trials, in rounds that grow longer.
+func planForBudget(cells []*pooledCell) (shifts []*shift) {
+	fewest := math.MaxInt
+	for _, c := range cells {
+		fewest = min(fewest, c.cell.Trials)
+		for _, turns := range c.growingBoots() {
+			shifts = append(shifts, newShift(turns...))
+		}
+	}
+	advance := func(s *shift) float64 {
+		t := s.turns[0]
+		return float64(t.index) / min(maxLead, float64(t.cell.Trials)/float64(fewest))
+	}
+	round := func(s *shift) int {
+		if s.turns[0].isFirst() {
+			return 0
+		}
+		return max(1, int(math.Sqrt(2*advance(s))))
+	}
+	slices.SortStableFunc(shifts, func(a, b *shift) int {
+		return cmp.Or(cmp.Compare(round(a), round(b)), cmp.Compare(a.company, b.company), cmp.Compare(advance(a), advance(b)))
+	})
+	return shifts
+}
+
+// growingBoots is like turnsByBoot, but a boot has at most one trial more than all earlier boots together. So no boot uses up the
+// budget of the other cells.
+func (c *pooledCell) growingBoots() (boots [][]turn) {
+	most := (c.cell.Trials + c.cell.bootCount() - 1) / c.cell.bootCount()
+	leastBoots, room := len(c.turnsByBoot()), 0
+	for n, i := range c.todo {
+		if room == 0 {
+			boots = append(boots, nil)
+			forLaterBoots := leastBoots - len(boots)
+			room = min(most, i+1, len(c.todo)-n-forLaterBoots)
+		}
+		boots[len(boots)-1] = append(boots[len(boots)-1], turn{c, i})
+		room--
+	}
+	return boots
 }
 
 // planRounds returns one shift for each boot of cells that take turns after each trial.

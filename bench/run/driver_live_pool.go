@@ -5,13 +5,11 @@ package run
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"raftzab/internal/trial/admission"
-	"raftzab/internal/trial/safety"
 	"raftzab/internal/trial/schedstat"
 )
 
@@ -23,7 +21,8 @@ import (
 // only in their clients' requests share servers.
 //
 // Otherwise every cell first runs the trials of its first boot. Then every cell runs the trials of its second boot, and so on.
-// Cell.LiveJobs says how many of these boots run side by side.
+// Cell.LiveJobs says how many of these boots run side by side. With Options.Budget, the first boots have fewer trials, so a cell
+// can have more boots than Cell.Boots.
 func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
 	p := &livePool{ctx: ctx, control: newController(cells[0]), ended: make(chan *shift)}
 	for i, cell := range cells {
@@ -31,13 +30,15 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 		p.cells, sums = append(p.cells, c), append(sums, c.sum)
 	}
 	p.queue = planShifts(p.cells)
-	p.err = p.measureMachine()
-	if p.err == nil {
-		p.run()
+	before := schedstat.ReadMachine()
+	if budget := options[0].Budget; budget >= 0 {
+		p.run(budget)
 	}
+	stolen := schedstat.ReadMachine().StolenSince(before)
 	for _, c := range p.cells {
+		c.finishProvisional()
 		c.reportVisibility()
-		c.report()
+		c.report(stolen)
 		p.err = errors.Join(p.err, c.cell.stats.state.remove())
 	}
 	if ctx.Err() != nil {
@@ -54,6 +55,8 @@ type livePool struct {
 	fsync  time.Duration // median on the idle disk
 	ended  chan *shift
 
+	deadline time.Time // end of the budget, or zero
+
 	// The lock guards the following fields, and the results of the cells.
 	mu      sync.Mutex
 	queue   []*shift
@@ -66,7 +69,14 @@ type livePool struct {
 const admitPoll = 20 * time.Millisecond
 
 // run returns when all shifts have ended.
-func (p *livePool) run() {
+func (p *livePool) run(budget time.Duration) {
+	p.err = p.measureMachine()
+	if p.err != nil {
+		return
+	}
+	if budget > 0 {
+		p.deadline = time.Now().Add(budget)
+	}
 	ctx, stop := context.WithCancel(p.ctx)
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
@@ -89,7 +99,7 @@ func (p *livePool) startShifts() bool {
 	defer p.mu.Unlock()
 	for ; len(p.queue) > 0 && p.ctx.Err() == nil; p.queue = p.queue[1:] {
 		s := p.queue[0]
-		if !slices.ContainsFunc(s.turns, turn.canRun) {
+		if !slices.ContainsFunc(s.turns, p.mayStart) {
 			continue
 		}
 		if len(p.running) > 0 && (s.company == noCompany || s.company != p.running[0].company) || !p.control.Admits(time.Now(), s.demand) {
@@ -107,6 +117,11 @@ func (p *livePool) startShifts() bool {
 		}()
 	}
 	return len(p.running) > 0
+}
+
+// mayStart reports whether a turn may begin now. The caller holds the lock.
+func (p *livePool) mayStart(t turn) bool {
+	return t.isActive() && (p.deadline.IsZero() || time.Now().Before(p.deadline) || t.isFirst())
 }
 
 func (p *livePool) endShift(s *shift) {
@@ -140,7 +155,7 @@ func (p *livePool) watchLoad(ctx context.Context) {
 		p.mu.Lock()
 		p.control.Observe(time.Now(), busy)
 		if isSlow {
-			p.control.Disturbed(time.Now())
+			p.control.SlowDisk(time.Now())
 		}
 		p.mu.Unlock()
 	}
@@ -152,6 +167,8 @@ func (p *livePool) repeatLater(t turn, current *shift) {
 		return slices.ContainsFunc(s.turns, func(o turn) bool { return o.pooledCell == t.pooledCell })
 	}
 	switch next := slices.IndexFunc(p.queue, hasCell); {
+	case t.cell.bootsForEachTrial() && next >= 0 && !p.deadline.IsZero(): // the budget may not reach the end of the queue
+		p.queue = slices.Insert(p.queue, next, newShift(t))
 	case t.cell.bootsForEachTrial():
 		p.queue = append(p.queue, newShift(t))
 	case next >= 0:
@@ -175,45 +192,6 @@ func (p *livePool) fail(err error, cells ...*pooledCell) {
 		c.failures++
 		c.ended = c.failures >= maxFailures || c.cell.company() == noCompany
 	}
-}
-
-// A pooledCell is a runner whose trials run in shifts.
-type pooledCell struct {
-	*runner
-	failures int  // number of its clusters that have failed
-	ended    bool // whether it starts no further trial because of them
-}
-
-func (p *livePool) newPooledCell(cell *Cell, o Options) *pooledCell {
-	if receive := o.Recorded; receive != nil {
-		o.Recorded = func(r *safety.Record) {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			receive(r)
-		}
-	}
-	if report := o.Preparing; report != nil {
-		o.Preparing = func(step string) {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			report(step)
-		}
-	}
-	cell.stats = &liveStats{}
-	return &pooledCell{runner: newRunner(p.ctx, cell, o)}
-}
-
-// boot starts the servers of the cell.
-func (c *pooledCell) boot(at placement) (sharedWorker, error) {
-	system, err := SystemOf(c.cell)
-	if err != nil {
-		return nil, err
-	}
-	w, err := system.boot(c.ctx, system, c.cell, at)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.cell, err)
-	}
-	return w.(sharedWorker), nil
 }
 
 // runLive implements Run for a live cell.

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/internal/system/effective"
+	"raftzab/internal/trial/disturbance"
 	"raftzab/results"
 )
 
@@ -101,18 +102,19 @@ func (p *livePool) measureMachine() error {
 	return nil
 }
 
-// report completes the summary of a cell whose clusters have all stopped.
-func (c *pooledCell) report() {
+// report completes the summary of a cell whose clusters have all stopped. The argument is the share of the cores' time that the
+// host of a virtual machine has taken.
+func (c *pooledCell) report(stolen float64) {
 	t := c.cell.stats
 	if t.boots == 0 {
 		return
 	}
-	c.sum.Versions, c.sum.Observed, c.sum.Live = InstalledFor(c.cell), t.describe(c.cell), t.disturbances()
+	c.sum.Versions, c.sum.Observed, c.sum.Live = InstalledFor(c.cell), t.describe(c.cell, stolen), t.disturbances()
 	c.sum.Breaches = append(c.sum.Breaches, t.violations...)
 }
 
 // describe returns the notes on the machine, the network and the servers of a cell.
-func (t *liveStats) describe(cell *Cell) []string {
+func (t *liveStats) describe(cell *Cell, stolen float64) []string {
 	notes := t.notes
 	if t.reported.Voters != nil {
 		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", cell, t.reported))
@@ -124,8 +126,8 @@ func (t *liveStats) describe(cell *Cell) []string {
 		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", cell, t.repeated, t.reason))
 	}
 	if t.accepted > 0 {
-		notes = append(notes, fmt.Sprintf("warning: %s: the machine was busy in every attempt of %d of the trials: %s; stop other programs and run again",
-			cell, t.accepted, t.reason))
+		notes = append(notes, fmt.Sprintf("warning: %s: the machine was busy in every attempt of %d of the trials: %s; %s",
+			cell, t.accepted, t.reason, disturbance.Remedy(stolen)))
 	}
 	return append(notes, t.zookeeper.describe(cell)...)
 }

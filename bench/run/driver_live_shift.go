@@ -26,11 +26,11 @@ type shift struct {
 // A turn is an attempt to run one trial.
 type turn struct {
 	*pooledCell
-	index    int             // among the trials that this process runs
-	replaced []results.Trial // earlier attempts, which were disturbed
+	index int // among the trials that this process runs
 }
 
-func (t turn) canRun() bool { return !t.ended && t.ctx.Err() == nil }
+// isFirst reports whether the turn gives its cell the first result. The caller holds the lock of the pool.
+func (t turn) isFirst() bool { return t.index == 0 && t.sum.Rows == 0 && len(t.provisional) == 0 }
 
 func (t turn) trial() int { return t.options.trialNumber(t.index) }
 
@@ -42,7 +42,7 @@ type sharedServers struct {
 	sharedWorker
 	cells  []*pooledCell
 	failed bool
-	boots  map[*pooledCell]results.Number // for each cell, its first trial that counts
+	boots  map[*pooledCell]results.Number // for each cell, its first trial on these servers
 }
 
 // A sharedWorker is a worker whose servers can serve several cells.
@@ -72,10 +72,14 @@ func (s *shift) run() {
 	}
 }
 
+// mayRun reports whether a turn may begin. Servers that have started get their first trial even if the budget has ended meanwhile.
 func (s *shift) mayRun(t turn) bool {
 	s.pool.mu.Lock()
 	defer s.pool.mu.Unlock()
-	return t.canRun()
+	if h := s.hosts[t.pooledCell]; h != nil && len(h.boots) == 0 {
+		return t.isActive()
+	}
+	return s.pool.mayStart(t)
 }
 
 // attach gives the cell of a turn its servers. It returns the hosts with a new one, unless the cell can share the servers of another.
@@ -128,23 +132,35 @@ func (s *shift) attempt(t turn, h *sharedServers) error {
 	s.pool.mu.Lock()
 	defer s.pool.mu.Unlock()
 	x, row := &t.cell.Settings, &result.Rows[0]
-	reason := disturbance.NewRule(x.Columns, x.Workload.Clients, x.Workload.Rate).Reason(row)
-	if err == nil && reason != "" && !t.cell.unmeasured {
-		s.pool.control.Disturbed(time.Now())
-		repeats := len(t.replaced)+1 < maxTries && result.Breaches == nil
-		t.cell.stats.countDisturbed(reason, repeats)
-		if repeats {
-			t.replaced = append(t.replaced, *row)
-			s.pool.repeatLater(t, s)
-			return nil
-		}
-	}
 	if _, known := h.boots[t.pooledCell]; !known {
 		h.boots[t.pooledCell] = results.Number(t.trial())
 	}
-	row.Boot, result.Replaced = h.boots[t.pooledCell], t.replaced
-	t.finish(t.index, result)
-	return err
+	row.Boot = h.boots[t.pooledCell]
+	rule := disturbance.NewRule(x.Columns, x.Workload.Clients, x.Workload.Rate)
+	if earlier := t.provisional[t.index]; earlier != nil {
+		result.Replaced = slices.Concat(earlier.Replaced, earlier.Rows)
+		t.cell.stats.countDisturbed(rule.Reason(&earlier.Rows[0]), true)
+		delete(t.provisional, t.index)
+	}
+	if err != nil || t.cell.unmeasured {
+		t.finish(t.index, result)
+		return err
+	}
+	reason := rule.Reason(row)
+	if s.company != noCompany {
+		s.pool.control.Attempted(reason != "")
+	}
+	switch {
+	case reason == "":
+		t.finish(t.index, result)
+	case len(result.Replaced)+1 < maxTries && result.Breaches == nil:
+		t.keepProvisional(t.index, result)
+		s.pool.repeatLater(t, s)
+	default:
+		t.cell.stats.countDisturbed(reason, false)
+		t.finish(t.index, result)
+	}
+	return nil
 }
 
 // countClusters implements the interface neighbours.

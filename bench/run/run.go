@@ -24,12 +24,20 @@ type Options struct {
 	Shard [2]int
 
 	// Kept holds the results of trials that finished in an earlier run. The key is the trial's index among
-	// the trials of this process. Kept trials are not run again, but they count in the summary.
+	// the trials of this process. Kept trials count in the summary. They run again only if they are provisional.
 	Kept map[int]*TrialResult
+
+	// Budget, if positive, is the time after which no further live trial starts. Each cell still gets its first trial. With a
+	// negative budget, no trial starts. In Turns, all cells share the budget of the first one.
+	Budget time.Duration
 
 	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
 	// the order in which trials end.
 	Ended func(i int, t *TrialResult)
+
+	// Disturbed, if not nil, receives the provisional result of a live trial as soon as its attempt ends. If the run stops before
+	// the next attempt, Ended receives the same result.
+	Disturbed func(i int, t *TrialResult)
 
 	// Visible, if not nil, receives histograms of the time until writes are visible. The histograms are
 	// summed over all trials. Visible is called once, after the last trial. The argument rows is empty if the
@@ -120,7 +128,7 @@ type runner struct {
 	cell    *Cell
 	options Options
 	ctx     context.Context
-	todo    []int // indexes of this process's trials that are not in Options.Kept
+	todo    []int // indexes of this process's trials that have yet to run
 	next    atomic.Int64
 
 	mu      sync.Mutex
@@ -144,7 +152,7 @@ func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 		cell.unmeasured = o.Unmeasured
 	}
 	for i := range o.Trials(cell) {
-		if before := o.Kept[i]; before != nil {
+		if before := o.Kept[i]; before != nil && !before.Provisional {
 			r.count(before)
 		} else {
 			r.todo = append(r.todo, i)

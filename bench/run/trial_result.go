@@ -23,6 +23,9 @@ type TrialResult struct {
 	Checksum  uint64               // checksum of the events; Summary.Checksum is the sum over all trials
 	Breaches  []*Violation
 	Saturated bool `json:",omitempty"` // simulated: cpu.message, without costs that know batches, has kept a core busy
+
+	// Provisional marks a disturbed attempt of a live trial. It stands for the trial until a further attempt replaces it.
+	Provisional bool `json:",omitempty"`
 }
 
 // add appends the rows of o to t. It ignores Checksum and Breaches.

@@ -36,12 +36,13 @@ type Controller struct {
 	busy      float64   // moving average of the busy cores
 	nextStart time.Time // no cluster starts earlier, unless it runs alone
 	loweredAt time.Time
+	tuner     tuner
 }
 
 // New returns a controller for a machine with some cores and bytes of free memory. If the argument fixed is positive, that many
 // clusters run whatever the load is.
-func New(fixed, cores int, memory float64) *Controller {
-	return &Controller{fixed: fixed, cores: float64(cores), memory: memory, budget: busyShare * float64(cores)}
+func New(fixed int, cores, memory float64) *Controller {
+	return &Controller{fixed: fixed, cores: cores, memory: memory, budget: busyShare * cores, tuner: newTuner(int(math.Ceil(clustersPerCore * cores)))}
 }
 
 // Admits reports whether a further cluster may start. The first one always may.
@@ -54,7 +55,7 @@ func (c *Controller) Admits(now time.Time, d Demand) bool {
 	case c.fixed > 0:
 		return c.running < c.fixed
 	}
-	return c.used.Cores+d.Cores <= c.budget && float64(c.running) < clustersPerCore*c.cores
+	return c.used.Cores+d.Cores <= c.budget && c.running < c.tuner.limit
 }
 
 // Begin records the start of a cluster.
@@ -100,8 +101,11 @@ func (c *Controller) Observe(now time.Time, busy float64) {
 	}
 }
 
-// Disturbed lowers the number of clusters, because a trial was disturbed or the disk has become slow.
-func (c *Controller) Disturbed(now time.Time) { c.lower(now, 0.7) }
+// Attempted records the end of an attempt to run a trial.
+func (c *Controller) Attempted(disturbed bool) { c.tuner.add(c.running, disturbed) }
+
+// SlowDisk lowers the number of clusters, because their fsyncs slow each other.
+func (c *Controller) SlowDisk(now time.Time) { c.lower(now, 0.7) }
 
 func (c *Controller) lower(now time.Time, factor float64) {
 	if now.Sub(c.loweredAt) >= lowerEvery {

@@ -2,6 +2,7 @@ package admission
 
 import (
 	"context"
+	"math/rand/v2"
 	"testing"
 	"time"
 )
@@ -42,21 +43,43 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 		"demand was too high": {0, 2, 1e10, 0.04, 0, 15, 25},
 		"fixed number":        {12, 2, 1e10, 0.1, 1, 12, 12},
 	} {
-		if got := simulate(New(c.fixed, c.cores, c.memory), d, c.real, c.other); got < c.least || got > c.most {
+		if got := simulate(New(c.fixed, float64(c.cores), c.memory), d, c.real, c.other); got < c.least || got > c.most {
 			t.Errorf("%s: %d clusters run, want %d to %d", name, got, c.least, c.most)
 		}
 	}
 }
 
-func TestADisturbedTrialLowersTheNumber(t *testing.T) {
-	c, d, now := New(0, 2, 1e10), Demand{Cores: 0.1}, time.Unix(1e9, 0)
-	for c.Admits(now, d) {
-		c.Begin(now, d)
+// meanClusters returns how many of 12 possible clusters run on average, during 600 attempts.
+func meanClusters(seed uint64, disturbance func(clusters int) float64) float64 {
+	const attempts = 600
+	c, d, now := New(0, 2, 1e10), Demand{Cores: 0.065}, time.Unix(1e9, 0)
+	rng, sum := rand.New(rand.NewPCG(seed, 0)), 0
+	for range attempts {
+		for c.Admits(now, d) {
+			c.Begin(now, d)
+		}
+		sum += c.Running()
+		c.Attempted(rng.Float64() < disturbance(c.Running()))
+		c.End(d)
 	}
-	c.Disturbed(now)
-	c.End(d)
-	if c.Admits(now, d) {
-		t.Error("a cluster may replace one that has ended, although a trial was disturbed")
+	return float64(sum) / attempts
+}
+
+func TestADisturbedTrialLowersTheNumber(t *testing.T) {
+	for seed := range uint64(20) {
+		if got := meanClusters(seed, func(clusters int) float64 { return float64(clusters-4) / 8 }); got > 7.5 {
+			t.Errorf("seed %d: %.1f clusters run, although more than four disturb each other", seed, got)
+		}
+	}
+}
+
+func TestStallsOfTheHostDoNotLowerTheNumber(t *testing.T) {
+	for seed := range uint64(20) {
+		for _, share := range []float64{1.0 / 7, 0.5, 1} {
+			if got := meanClusters(seed, func(int) float64 { return share }); got < 12/1.3 {
+				t.Errorf("seed %d: %.1f of 12 clusters run, although a share of %.2f is disturbed with any number", seed, got, share)
+			}
+		}
 	}
 }
 

@@ -50,3 +50,15 @@ func RuleOf(c *results.Cell) Rule {
 	s := stored.Decode(c.Settings)
 	return NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
 }
+
+// maxStolen is the share of stolen time from which the host alone can make one packet in 100 late.
+const maxStolen = 0.01
+
+// Remedy says what helps against disturbed trials. The argument is the share of the cores' time that the host of a virtual machine
+// has taken meanwhile, or NaN.
+func Remedy(stolen float64) string {
+	if stolen >= maxStolen {
+		return fmt.Sprintf("the host of this virtual machine took %.0f %% of the processor's time (stolen time), so use dedicated cores", 100*stolen)
+	}
+	return "stop other programs and run again"
+}
