@@ -35,6 +35,9 @@ type JournalTrial struct {
 	Checksum uint64   `json:"checksum,string,omitzero"` // checksum of the trial's events
 	Rows     []string `json:"rows"`                     // encoded rows, one string for each data file
 	Breaches []Breach `json:"breaches,omitempty"`
+
+	Saturated   bool `json:"saturated,omitempty"`   // a simulated core was always busy
+	Provisional bool `json:"provisional,omitempty"` // a disturbed attempt, which a later record of the same index replaces
 }
 
 // A Breach is a violation of an invariant.
@@ -165,8 +168,11 @@ func (j *Journal) write(l journalEntry) error {
 	}
 	slow := time.Since(j.written) > syncInterval/20 // sync at once if trials are slow, because the next write comes late
 	j.written = time.Now()
-	if slow || time.Since(j.flushed) > syncInterval {
+	switch {
+	case slow || time.Since(j.flushed) > syncInterval:
 		return j.sync()
+	case l.Kept != nil && l.Kept.Checksum == 0: // the trial is not reproducible, so it must survive kill -9
+		return j.buffer.Flush()
 	}
 	return nil
 }

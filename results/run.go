@@ -33,6 +33,7 @@ type Run struct {
 	Files       []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
 	Replaced    []File            `json:"replaced,omitempty"` // files with the disturbed attempts of live trials
 	LeftOut     []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
+	Deferred    int               `json:"deferred,omitempty"` // live trials that did not fit into the time budget; all simulated trials have run
 	Compared    []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
 	Observed    []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
 	Verdicts    []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
@@ -93,7 +94,7 @@ func (l *LiveRun) Plus(o *LiveRun) *LiveRun {
 	if l == nil || o == nil {
 		return cmp.Or(l, o)
 	}
-	return &LiveRun{Spoilt: l.Spoilt + o.Spoilt, Kept: l.Kept + o.Kept, Lateness: l.Lateness.plus(o.Lateness)}
+	return &LiveRun{Spoilt: l.Spoilt + o.Spoilt, Kept: l.Kept + o.Kept, Clusters: max(l.Clusters, o.Clusters), Lateness: l.Lateness.plus(o.Lateness)}
 }
 
 func (l *Lateness) plus(o *Lateness) *Lateness {

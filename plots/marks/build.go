@@ -99,15 +99,22 @@ func eachOnce(places []figure.Placed) (first []figure.Placed) {
 	return first
 }
 
+func hasLiveCell(cells []figure.Placed) bool {
+	return slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.Mode == "live" })
+}
+
 // explainAbsence warns that a figure is not drawn. It is silent if the scenario's quick tier has no cells for the figure.
 func (b *builder) explainAbsence() {
 	flags, foreseen := b.source.Data.Manifest.Flags, b.source.Foresee(b.f)
 	if b.Warn == nil || foreseen != nil && slices.Contains(flags, "--tier quick") {
 		return
 	}
+	if b.missing == nil && b.source.Data.Run.Deferred > 0 && hasLiveCell(b.cells) { // the run says what did not fit
+		return
+	}
 	why := "no trial has data for it"
 	switch {
-	case b.source.Data.Manifest.Interrupted && foreseen == nil:
+	case b.source.Data.Manifest.Interrupted && b.source.Data.Run.Deferred == 0 && foreseen == nil:
 		why, flags = "the run was interrupted before it had data", nil
 	case b.missing != nil:
 		why = strings.Join(b.missing, "; ")

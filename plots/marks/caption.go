@@ -120,10 +120,13 @@ func (c *caption) addDrawing(p *chart) {
 	}
 }
 
-// addLeftOut adds a sentence for an interrupted run, and for each system of the figure that could not run on the machine.
+// addLeftOut adds a sentence for an incomplete run, and for each system of the figure that could not run on the machine.
 func (c *caption) addLeftOut(d *results.Data, cells []figure.Placed) {
-	if d.Manifest.Interrupted {
+	switch {
+	case d.Manifest.Interrupted && d.Run.Deferred == 0:
 		c.addf("The run was interrupted, so values can be missing")
+	case d.Run.Deferred > 0 && hasLiveCell(cells):
+		c.addf("The run had a time budget, so trials of real processes can be missing")
 	}
 	for _, l := range d.Run.LeftOut {
 		if i := slices.IndexFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }); i >= 0 {

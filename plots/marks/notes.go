@@ -39,7 +39,9 @@ func notesOf(d *results.Data) (all []note) {
 	if r.ZooKeeper != "" {
 		addNote("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", r.ZooKeeper, r.Java))
 	}
-	if m.Interrupted {
+	if r.Deferred > 0 {
+		addNote("run", "all", fmt.Sprintf("live trials that did not fit into the time budget: %d", r.Deferred))
+	} else if m.Interrupted {
 		addNote("run", "all", "interrupted: these are the trials that had ended")
 	}
 	for _, w := range d.Warnings {

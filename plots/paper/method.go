@@ -78,7 +78,9 @@ func titleOf(c *results.Cell) string {
 func (s *scenario) writeSettings(b *strings.Builder) {
 	m := &s.data.Manifest
 	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.) %s", prose(s.title), s.key, prose(s.trialsText()))
-	if m.Interrupted {
+	if n := s.data.Run.Deferred; n > 0 {
+		fmt.Fprintf(b, " Of the live trials, %d did not fit into the time budget.", n)
+	} else if m.Interrupted {
 		b.WriteString(" The run was interrupted, so some of these trials are missing.")
 	}
 	for _, l := range s.data.Run.LeftOut {

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/vbauerster/mpb/v8"
@@ -17,8 +20,8 @@ import (
 	"raftzab/results"
 )
 
-// A Display shows the progress of a run. In a terminal it draws a bar. Its methods for cells and trials do
-// nothing on a nil Display.
+// A Display shows the progress of a run. In a terminal it draws a bar, and a log gets a line each minute. Its methods for
+// cells and trials do nothing on a nil Display.
 type Display struct {
 	Quiet bool // print no line when a cell ends
 
@@ -29,13 +32,21 @@ type Display struct {
 	number     int // number of the current scenario, from 1
 	estimate   estimator
 
-	bars    *mpb.Progress // container of the current bar
-	bar     *mpb.Bar
-	total   int // number of trials of the current cells
-	ran     int // number of trials of the current cells that this process has run
-	cells   []*run.Cell
-	started time.Time
+	bars *mpb.Progress // container of the current bar
+	bar  *mpb.Bar
+
+	batch   batch
+	ran     atomic.Int64 // trials of the batch that have ended
+	started time.Time    // of the batch
+	ended   time.Time    // of the last batch
+
+	logging sync.Mutex // held while a goroutine writes to out during a batch
+	nextLog time.Time
+	stopLog func()
 }
+
+// logInterval is the time between two lines on the progress, if the output is no terminal.
+const logInterval = time.Minute
 
 // New returns a Display that writes to w.
 func New(w io.Writer) *Display {
@@ -43,18 +54,22 @@ func New(w io.Writer) *Display {
 	if t, ok := w.(*escape.Terminal); ok {
 		raw = t.Raw
 	}
-	return &Display{out: w, raw: raw, isTerminal: isTerminal(raw), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
+	return &Display{out: w, raw: raw, isTerminal: isTerminal(raw), nextLog: time.Now().Add(logInterval),
+		estimate: estimator{cells: map[*run.Cell]time.Duration{}, liveLimit: math.MaxInt64}}
 }
 
 // Add adds a scenario, with the expected times of its cells and of its summary and figures.
 func (p *Display) Add(cells map[*run.Cell]time.Duration, output time.Duration) {
 	p.scenarios++
-	maps.Copy(p.estimate.expected, cells)
+	maps.Copy(p.estimate.cells, cells)
 	p.estimate.outputs = append(p.estimate.outputs, output)
 }
 
 // Remaining returns the expected time of all unfinished work.
-func (p *Display) Remaining() time.Duration { return p.estimate.remainingTime(0) }
+func (p *Display) Remaining() time.Duration { return p.estimate.remaining(batch{}) }
+
+// LimitLive sets the time that all live cells have.
+func (p *Display) LimitLive(budget time.Duration) { p.estimate.liveLimit = budget }
 
 // Expect scales the estimate to a total time, unless that time is 0.
 func (p *Display) Expect(total time.Duration) {
@@ -62,8 +77,8 @@ func (p *Display) Expect(total time.Duration) {
 	if total == 0 || sum == 0 {
 		return
 	}
-	for cell, d := range p.estimate.expected {
-		p.estimate.expected[cell] = time.Duration(float64(d) * float64(total) / float64(sum))
+	for cell, d := range p.estimate.cells {
+		p.estimate.cells[cell] = time.Duration(float64(d) * float64(total) / float64(sum))
 	}
 }
 
@@ -77,9 +92,11 @@ func (p *Display) Announce() {
 // StartScenario begins the next scenario.
 func (p *Display) StartScenario(s *scenario.Scenario) {
 	if p.number > 0 {
+		p.estimate.output = p.estimate.output.plus(pace{p.estimate.outputs[0], time.Since(p.ended)})
 		p.estimate.outputs = p.estimate.outputs[1:]
 	}
 	p.number++
+	p.ended = time.Now()
 	if !p.Quiet || p.scenarios == 1 {
 		heading := s.Name
 		if s.Title != s.Name {
@@ -104,22 +121,59 @@ func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	if p == nil {
 		return
 	}
-	p.total, p.ran, p.cells, p.started = total, 0, cells, time.Now()
-	if !p.isTerminal || finished == p.total {
-		return
-	}
+	p.batch, p.started = p.estimate.begin(cells, total-finished), time.Now()
+	p.ran.Store(0)
 	name := cells[0].String()
 	if len(cells) > 1 {
 		name = fmt.Sprintf("%s: %d cells in turns", cells[0].Scenario, len(cells))
 	}
+	name = escape.Line(p.scenarioPrefix() + name)
+	switch {
+	case finished == total:
+	case p.isTerminal:
+		p.startBar(name, total, finished)
+	default:
+		p.startLog(name, total, finished)
+	}
+}
+
+// running returns the present state of the batch.
+func (p *Display) running() batch {
+	b := p.batch
+	b.ran, b.elapsed = int(p.ran.Load()), time.Since(p.started)
+	return b
+}
+
+func (p *Display) timeLeft() string {
+	return FormatEstimate(p.estimate.remaining(p.running())) + " left"
+}
+
+func (p *Display) startBar(name string, total, finished int) {
 	p.bars = mpb.New(mpb.WithOutput(p.raw), mpb.WithAutoRefresh())
-	p.bar = p.bars.AddBar(int64(p.total), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name(escape.Line(p.scenarioPrefix()+name)+" "), decor.CountersNoUnit("%d / %d trials")),
-		mpb.AppendDecorators(decor.AverageSpeed(0, "%.0f/s "), decor.Any(func(s decor.Statistics) string {
-			return FormatEstimate(p.estimate.remainingTime(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
-		})))
+	p.bar = p.bars.AddBar(int64(total), mpb.BarRemoveOnComplete(),
+		mpb.PrependDecorators(decor.Name(name+" "), decor.CountersNoUnit("%d / %d trials")),
+		mpb.AppendDecorators(decor.AverageSpeed(0, "%.0f/s "), decor.Any(func(decor.Statistics) string { return p.timeLeft() })))
 	p.bar.SetRefill(int64(finished))
 	p.bar.SetCurrent(int64(finished))
+}
+
+// startLog prints a line whenever one is due, until the batch ends.
+func (p *Display) startLog(name string, total, finished int) {
+	stop := make(chan struct{})
+	p.stopLog = func() { stop <- struct{}{} }
+	go func() {
+		for {
+			select {
+			case <-stop:
+				return
+			case <-time.After(time.Until(p.nextLog)):
+			}
+			p.nextLog = time.Now().Add(logInterval)
+			p.logging.Lock()
+			fmt.Fprintf(p.out, "%s: %d of %d trials; about %s\n", name, finished+p.running().ran, total, p.timeLeft())
+			p.logging.Unlock()
+		}
+	}()
 }
 
 // Preparing prints a long step that comes before the trials of a cell.
@@ -127,6 +181,8 @@ func (p *Display) Preparing(cell *run.Cell, step string) {
 	if p == nil {
 		return
 	}
+	p.logging.Lock()
+	defer p.logging.Unlock()
 	out := p.out
 	if p.bar != nil {
 		out = p.bars // prints above the bar
@@ -139,16 +195,20 @@ func (p *Display) TrialDone() {
 	if p == nil {
 		return
 	}
-	p.ran++
+	p.ran.Add(1)
 	if p.bar != nil {
 		p.bar.Increment()
 	}
 }
 
-// EndCells prints one line about each cell.
-func (p *Display) EndCells(sums []*run.Summary) {
+// EndCells ends a batch.
+func (p *Display) EndCells() {
 	if p == nil {
 		return
+	}
+	if p.stopLog != nil {
+		p.stopLog()
+		p.stopLog = nil
 	}
 	if p.bar != nil {
 		if !p.bar.Completed() {
@@ -157,8 +217,13 @@ func (p *Display) EndCells(sums []*run.Summary) {
 		p.bars.Wait()
 		p.bar = nil
 	}
-	p.estimate.recordFinished(time.Since(p.started), float64(p.ran)/float64(max(1, p.total)), p.cells...)
-	if p.Quiet {
+	p.estimate.record(p.running())
+	p.ended = time.Now()
+}
+
+// Summarize prints one line about each cell of the last batch.
+func (p *Display) Summarize(sums []*run.Summary) {
+	if p == nil || p.Quiet {
 		return
 	}
 	for i, s := range sums {

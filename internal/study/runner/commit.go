@@ -18,7 +18,9 @@ import (
 // commit writes the manifest, the summary and the figures, and then replaces the old results in the folder.
 // It returns the folder that holds the new results.
 func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err error) {
-	if err := sr.folder.Place(sr.manifest, sr.runInfo); err != nil {
+	manifest, hasDeferred := sr.manifest, sr.runInfo.Deferred > 0
+	manifest.Interrupted = manifest.Interrupted || hasDeferred
+	if err := sr.folder.Place(manifest, sr.runInfo); err != nil {
 		sr.folder.Abandon()
 		return "", false, writeFailure(err)
 	}
@@ -30,8 +32,12 @@ func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err
 		return "", false, errors.Join(drawErr, writeFailure(err))
 	}
 	nothingRan := len(sr.runInfo.Cells) == 0 && store.Finished(dest.Dir)
-	complete := drawErr == nil && sr.trialErr == nil && !sr.unresumable && !nothingRan
-	dir, err = dest.Commit(complete)
+	succeeded := drawErr == nil && sr.trialErr == nil && !sr.unresumable && !nothingRan
+	if succeeded && hasDeferred && !sr.isReference() && !sr.hasFewerTrials(dest.Dir) {
+		dir, err = dest.Install(false)
+	} else {
+		dir, err = dest.Commit(succeeded && !hasDeferred)
+	}
 	if err != nil {
 		return "", false, errors.Join(drawErr, writeFailure(err))
 	}

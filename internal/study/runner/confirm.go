@@ -97,7 +97,7 @@ func (j *job) prepareConfirm(dir string) (*Confirmed, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case m.Interrupted:
+	case wasStopped(d):
 		fmt.Fprintf(j.Log, "%s: skipped, because the run was interrupted\n", dir)
 		return nil, nil
 	case len(rules) == 0:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
 	"reflect"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/progress"
+	"raftzab/internal/study/store"
 	"raftzab/internal/trial/limit"
 )
 
@@ -36,16 +38,55 @@ func Estimate(ctx context.Context, s *scenario.Scenario) (map[*run.Cell]time.Dur
 	return times, err
 }
 
-func canRun(cell *run.Cell) bool { return unavailableReason(cell) == "" }
+func canRun(cell *run.Cell) bool { return UnavailableReason(cell) == "" }
 
 // startProgress creates the progress display for the selected cells. It prefers the earlier results in the folder
 // out for its estimate.
 func (j *job) startProgress(out string, scenarios []*scenario.Scenario, selected func(*run.Cell) bool) {
 	j.progress = progress.New(j.Log)
-	budget := min(sampleScenario, sampleJob/time.Duration(len(scenarios)))
 	for _, s := range scenarios {
-		times, _, _ := j.expectedTimes(s, out, budget, selected) // the run itself reports errors
+		times, _, _ := j.expectedTimes(s, out, sampleTime(scenarios), selected) // the run itself reports errors
 		j.progress.Add(times, OutputTime(s))
+	}
+}
+
+// startRunProgress is like startProgress, for a run that can continue an earlier one, and can have a budget.
+func (j *job) startRunProgress(scenarios []*scenario.Scenario, selected func(*run.Cell) bool) {
+	j.progress = progress.New(j.Log)
+	live := map[*run.Cell]time.Duration{}
+	for _, s := range scenarios {
+		times, _, _ := j.expectedTimes(s, j.Out, sampleTime(scenarios), selected)
+		j.discountFinished(s, times)
+		j.progress.Add(times, OutputTime(s))
+		maps.Copy(live, times)
+	}
+	if j.Budget != nil {
+		maps.DeleteFunc(live, func(cell *run.Cell, _ time.Duration) bool { return cell.Mode != run.Live })
+		j.allowance = &allowance{left: *j.Budget, expected: live}
+		j.progress.LimitLive(j.allowance.expectedLimit())
+	}
+}
+
+func sampleTime(scenarios []*scenario.Scenario) time.Duration {
+	return min(sampleScenario, sampleJob/time.Duration(len(scenarios)))
+}
+
+// discountFinished reduces the expected times of cells by the trials that an incomplete run has finished.
+func (j *job) discountFinished(s *scenario.Scenario, times map[*run.Cell]time.Duration) {
+	dir := j.dirOf(s)
+	old := cmp.Or(readStored(filepath.Join(dir, store.Unfinished)), readStored(dir))
+	if j.Force || old == nil || !old.Manifest.Interrupted || !store.HasJournal(dir, j.identity(s)) {
+		return
+	}
+	for cell := range times {
+		if ran := old.cellRuns[keyOf(cell)]; ran != nil {
+			total := max(1, j.trialsOf(cell))
+			missing := max(0, total-ran.Rows/len(cell.Passes()))
+			if ran.Live != nil {
+				missing += ran.Live.Kept // these may get a further attempt
+			}
+			times[cell] = times[cell] / time.Duration(total) * time.Duration(missing)
+		}
 	}
 }
 

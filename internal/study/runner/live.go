@@ -17,13 +17,13 @@ import (
 	"raftzab/results"
 )
 
-// prepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
+// PrepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
 // returned function removes that folder.
 //
 // Cells with a private network need the privilege to create namespaces. An unprivileged process starts itself
 // again in a user namespace and exits with the exit code of that child. The child repeats everything up to
 // this call, so the caller must not have written any results yet.
-func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) {
+func PrepareLive(scenarios []*scenario.Scenario) (done func() error, err error) {
 	var needScratch, needNamespaces bool
 	for _, s := range scenarios {
 		for i := range s.Cells {
@@ -55,7 +55,7 @@ func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) 
 	return done, nil
 }
 
-// isRestarted reports whether this process is the child of prepareLive, and has not reached that call yet. Such a
+// isRestarted reports whether this process is the child of PrepareLive, and has not reached that call yet. Such a
 // process must not repeat the output of its parent. lan.Reexec sets and removes the variable.
 func isRestarted() bool { return os.Getenv("RAFTZAB_CONTAINED") != "" }
 
@@ -92,11 +92,14 @@ func (j *job) checkAnyTrial(scenarios []*scenario.Scenario) error {
 			if !j.Force && old != nil && old.hasAllTrials(s, cell) {
 				return nil
 			}
-			left = append(left, results.LeftOut{System: cell.System, Reason: unavailableReason(cell)})
+			left = append(left, results.LeftOut{System: cell.System, Reason: UnavailableReason(cell)})
 		}
 	}
 	return nothingRuns(left)
 }
+
+// ErrNothingRuns means that this machine lacks something for each cell.
+var ErrNothingRuns = errors.New("none of the trials can run here")
 
 // nothingRuns returns the error for a command that has to leave out all its systems. It returns nil for no system.
 func nothingRuns(left []results.LeftOut) error {
@@ -109,11 +112,11 @@ func nothingRuns(left []results.LeftOut) error {
 	if lines == nil {
 		return nil
 	}
-	return exit.Errorf(exit.Environment, "none of the trials can run here:\n  %s", strings.Join(lines, "\n  "))
+	return exit.Errorf(exit.Environment, "%w:\n  %s", ErrNothingRuns, strings.Join(lines, "\n  "))
 }
 
-// unavailableReason returns why a cell cannot run on this machine, or "" if it can run.
-func unavailableReason(cell *run.Cell) string {
+// UnavailableReason returns why a cell cannot run on this machine, or "" if it can run.
+func UnavailableReason(cell *run.Cell) string {
 	system, err := run.SystemOf(cell)
 	if err != nil {
 		return err.Error()
@@ -156,9 +159,9 @@ func Prepare(ctx context.Context, s *scenario.Scenario, allowCommands bool) (don
 		return nil, err
 	}
 	for i := range s.Cells {
-		if why := unavailableReason(&s.Cells[i]); why != "" {
+		if why := UnavailableReason(&s.Cells[i]); why != "" {
 			return nil, exit.Errorf(exit.Environment, "%s cannot run here: %s", s.Cells[i].System, why)
 		}
 	}
-	return prepareLive(all)
+	return PrepareLive(all)
 }

@@ -35,6 +35,8 @@ func loadShards(dirs []string) (shards []shard, err error) {
 			return nil, exit.Errorf(exit.Usage, "merge: %s: %s; run this shard again", dir, d.Warnings[0])
 		case d.Manifest.Shard == "":
 			return nil, exit.Errorf(exit.Usage, "merge: %s has a whole run, not a shard; name folders written by raftzab run --shard i/n", dir)
+		case d.Run.Deferred > 0:
+			return nil, exit.Errorf(exit.Usage, "merge: %s lacks trials that did not fit into --live-time; run the same command again to add them", dir)
 		case d.Manifest.Interrupted:
 			return nil, exit.Errorf(exit.Usage, "merge: the run of %s was interrupted; run the same command again to complete it", dir)
 		}
@@ -171,7 +173,7 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 		resultOf := func(mode, caseName, system string, swept []results.Setting, trial int) *run.TrialResult {
 			key := cellKey(mode, caseName, system, swept)
 			if cells[key] == nil {
-				cells[key] = &finishedTrials{trials: map[int]*run.TrialResult{}}
+				cells[key] = &finishedTrials{trials: map[int]*run.TrialResult{}, hasWarnings: true}
 			}
 			t := cells[key].trials[trial]
 			if t == nil {

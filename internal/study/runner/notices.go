@@ -35,7 +35,7 @@ func (j *job) logEmpty(scenarios []*scenario.Scenario) {
 		}
 	}
 	switch o := j.Options; {
-	case names == nil:
+	case names == nil, j.Terse:
 	case o.Mode == "" && o.Case == "" && o.Systems == nil:
 		fmt.Fprintf(j.Log, "only --tier full runs %s\n", strings.Join(names, ", "))
 	default:
@@ -71,13 +71,13 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 			}
 		}
 	}
-	j.logSkipped(missing, unavailableReason)
-	if live {
+	j.logSkipped(missing, UnavailableReason)
+	if live && (j.Budget == nil || j.Budget.Time > 0) {
 		if share, _ := CPUPressure(); share > MaxPressure {
 			fmt.Fprintln(j.Log, "warning: other programs use the cores, which makes live trials slower; stop these programs")
 		}
 	}
-	j.startProgress(j.Out, scenarios, func(cell *run.Cell) bool { return runs[cell] })
+	j.startRunProgress(scenarios, func(cell *run.Cell) bool { return runs[cell] })
 	j.progress.Quiet = !j.Verbose
 	j.progress.Expect(j.Expected)
 	j.progress.Announce()
@@ -90,6 +90,9 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 
 // logSkipped names the systems of cells that cannot run here. It logs each reason once per job.
 func (j *job) logSkipped(cells []*run.Cell, reason func(*run.Cell) string) {
+	if j.Terse {
+		return
+	}
 	systems := map[string][]string{} // by reason
 	for _, cell := range cells {
 		if left := [2]string{cell.System, reason(cell)}; !slices.Contains(j.skipped, left) {

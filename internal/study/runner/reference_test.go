@@ -53,7 +53,7 @@ func TestAnotherRevisionOrVersionOutdatesALiveCell(t *testing.T) {
 		}
 	}
 	for _, c := range s.Cells {
-		if want := c.Mode == "live" && (c.System == "raft" || unavailableReason(&c) != ""); j.keepsCell(old, s, &c) != want {
+		if want := c.Mode == "live" && (c.System == "raft" || UnavailableReason(&c) != ""); j.keepsCell(old, s, &c) != want {
 			t.Errorf("%v: kept is %t", &c, !want)
 		}
 	}

@@ -33,7 +33,7 @@ func Restore(ctx context.Context, dirs []string, created func(path string), c Co
 			return err
 		}
 		if t == nil {
-			if d, err := results.Describe(dir); err == nil && !d.Manifest.Interrupted && len(missingFiles(d, dir)) > 0 {
+			if d, err := results.Describe(dir); err == nil && !wasStopped(d) && len(missingFiles(d, dir)) > 0 {
 				restoreErr = errors.Join(restoreErr, exit.Errorf(exit.Violated, "%s: no file was created, because this program rejects the scenario of commit %.12s; run the scenario again", dir, d.Manifest.Commit))
 			}
 			continue

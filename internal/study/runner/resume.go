@@ -17,16 +17,23 @@ type finishedTrials struct {
 	trials   map[int]*run.TrialResult // by index among this process's trials
 	sessions []results.Session        // one record per earlier process that ran the cell
 	cleared  []string                 // columns whose stored values were wrong, and are left out
+
+	hasWarnings bool // the trials come from stored results, whose warnings are copied
 }
 
-// resume makes the run continue from the journal of an interrupted run with the same identity.
-func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.JournalCell) {
+// resume makes the run continue from the journal of a run with the same identity. That run was interrupted, or has deferred
+// trials.
+func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.JournalCell, wasDeferred bool) {
 	n := 0
 	for index, e := range journaled {
-		n += len(e.Kept)
-		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && unavailableReason(&sr.s.Cells[index]) != ""
+		for _, k := range e.Kept {
+			if !k.Provisional {
+				n++
+			}
+		}
+		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && UnavailableReason(&sr.s.Cells[index]) != ""
 	}
-	if n > 0 {
+	if n > 0 && !wasDeferred {
 		fmt.Fprintf(sr.Log, "continuing an interrupted run: %s already finished\n", FormatTrials(n))
 		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
 	}
@@ -37,7 +44,7 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 
 // toJournal converts the result of the i-th trial to a journal entry.
 func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial {
-	k := results.JournalTrial{Index: i, Checksum: result.Checksum, Breaches: breachesOf(result.Breaches)}
+	k := results.JournalTrial{Index: i, Checksum: result.Checksum, Breaches: breachesOf(result.Breaches), Saturated: result.Saturated, Provisional: result.Provisional}
 	for _, f := range w.files {
 		k.Rows = append(k.Rows, f.format(result))
 	}
@@ -64,7 +71,7 @@ func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finished
 		if err := checkLoaded(len(k.trials)); err != nil {
 			return nil, err
 		}
-		result := &run.TrialResult{Checksum: entry.Checksum}
+		result := &run.TrialResult{Checksum: entry.Checksum, Saturated: entry.Saturated, Provisional: entry.Provisional}
 		for i, f := range w.files {
 			if i >= len(entry.Rows) {
 				return nil, fmt.Errorf("the journal of the interrupted run has a trial of %s without data; use --force to start from the beginning", cell)

@@ -91,7 +91,7 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 	runs := 0
 	for i := range sr.s.Cells {
 		cell := &sr.s.Cells[i]
-		if e := journaled[i]; e != nil && len(e.Kept) > 0 && unavailableReason(cell) == "" {
+		if e := journaled[i]; e != nil && len(e.Kept) > 0 && UnavailableReason(cell) == "" {
 			delete(trials, keyOf(cell))
 		}
 		if k := trials[keyOf(cell)]; k != nil && len(k.cleared) > 0 {
@@ -105,7 +105,7 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 			if why := supersededReason(cell, *k.sessions[0].Origin); why != "" {
 				sr.warn(fmt.Sprintf("%s: its trials are kept, but they are outdated: %s", cell, why))
 			}
-		case unavailableReason(cell) == "":
+		case UnavailableReason(cell) == "":
 			runs++
 		}
 	}

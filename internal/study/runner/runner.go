@@ -41,13 +41,15 @@ type Config struct {
 	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
 	Force    bool             // run scenarios even if their results are up to date
 	KeepLive bool             // keep stored live trials that have the same settings
+	Budget   *Budget          // limits the time of the live trials; can be nil
+	Prepared bool             // the caller has called PrepareLive for the scenarios
 
 	AllowCommands bool // start the programs that the scenarios declare
 
 	Log      io.Writer // receives progress and warnings; can be nil
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil
-	Terse    bool      // do not log why a scenario runs or is kept; for scenarios that a command has written
+	Terse    bool      // do not log why a scenario runs, is kept or is skipped; for scenarios that a command has chosen
 
 	// AfterMain, if not nil, is called when the main scenarios have run and others follow. It receives the number
 	// and the expected time of the others.
@@ -71,6 +73,8 @@ type Measurement struct {
 	Scenario    *scenario.Scenario
 	Several     bool // the call has other scenarios
 	Interrupted bool // the run has stopped before its last trial
+	Deferred    int  // number of live trials that did not fit into the budget
+	Violated    bool // the run has found a violation of an invariant
 	Cells       []Cell
 	Data        *verdict.Data // the same rows as in Cells, for expressions
 	Verdicts    []results.Verdict
@@ -89,15 +93,16 @@ type Cell struct {
 // A job is one call of Run, Merge, Verify, Restore or Confirm.
 type job struct {
 	Config
-	ctx      context.Context
-	shard    [2]int              // Config.Shard, parsed for run.Options
-	flags    []string            // Config.Options as the flags that the manifest records
-	several  bool                // the call has more than one scenario with cells
-	reasons  map[string][]string // names of the scenarios that must run, by the reason for running
-	skipped  [][2]string         // systems that were already logged as skipped, with the reasons
-	progress *progress.Display
-	written  map[string]string   // results folder of each scenario, by name
-	added    map[string][]string // names of the cells from addKeptCells, by scenario
+	ctx       context.Context
+	shard     [2]int              // Config.Shard, parsed for run.Options
+	flags     []string            // Config.Options as the flags that the manifest records
+	several   bool                // the call has more than one scenario with cells
+	reasons   map[string][]string // names of the scenarios that must run, by the reason for running
+	skipped   [][2]string         // systems that were already logged as skipped, with the reasons
+	progress  *progress.Display
+	allowance *allowance          // nil if there is no budget
+	written   map[string]string   // results folder of each scenario, by name
+	added     map[string][]string // names of the cells from addKeptCells, by scenario
 }
 
 func newJob(ctx context.Context, c Config) *job {
@@ -180,11 +185,13 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 	for _, s := range scenarios {
 		j.setLiveJobs(s)
 	}
-	done, err := prepareLive(scenarios)
-	if err != nil {
-		return err
+	if !j.Prepared {
+		done, prepareErr := PrepareLive(scenarios)
+		if prepareErr != nil {
+			return prepareErr
+		}
+		defer func() { err = errors.Join(err, done()) }()
 	}
-	defer func() { err = errors.Join(err, done()) }()
 	var folders []*store.Run
 	defer func() { // unlock the folders of scenarios that did not start
 		for _, folder := range folders {

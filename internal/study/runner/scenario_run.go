@@ -45,12 +45,13 @@ type scenarioRun struct {
 	evidence     map[string][]string // pages of the failed live trials, by system
 	trialErr     error               // failures of the machine or its servers, and interruptions
 	unresumable  bool                // the journal has trials of a system that cannot run here
+	cutShort     []cutCell
 }
 
 // newScenarioRun returns a scenarioRun that writes to folder.
 func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scenarioRun {
 	source := stamp.Source()
-	sr := &scenarioRun{job: j, s: s, skipReason: unavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
+	sr := &scenarioRun{job: j, s: s, skipReason: UnavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.runInfo.Corrections = analysis.Corrections()
@@ -73,6 +74,7 @@ func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 	if err != nil {
 		return err
 	}
+	wasDeferred := old.hasDeferred() || readStored(dest.Staged()).hasDeferred()
 	journaled, err := dest.Resume(j.identity(s), j.Force)
 	if err != nil {
 		return err
@@ -82,7 +84,7 @@ func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 		return err
 	}
 	sr := j.newScenarioRun(s, folder)
-	sr.resume(dest, journaled)
+	sr.resume(dest, journaled, wasDeferred)
 	sr.reuseStored(old, kept, journaled)
 	return sr.runAndCommit(dest)
 }
@@ -132,8 +134,8 @@ func (sr *scenarioRun) analyze() []results.Verdict {
 	sr.data.LeftOut = sr.runInfo.LeftOut
 	verdicts := Judge(sr.s.Rules, &sr.data, sr.s.Seed)
 	if sr.Listener != nil {
-		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Interrupted: sr.manifest.Interrupted,
-			Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
+		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Interrupted: sr.manifest.Interrupted, Deferred: sr.runInfo.Deferred,
+			Violated: sr.isViolated(), Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
 	}
 	sr.data, sr.measured = verdict.Data{}, nil
 	return verdicts
@@ -147,6 +149,10 @@ func Judge(rules []*verdict.Rule, data *verdict.Data, seed uint64) (all []result
 	return all
 }
 
+func (sr *scenarioRun) isViolated() bool {
+	return slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() })
+}
+
 // reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
 // was violated, or a trial failed.
 func (sr *scenarioRun) reportOutcome() error {
@@ -157,7 +163,7 @@ func (sr *scenarioRun) reportOutcome() error {
 		return run.ErrInterrupted
 	}
 	var violated, failed error
-	if slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() }) {
+	if sr.isViolated() {
 		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, explainKnownLoss(sr.violations, sr.runInfo.ZooKeeper))
 	}
 	if sr.trialErr != nil {

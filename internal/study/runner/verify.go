@@ -109,7 +109,7 @@ func (v *verifier) inspect(dir string) (*verifyTarget, error) {
 		return nil, err
 	}
 	m := &d.Manifest
-	if m.Interrupted {
+	if wasStopped(d) {
 		fmt.Fprintf(v.Log, "%s: skipped, because the run was interrupted\n", dir)
 		return nil, nil
 	}

@@ -117,6 +117,11 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 	if !complete && Finished(r.Dir) {
 		return r.Staged(), nil
 	}
+	return r.Install(complete)
+}
+
+// Install is like Commit, but always replaces the old results. The journal of an incomplete run stays.
+func (r *Run) Install(complete bool) (dir string, err error) {
 	old, staged := Files(r.Dir, r.figures), Files(r.Staged(), nil)
 	for _, name := range staged.Names() {
 		if !staged.Exists(name) {

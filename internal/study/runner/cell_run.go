@@ -1,0 +1,178 @@
+package runner
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/unequal"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/trial/safety"
+	"raftzab/results"
+)
+
+// A cellRun is the state of one cell while its trials run.
+type cellRun struct {
+	cell     *run.Cell
+	index    int // index of the cell in the scenario
+	system   *run.System
+	rows     *analysis.Cell
+	replaced []results.Trial
+	finished *finishedTrials
+	outputs  *outputs
+	base     int // position of the cell's first trial in the data files
+	total    int // number of the cell's trials in this process's shard
+
+	final, provisional int  // numbers of recorded trials that need no further attempt, and that need one
+	saturated          bool // see run.TrialResult.Saturated
+}
+
+// optionsFor returns the options that store the results of a cell. The function checkWrite gets the error of each write.
+func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Options {
+	keep := func(i int, result *run.TrialResult) {
+		if sr.journal != nil && !trialFailed(result) {
+			checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
+		}
+	}
+	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
+		Recorded:  func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
+		Preparing: func(step string) { sr.progress.Preparing(c.cell, step) },
+		Disturbed: keep,
+		Ended: func(i int, result *run.TrialResult) {
+			checkWrite(sr.recordTrial(c, i, result))
+			if !result.Provisional {
+				keep(i, result)
+				sr.progress.TrialDone()
+			}
+		}, Visible: func(rows []results.Visibility) {
+			if w := c.outputs.visible; w != nil {
+				checkWrite(w.Put(c.base, rows...))
+			}
+		}}
+}
+
+// endCell records the summary of a cell.
+func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
+	if sr.allowance != nil && c.cell.Mode == run.Live && c.final < c.total {
+		sr.runInfo.Deferred += c.total - c.final
+		sr.cutShort = append(sr.cutShort, cutCell{keyOf(c.cell), c.final})
+		if sum.Rows == 0 {
+			return recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, nil, nil)
+		}
+	}
+	origin := sr.originOf(c, sum)
+	if hasRun := sum.Live != nil || c.final > len(c.finished.trials); hasRun && sr.journal != nil {
+		err = sr.journal.Note(c.index, newSession(sum, origin))
+	}
+	c.finished.addToSummary(sum)
+	if c.cell.Mode == run.Live {
+		sr.checkDisturbance(c, sum)
+	}
+	if c.saturated && !slices.Contains(sr.runInfo.Observed, "warning: "+unequal.Saturation) {
+		sr.warn(unequal.Saturation)
+	}
+	sr.runInfo.Violated += sum.Counts[results.Violated]
+	sr.measured = append(sr.measured, Cell{c.cell, c.rows})
+	sr.violations = append(sr.violations, sum.Breaches...)
+	return cmp.Or(err, recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sum, origin))
+}
+
+// checkDisturbance counts the disturbed trials of a live cell, and warns if the results depend on how the trials ran.
+func (sr *scenarioRun) checkDisturbance(c *cellRun, sum *run.Summary) {
+	if c.provisional > 0 {
+		sum.Live = sum.Live.Plus(&results.LiveRun{Kept: c.provisional})
+	}
+	if sum.Live != nil {
+		c.rows.Disturbed = sum.Live.Kept
+	}
+	s := &c.cell.Settings
+	c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
+	if c.finished.hasWarnings {
+		return
+	}
+	for _, text := range c.rows.Dependence(c.replaced) {
+		sr.warn(fmt.Sprintf("%s: %s", c.cell, text))
+	}
+}
+
+// startCell opens the data files of a cell and records the trials that are already finished. It returns nil
+// if the cell is not selected or cannot run here.
+func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
+	cell := &sr.s.Cells[index]
+	if sr.selected != nil && !sr.selected(cell) {
+		return nil, nil
+	}
+	system, err := run.SystemOf(cell)
+	if err != nil {
+		return nil, err
+	}
+	c := &cellRun{cell: cell, index: index, system: system, rows: &analysis.Cell{ID: IDOf(cell)}, finished: &finishedTrials{}}
+	c.total = sr.trialsOf(cell)
+	file := results.TrialsName(string(cell.Mode), cell.System)
+	if why := sr.skipReason(cell); why != "" {
+		return nil, sr.skipCell(cell, system, why)
+	}
+	c.base, sr.nextPosition[file] = sr.nextPosition[file], sr.nextPosition[file]+max(1, c.total)
+	c.outputs = sr.writers[file]
+	if c.outputs == nil {
+		c.outputs, err = openOutputs(sr.folder, sr.s, cell)
+		if err != nil {
+			return nil, err
+		}
+		sr.writers[file] = c.outputs
+	}
+	if sr.loadFinished != nil {
+		c.finished, err = sr.loadFinished(index, c.outputs)
+		if err != nil {
+			return nil, err
+		}
+		for i, result := range c.finished.trials {
+			if result.Provisional { // run.Turns replaces it, or passes it to Ended
+				continue
+			}
+			for _, b := range result.Breaches {
+				b.Cell = cell
+			}
+			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(len(c.rows.Rows)/len(cell.Passes()))); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return c, nil
+}
+
+// recordTrial adds the result of a trial to the rows in memory and to the data files. The argument i is the
+// trial's index among the cell's trials in this process.
+func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (err error) {
+	for i := range result.Rows {
+		c.rows.Add(&result.Rows[i])
+	}
+	c.replaced = append(c.replaced, result.Replaced...)
+	c.saturated = c.saturated || result.Saturated
+	if result.Provisional {
+		c.provisional++
+	} else {
+		c.final++
+	}
+	sr.rowBytes += resultMemory(result)
+	sr.data.Add(result.Rows...)
+	sr.data.AddReads(result.Reads...)
+	sr.data.AddRegions(result.Regions...)
+	sr.data.AddLatencies(result.Latencies...)
+	for _, f := range c.outputs.files {
+		err = errors.Join(err, f.put(c.base+i, result))
+	}
+	return err
+}
+
+// skipCell records that the system of a cell cannot run here.
+func (sr *scenarioRun) skipCell(cell *run.Cell, system *run.System, why string) error {
+	if left := (results.LeftOut{Mode: string(cell.Mode), System: cell.System, Reason: why}); !slices.Contains(sr.runInfo.LeftOut, left) {
+		sr.runInfo.LeftOut = append(sr.runInfo.LeftOut, left)
+		sr.logSkipped([]*run.Cell{cell}, sr.skipReason)
+	}
+	return recordCell(&sr.manifest, &sr.runInfo, system, cell, nil, nil)
+}
