@@ -9,7 +9,6 @@ SEEDS   ?= 20000
 SCENARIOS ?= 20000
 CONTROLS ?= $(if $(filter file,$(origin SCENARIOS)),3000,$(SCENARIOS))
 FUZZTIME ?= 20s
-TIER    ?= quick
 OUT     ?= results
 .DEFAULT_GOAL := help
 
@@ -54,11 +53,8 @@ bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
 	@$(SHARED) $(GO) -C bench/baseline/$*server build -o '$(CURDIR)/$@' .
 
-FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
-
-experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 23 minutes, or TIER=full, hours
-	@$(BIN) run --tier $(TIER) --out '$(OUT)' --report $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml)); code=$$?; \
-	if [ $$code = 1 ]; then echo 'All scenarios have run, and the report is written. Some trials violated safety, see above.'; fi; exit $$code
+experiments: setup $(BIN) ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
+	@$(BIN) experiments --out '$(OUT)' --tier='$(TIER)'
 
 # report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## bring results/reference up to date; live trials run only where they are outdated

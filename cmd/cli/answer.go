@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -9,50 +8,92 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
-	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
-// printAnswer prints the answer of a main scenario: a few points of its figure, and which of Raft and Zab is
-// better at these points. It prints nothing if it returns an error.
-func printAnswer(out io.Writer, s *scenario.Scenario, dir string) error {
+// An answer has the numbers of the first figure of a main scenario.
+type answer struct {
+	scenario   *scenario.Scenario
+	expression string
+	panels     []figure.Panel
+}
+
+// readAnswer returns the answer of the results in dir. It returns nil if their run was interrupted, or if they lack the numbers.
+func readAnswer(s *scenario.Scenario, dir string) *answer {
+	if dir == "" {
+		return nil
+	}
 	d, err := results.Load(dir)
-	if err != nil {
-		return err
+	if err != nil || d.Manifest.Interrupted && d.Run.Deferred == 0 {
+		return nil
 	}
-	if d.Manifest.Interrupted {
-		return run.ErrInterrupted
-	}
+	return answerOf(s, d)
+}
+
+func answerOf(s *scenario.Scenario, d *results.Data) *answer {
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
-		return err
+		return nil
 	}
 	f := &file.Figures[0]
 	panels, err := figure.NewSource(d, file).Panels(f)
 	if err != nil || len(panels) == 0 {
-		return cmp.Or(err, verdict.ErrAbsent)
+		return nil
 	}
-	var tables strings.Builder
-	for _, p := range panels {
-		printPanel(&tables, &p, analysis.LabelledHeading(f.Y, p.Axis))
+	if f.Mark == figure.Dots { // each system has its own row there, but all have the same setting
+		for _, series := range panels[0].Series {
+			series.Points[0].X = 0
+		}
 	}
-	fmt.Fprintf(out, "%s\n%s\n", s.Question, strings.Repeat("=", len(s.Question)))
-	printIndented(out, "", "", conditionsOf(s))
-	fmt.Fprintln(out, tables.String())
-	if strings.Contains(tables.String(), "!") {
-		fmt.Fprintln(out, disturbedNote)
-	}
-	return nil
+	return &answer{s, f.Y, panels}
 }
 
-// answerLegend explains the tables of printAnswer.
+// answerParts selects the tables of an answer.
+type answerParts int
+
+const (
+	bothModes answerParts = iota
+	onlySimulated
+	onlyReal
+)
+
+// print prints a few points of the figure, and which of Raft and Zab is better at these points.
+func (a *answer) print(out io.Writer, parts answerParts) {
+	question := a.scenario.Question
+	fmt.Fprintf(out, "%s\n%s\n", question, strings.Repeat("=", len(question)))
+	if parts != onlyReal && a.has(run.Sim) {
+		printIndented(out, "", "", conditionsOf(a.scenario))
+		for i := range a.panels {
+			printPanel(out, &a.panels[i], a.heading(&a.panels[i]), a.realPosition(&a.panels[i]))
+		}
+		fmt.Fprintln(out)
+	}
+	if parts != onlySimulated && a.has(run.Live) {
+		var table strings.Builder
+		a.printReal(&table)
+		fmt.Fprint(out, table.String(), realNotes(table.String()))
+	}
+}
+
+func (a *answer) has(mode run.Mode) bool { return positionsOf(&a.panels[0], mode) != nil }
+
+// heading says what the numbers of a panel are.
+func (a *answer) heading(p *figure.Panel) string {
+	heading := analysis.LabelledHeading(a.expression, p.Axis)
+	if !p.Milliseconds {
+		heading += " (%)"
+	}
+	return strings.TrimSuffix(strings.ToUpper(heading[:1])+heading[1:]+": "+p.Title, ": ")
+}
+
+// answerLegend explains the tables of an answer.
 const answerLegend = `
 Raft and Zab are our two implementations. hashicorp/raft also uses Raft, and ZooKeeper uses Zab.
 Lower numbers are better. "real" means real processes on this machine, and "-" means not measured.
-Brackets hold 95 % intervals. A number from fewer than six trials has no interval, and is rough.
+Brackets hold 95 % intervals, which need six trials. n is the number of trials.
 We call a protocol better only if the two intervals do not overlap.
 
 `
@@ -78,36 +119,31 @@ func conditionsOf(s *scenario.Scenario) string {
 		"A Raft server votes once per round, but a Zab server can change its vote.", figure.Plain(x.Raft.ElectionTimeout.String()))
 }
 
-// A position is a value on the horizontal axis of a figure, in one mode.
-type position struct {
-	mode run.Mode
-	x    float64
-}
-
-// printPanel prints a table with a row for each system, and below it the comparison of Raft and Zab.
-func printPanel(out io.Writer, p *figure.Panel, heading string) {
-	scale := 1.0
-	if !p.Milliseconds { // a share
-		scale, heading = 100, heading+" (%)"
-	}
-	positions := choosePositions(p)
+// printPanel prints the simulated points at both ends of the axis and at a position between them, with a row for each system.
+// Below the table it compares Raft and Zab.
+func printPanel(out io.Writer, p *figure.Panel, heading string, between float64) {
+	var positions []float64
 	columns := []column{{header: "system"}}
-	for _, at := range positions {
-		columns = append(columns, column{header: formatNumber(at.x) + " ms, " + map[run.Mode]string{run.Sim: "simulated", run.Live: "real"}[at.mode]})
+	all := positionsOf(p, run.Sim)
+	for i, x := range all {
+		if i == 0 || i == len(all)-1 || x == between {
+			positions = append(positions, x)
+			columns = append(columns, column{header: formatNumber(x) + " ms, simulated"})
+		}
 	}
-	addRow := func(name string, text func(position) string) {
+	addRow := func(name string, text func(x float64) string) {
 		columns[0].texts = append(columns[0].texts, name)
-		for i, at := range positions {
-			columns[1+i].texts = append(columns[1+i].texts, text(at))
+		for i, x := range positions {
+			columns[1+i].texts = append(columns[1+i].texts, text(x))
 		}
 	}
 	for _, series := range p.Series {
-		if name := figure.SystemName(series.System); !slices.Contains(columns[0].texts, name) {
-			addRow(name, func(at position) string { return formatPoint(pointOf(p, series.System, at), scale) })
+		if series.Mode == string(run.Sim) {
+			addRow(figure.SystemName(series.System), func(x float64) string { return formatPoint(p, pointOf(p, series.System, run.Sim, x)) })
 		}
 	}
-	addRow("(trials)", func(at position) string { return trialsAt(p, at) })
-	fmt.Fprintf(out, "\n%s\n", strings.TrimSuffix(strings.ToUpper(heading[:1])+heading[1:]+": "+p.Title, ": "))
+	addRow("(trials)", func(x float64) string { return trialsAt(p, x) })
+	fmt.Fprintf(out, "\n%s\n", heading)
 	fmt.Fprintf(out, "%*s%s:\n", columns[0].width(), "", strings.TrimSuffix(p.XAxis, " (ms)"))
 	printColumns(out, columns)
 	if text := compareProtocols(p, positions); text != "" {
@@ -115,35 +151,24 @@ func printPanel(out io.Writer, p *figure.Panel, heading string) {
 	}
 }
 
-// choosePositions chooses the middle live point of a panel. It adds the simulated points at the same position and at
-// both ends of the axis.
-func choosePositions(p *figure.Panel) (positions []position) {
-	values := map[run.Mode][]float64{}
+// positionsOf returns the sorted values on the horizontal axis that have points of a mode.
+func positionsOf(p *figure.Panel, mode run.Mode) (all []float64) {
 	for _, series := range p.Series {
 		for _, point := range series.Points {
-			values[run.Mode(series.Mode)] = append(values[run.Mode(series.Mode)], point.X)
+			if series.Mode == string(mode) {
+				all = append(all, point.X)
+			}
 		}
 	}
-	sim, live := values[run.Sim], values[run.Live]
-	slices.Sort(sim)
-	slices.Sort(live)
-	sim, live = slices.Compact(sim), slices.Compact(live)
-	for i, x := range sim {
-		if i == 0 || i == len(sim)-1 || len(live) > 0 && x == live[len(live)/2] {
-			positions = append(positions, position{run.Sim, x})
-		}
-	}
-	if len(live) > 0 {
-		positions = append(positions, position{run.Live, live[len(live)/2]})
-	}
-	return positions
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
-// pointOf returns the point of a system at a position, or nil.
-func pointOf(p *figure.Panel, system string, at position) *figure.Point {
+// pointOf returns the point of a system in a mode at a position, or nil.
+func pointOf(p *figure.Panel, system string, mode run.Mode, x float64) *figure.Point {
 	for _, series := range p.Series {
 		for i, point := range series.Points {
-			if series.System == system && series.Mode == string(at.mode) && point.X == at.x {
+			if series.System == system && series.Mode == string(mode) && point.X == x {
 				return &series.Points[i]
 			}
 		}
@@ -151,11 +176,11 @@ func pointOf(p *figure.Panel, system string, at position) *figure.Point {
 	return nil
 }
 
-// trialsAt returns the numbers of trials that the systems have at a position.
-func trialsAt(p *figure.Panel, at position) string {
+// trialsAt returns the numbers of simulated trials that the systems have at a position.
+func trialsAt(p *figure.Panel, x float64) string {
 	var counts []int
 	for _, series := range p.Series {
-		if point := pointOf(p, series.System, at); point != nil {
+		if point := pointOf(p, series.System, run.Sim, x); point != nil {
 			counts = append(counts, point.Values[0].N)
 		}
 	}
@@ -165,17 +190,25 @@ func trialsAt(p *figure.Panel, at position) string {
 	return fmt.Sprint(counts[0])
 }
 
-func formatPoint(point *figure.Point, scale float64) string {
+// formatPoint formats a point of a panel with its interval. A share is given in per cent.
+func formatPoint(p *figure.Panel, point *figure.Point) string {
 	if point == nil {
 		return ""
 	}
-	v := point.Values[0]
+	v, scale := point.Values[0], 1.0
+	if !p.Milliseconds {
+		scale = 100
+	}
 	if v.Interval != nil {
 		v.Interval = &metric.Interval{Low: scale * v.Interval.Low, High: scale * v.Interval.High}
 	}
-	text := formatEstimate(scale*v.X, v.Interval)
-	if v.Censored > 0 {
-		text += fmt.Sprintf(" (%d censored)", v.Censored)
+	return formatEstimate(scale*v.X, v.Interval) + marksOf(point)
+}
+
+// marksOf returns the signs for the censored and the disturbed trials of a point.
+func marksOf(point *figure.Point) (text string) {
+	if n := point.Values[0].Censored; n > 0 {
+		text += fmt.Sprintf(" (%d censored)", n)
 	}
 	if point.Disturbed > 0 {
 		text += "!"
@@ -185,12 +218,12 @@ func formatPoint(point *figure.Point, scale float64) string {
 
 // compareProtocols says at which simulated positions Raft or Zab has the lower number. It returns "" if no
 // such position has intervals for both.
-func compareProtocols(p *figure.Panel, positions []position) string {
+func compareProtocols(p *figure.Panel, positions []float64) string {
 	var findings []string
 	values := map[string][]string{} // by finding
-	for _, at := range positions {
-		raft, zab := pointOf(p, "raft", at), pointOf(p, "zab", at)
-		if at.mode != run.Sim || raft == nil || zab == nil || raft.Values[0].Interval == nil || zab.Values[0].Interval == nil {
+	for _, x := range positions {
+		raft, zab := pointOf(p, "raft", run.Sim, x), pointOf(p, "zab", run.Sim, x)
+		if raft == nil || zab == nil || raft.Values[0].Interval == nil || zab.Values[0].Interval == nil {
 			continue
 		}
 		finding := "neither is clearly better"
@@ -203,7 +236,7 @@ func compareProtocols(p *figure.Panel, positions []position) string {
 		if values[finding] == nil {
 			findings = append(findings, finding)
 		}
-		values[finding] = append(values[finding], formatNumber(at.x))
+		values[finding] = append(values[finding], formatNumber(x))
 	}
 	if findings == nil {
 		return ""

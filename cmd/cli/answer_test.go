@@ -23,23 +23,20 @@ func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
 		}
 		return figure.Point{X: x, Values: []verdict.Value{v}}
 	}
-	disturbed := point(400, 777, 3)
-	disturbed.Disturbed = 1
 	var out bytes.Buffer
 	printPanel(&out, &figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true, Series: []figure.Series{
 		{System: "raft", Mode: "sim", Points: []figure.Point{point(100, 150, 50), point(200, 250, 50), point(400, 315, 50), point(900, 990, 50)}},
 		{System: "raft", Mode: "live", Points: []figure.Point{point(400, 555, 3)}},
 		{System: "zab", Mode: "sim", Points: []figure.Point{point(100, 300, 90), point(400, 300, 50), point(900, 300, 50)}},
-		{System: "zookeeper", Mode: "live", Points: []figure.Point{disturbed}},
-	}}, "time (ms)")
+		{System: "zookeeper", Mode: "live", Points: []figure.Point{point(400, 777, 3)}},
+	}}, "Time (ms): crash", 400)
 	const want = `
 Time (ms): crash
-           timeout:
-system     100 ms, simulated  400 ms, simulated  900 ms, simulated  400 ms, real
-Raft       150 [140, 160]     315 [305, 325]     990 [980, 1000]    555
-Zab        300 [290, 310]     300 [290, 310]     300 [290, 310]     -
-ZooKeeper  -                  -                  -                  777!
-(trials)   50 to 90           50                 50                 3
+          timeout:
+system    100 ms, simulated  400 ms, simulated  900 ms, simulated
+Raft      150 [140, 160]     315 [305, 325]     990 [980, 1000]
+Zab       300 [290, 310]     300 [290, 310]     300 [290, 310]
+(trials)  50 to 90           50                 50
 => Of our two, simulated: Raft is better at 100 ms; neither is clearly better at 400 ms; Zab is
    better at 900 ms.
 `
@@ -71,7 +68,7 @@ func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
 	code := execute(ctx, args, terminal, terminal)
 	first := terminal.text.String()
 	want := regexp.MustCompile(`(?s)^these flags select no trial of mixed-chaos, zookeeper-lost-writes\n4 scenarios, about .*` +
-		`leader fails\?\n.*Zab is better at 1000 ms.*failover\.png\n.*` +
+		`leader fails\?\n.*Zab is better at (400 and )?1000 ms.*failover\.png\n.*` +
 		`one round\?\n.*\(%\).*election-rounds\.png\n.*` +
 		`old value\?\n.* 100 times a second.*Zab is better.*stale-reads\.png\n.*` +
 		`report\.html\n\nThe rest takes about `)

@@ -66,6 +66,7 @@ The expected time comes from earlier results with the same settings, or from les
 			if err == nil && len(plans) > 1 {
 				fmt.Fprintf(out, "%d scenarios, about %v in total\n", len(plans), roundSeconds(total, time.Second))
 			}
+			printUnavailable(out, plans)
 			return err
 		},
 	}
@@ -125,7 +126,9 @@ type plannedCell struct {
 	Trials  int               `json:"trials"`
 	Boots   int               `json:"boots"`   // number of times that the live servers start; 0 if simulated
 	Seconds float64           `json:"seconds"` // expected run time
-	name    string
+
+	Unavailable string `json:"unavailable"` // why the cell cannot run on this machine, or ""
+	name        string
 }
 
 type plannedFigure struct {
@@ -157,11 +160,22 @@ func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p.Seconds = runner.OutputTime(s).Seconds()
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		cost := times[cell].Seconds()
-		p.Seconds += cost
-		p.Cells = append(p.Cells, plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, cost, cell.String()})
+		c := plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, times[cell].Seconds(), whyUnavailable(*cell), cell.String()}
+		if c.Unavailable == "" {
+			p.Seconds += c.Seconds
+		}
+		p.Cells = append(p.Cells, c)
 	}
 	return p, nil
+}
+
+// whyUnavailable returns why a run would skip a cell, or "". check may not start a declared program, so it judges only the
+// network and the quota of such a cell.
+func whyUnavailable(cell run.Cell) string {
+	if cell.Settings.Declared != nil {
+		cell.System, cell.Settings.Declared = "raft", nil
+	}
+	return runner.UnavailableReason(&cell)
 }
 
 // problemsIn converts an error to a list of problems. If the error has no file position, the resulting
@@ -191,7 +205,11 @@ func (p *plan) print(out io.Writer) error {
 		if c.Boots > 1 {
 			boots = fmt.Sprintf(", %d boots", c.Boots)
 		}
-		fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, roundSeconds(c.Seconds, 100*time.Millisecond))
+		expected := fmt.Sprint("about ", roundSeconds(c.Seconds, 100*time.Millisecond))
+		if c.Unavailable != "" {
+			expected = "cannot run here"
+		}
+		fmt.Fprintf(w, "  %s\t%d trials%s\t%s\n", c.name, c.Trials, boots, expected)
 	}
 	for _, k := range p.Skipped {
 		fmt.Fprintf(w, "  %s %s %s\tskipped\t%s\n", k.Mode, k.System, k.Case, k.Reason)
@@ -211,6 +229,22 @@ func (p *plan) print(out io.Writer) error {
 		fmt.Fprintf(w, "  system %s needs run --allow-commands, and runs this on each server:\n    %s\n", program.Name, strings.Join(program.shown, "\n    "))
 	}
 	return w.Flush()
+}
+
+// printUnavailable names the live cells that a run would skip on this machine.
+func printUnavailable(out io.Writer, plans []plan) {
+	label := "No live trial can run here. A run would skip"
+	var skipped []results.LeftOut
+	for _, p := range plans {
+		for _, c := range p.Cells {
+			if c.Unavailable != "" {
+				skipped = append(skipped, results.LeftOut{System: c.System, Reason: c.Unavailable})
+			} else if c.Mode == run.Live {
+				label = "A run would skip"
+			}
+		}
+	}
+	printSkipped(out, label, skipped)
 }
 
 func roundSeconds(seconds float64, to time.Duration) time.Duration {

@@ -71,6 +71,13 @@ func checkJobs(cmd *cobra.Command, jobs int) error {
 	return nil
 }
 
+func checkOut(folder string) error {
+	if folder == "" {
+		return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
+	}
+	return nil
+}
+
 func tooSmallError(flag string, n int) error {
 	return exit.Errorf(exit.Usage, "--%s: %d is too small; write 1 or more", flag, n)
 }

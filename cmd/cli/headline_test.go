@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -10,10 +8,6 @@ import (
 )
 
 func TestTheThreeMainScenariosComeFirst(t *testing.T) {
-	makefile := string(read(t, filepath.Join(root(t), "Makefile")))
-	if !regexp.MustCompile(`FIRST := .*,` + strings.Join(headline.Scenarios, " ") + `\)`).MatchString(makefile) {
-		t.Error("make experiments does not begin with them")
-	}
 	t.Chdir(t.TempDir())
 	first, _, _ := strings.Cut(mustRun(t, "list"), "\n\n")
 	lines := strings.Split(first, "\n")[1:]

@@ -74,6 +74,7 @@ and ZooKeeper.
 
 A scenario is a TOML file. Its results are a folder with CSV files, figures, and a manifest with all settings.
 
+  raftzab experiments                  answer the three main questions, and write a report
   raftzab init my.toml                 write a small scenario
   raftzab run my.toml                  run it in seconds; the figure is in results/my/figures
   raftzab keys network.delay           read about one of its keys
@@ -92,7 +93,7 @@ Exit codes:
 		SilenceErrors: true,
 	}
 	root.SetVersionTemplate("{{raftzabVersion}}")
-	addGroup(root, "First steps", initCommand(), runCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
+	addGroup(root, "First steps", experimentsCommand(), initCommand(), runCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
 	const reference = "Help"
 	addGroup(root, reference, manualCommand(), keysCommand(), columnLookup.newCommand(), faultLookup.newCommand())
 	addGroup(root, "Scenarios and trials", checkCommand(), replayCommand(), swarmCommand())

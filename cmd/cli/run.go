@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"time"
 
@@ -22,6 +23,7 @@ func runCommand() *cobra.Command {
 	var out, shard string
 	var jobs, liveJobs int
 	var force, keepLive, allowCommands, verbose, withReport bool
+	var liveTime time.Duration
 	var asJSON *bool
 	cmd := &cobra.Command{
 		Use:   "run FILE...",
@@ -36,6 +38,9 @@ file that it did not write.
 
 To stop a run, press Ctrl-C. Finished trials are kept. After kill -9 or a power failure, at most the trials of the last
 second are lost. To continue, run the same command again: the result files are the same as without the interruption.
+
+--live-time limits the time of the live trials. Each cell gets one trial before any cell gets a second, and started trials
+finish, so the run can take longer. The same command adds the missing trials, with any --live-time or without it.
 
 A scenario does not run again if the folder already has its results from the same flags, seed and program. For live
 trials the machine must also be the same, and so must Java and ZooKeeper if they are used. Live trials that --keep-live
@@ -75,13 +80,19 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 			if cmd.Flags().Changed("live-jobs") && liveJobs < 1 {
 				return tooSmallError("live-jobs", liveJobs)
 			}
-			if out == "" {
-				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
+			if cmd.Flags().Changed("live-time") && liveTime <= 0 {
+				return exit.Errorf(exit.Usage, "--live-time: %v is too short; write for instance 2m, or --mode sim for no live trials", liveTime)
+			}
+			if err := checkOut(out); err != nil {
+				return err
 			}
 			if withReport && (*asJSON || cluster.printScript) {
 				return exit.Errorf(exit.Usage, "--report cannot be combined with --json or --print-script; run raftzab report afterwards")
 			}
 			config := runner.Config{Out: out, Jobs: jobs, LiveJobs: liveJobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			if liveTime > 0 {
+				config.Budget = &runner.Budget{Time: liveTime}
+			}
 			if cluster.printScript {
 				cluster.Run = config
 				return slurm.PrintScript(cmd.Context(), cmd.OutOrStdout(), scenarios, cluster.Config)
@@ -91,6 +102,7 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 				if dirs == nil { // no scenario has started
 					return err
 				}
+				printLiveGaps(config.Log, dirs, force)
 				outcomes, readErr := readScenarioResults(scenarios, dirs)
 				return errors.Join(err, readErr, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": outcomes}))
 			}
@@ -106,6 +118,7 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 	jobsFlag(cmd, &jobs)
 	f.IntVar(&liveJobs, "live-jobs", 0,
 		"number of live clusters that run side by side (default: chosen from the cores, the memory and the load)")
+	f.DurationVar(&liveTime, "live-time", 0, "`time` for all live trials, for instance 5m; the same command later adds the trials that did not fit")
 	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
 	f.BoolVar(&keepLive, "keep-live", false,
 		"keep the stored live trials of unchanged cells, even if --mode, --systems or --case omit these cells")
@@ -123,7 +136,7 @@ func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.
 	report := func() error {
 		err := writeReport(dir, dir)
 		if err == nil {
-			fmt.Fprintf(out, "report, for your browser: %s\n", filepath.Join(dir, "report.html"))
+			printReportPath(out, dir)
 		}
 		return err
 	}
@@ -147,7 +160,12 @@ func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.
 	case p.several:
 		fmt.Fprintf(out, "for one page with all results: raftzab report %s\n", escape.ShellPath(dir))
 	}
+	printLiveGaps(out, dirs, config.Force)
 	return err
+}
+
+func printReportPath(out io.Writer, dir string) {
+	fmt.Fprintf(out, "report, for your browser: %s\n", filepath.Join(dir, "report.html"))
 }
 
 const afterMainText = `

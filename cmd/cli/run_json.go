@@ -20,6 +20,7 @@ type scenarioResult struct {
 	folderVerdicts
 	Figures     []plannedFigure      `json:"figures"` // figures that were drawn
 	Interrupted bool                 `json:"interrupted"`
+	Deferred    int                  `json:"deferred"`
 	Violated    int                  `json:"violated"` // number of trials with a violation
 	Safety      analysis.Safety      `json:"safety"`
 	Cells       []results.Summary    `json:"cells"` // one summary per cell and measure
@@ -53,7 +54,7 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	}
 	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),
-		Interrupted: d.Manifest.Interrupted, Violated: d.Run.Violated, Safety: analysis.SafetyOf(analysis.Cells(d)...), Cells: append(nonNilCopy(cells), censoredSummaries(s, d)...),
+		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated, Safety: analysis.SafetyOf(analysis.Cells(d)...), Cells: append(nonNilCopy(cells), censoredSummaries(s, d)...),
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
 	return o, nil
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/study/runner"
@@ -21,6 +22,7 @@ type resultPrinter struct {
 	out     io.Writer
 	verbose bool
 	changed bool // the flag --set has changed the scenarios
+	parts   answerParts
 
 	several   bool               // the call has more than one scenario
 	explained bool               // answerLegend is printed
@@ -63,6 +65,9 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	if m.Data == nil {
 		fmt.Fprintln(&p.before, "data files are missing, so these are the medians of the summary. To create them: raftzab data")
 	}
+	if scenario.IsLiveOnlyInFullTier(m.Scenario) {
+		fmt.Fprintln(&p.after, "only --tier full runs the real servers of this scenario")
+	}
 	if p.verbose {
 		printLiveVsSim(&p.after, m.Compared)
 		printVerdicts(&p.after, m.Verdicts)
@@ -94,15 +99,19 @@ func (p *resultPrinter) Written(dir string, hasFigures bool) {
 // with all its data files has an answer.
 func (p *resultPrinter) answer(dir string) bool {
 	s := p.scenario
-	var text strings.Builder
-	if !headline.Is(s.Name) || !p.isBuiltIn() || printAnswer(&text, s, dir) != nil {
+	if !headline.Is(s.Name) && !headline.IsOnLoopback(s.Name) || !p.isBuiltIn() {
+		return false
+	}
+	a := readAnswer(s, dir)
+	if a == nil {
 		return false
 	}
 	if !p.explained {
 		fmt.Fprint(p.out, answerLegend)
 		p.explained = true
 	}
-	fmt.Fprintf(p.out, "%sfigure: %s\n\n", text.String(), filepath.Join(dir, "figures", s.Name+".png"))
+	a.print(p.out, p.parts)
+	fmt.Fprintf(p.out, "figure: %s\n\n", filepath.Join(dir, "figures", s.Name+".png"))
 	return true
 }
 
@@ -126,10 +135,20 @@ func formatOneLine(m *runner.Measurement) string {
 			notes = append(notes, kind+": "+strings.Join(claims, ", "))
 		}
 	}
-	if m.Interrupted {
+	ranLive := slices.ContainsFunc(m.Cells, func(c runner.Cell) bool { return c.Spec.Mode == run.Live })
+	switch {
+	case m.Interrupted:
 		notes = []string{"interrupted"}
-	} else if len(m.Cells) == 0 {
+	case m.Deferred > 0 && !ranLive:
+		notes = append(notes, "no time for real servers")
+	case m.Deferred > 0:
+		notes = append(notes, "no time for "+runner.FormatTrials(m.Deferred))
+	case len(m.Cells) == 0:
 		notes = append(notes, "no trial ran")
+	case scenario.IsLiveOnlyInFullTier(m.Scenario):
+		notes = append(notes, "real servers only in the full tier")
+	case scenario.HasMode(m.Scenario, run.Live) && !ranLive:
+		notes = append(notes, "real servers skipped")
 	}
 	text := oneLine(scenario.Topic(m.Scenario))
 	if notes != nil {

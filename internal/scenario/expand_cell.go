@@ -72,6 +72,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	}
 	cell.Trials = x.trialCount(e, &cell)
 	if cell.Trials == 0 {
+		x.f.scenario.omitsLive = x.f.scenario.omitsLive || cell.Mode == run.Live
 		return true
 	}
 	x.finishCell(&cell, tree, e, path, s)

@@ -46,6 +46,8 @@ type Scenario struct {
 	skipped  []results.Skipped
 	warnings Problems
 	advice   Problems
+
+	omitsLive bool // the tier omits a live cell
 }
 
 // Topic returns the question of a scenario, or else its title. It returns "" if the file has neither.

@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"slices"
+
 	"raftzab/bench/run"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
@@ -31,6 +33,14 @@ func (x *expansion) trialCount(e *runSpec, cell *run.Cell) int {
 	}
 	return n
 }
+
+// HasMode reports whether a scenario has a cell of a mode.
+func HasMode(s *Scenario, mode run.Mode) bool {
+	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Mode == mode })
+}
+
+// IsLiveOnlyInFullTier reports whether the tier has omitted all live cells of a scenario.
+func IsLiveOnlyInFullTier(s *Scenario) bool { return s.omitsLive && !HasMode(s, run.Live) }
 
 // trialsPerBoot is the default for servers whose start is expensive.
 const trialsPerBoot = 10

@@ -7,6 +7,15 @@ import "slices"
 // Scenarios lists the main scenarios in order. The first figure of each has the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
+// OnLoopback lists the scenarios that give the live answers on a machine without the private network.
+var OnLoopback = []string{"loopback-failover", "loopback-stale-reads"}
+
+// Systems lists the systems that answer each question with real servers.
+var Systems = []string{"raft", "hashicorp", "zab", "zookeeper"}
+
+// IsOnLoopback reports whether a name is in OnLoopback.
+func IsOnLoopback(name string) bool { return slices.Contains(OnLoopback, name) }
+
 // Is reports whether a name belongs to a main scenario.
 func Is(name string) bool { return slices.Contains(Scenarios, name) }
 

@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/escape"
+	"raftzab/results"
+)
+
+// liveGaps describes the live trials that some results lack.
+type liveGaps struct {
+	skipped  []results.LeftOut // systems that cannot run here
+	deferred int               // trials that did not fit into the budget
+	cutShort []string          // their scenarios
+	untried  []string          // those of these scenarios that have no live trial yet
+	hasTrial bool              // some live trial has run
+}
+
+// readLiveGaps returns the gaps of the results folders of some scenarios.
+func readLiveGaps(dirs map[string]string) (g liveGaps) {
+	for _, name := range slices.Sorted(maps.Keys(dirs)) {
+		d, err := results.Describe(dirs[name])
+		if err != nil { // the run has reported why
+			continue
+		}
+		g.skipped = append(g.skipped, d.Run.LeftOut...)
+		hasTrial := slices.ContainsFunc(d.Run.Cells, func(c results.CellRun) bool { return c.Mode == string(run.Live) && c.Rows > 0 })
+		g.hasTrial = g.hasTrial || hasTrial
+		if d.Run.Deferred > 0 {
+			g.deferred += d.Run.Deferred
+			g.cutShort = append(g.cutShort, name)
+		}
+		if d.Run.Deferred > 0 && !hasTrial {
+			g.untried = append(g.untried, name)
+		}
+	}
+	return g
+}
+
+// printLiveGaps says which live trials the results of a run lack, and how to get them.
+func printLiveGaps(out io.Writer, dirs map[string]string, wasForced bool) {
+	g, command := readLiveGaps(dirs), "the same command again"
+	if wasForced {
+		command += " without --force"
+	}
+	if g.deferred > 0 {
+		text := fmt.Sprintf("Did not fit into the time budget: %s of real servers, in %s. To add more, run %s.",
+			runner.FormatTrials(g.deferred), nameOrCount(g.cutShort), command)
+		if g.untried != nil {
+			text += " Still without a live trial: " + strings.Join(g.untried, ", ") + "."
+		}
+		printWrapped(out, text)
+	}
+	if g.hasTrial {
+		printSkipped(out, "Skipped", g.skipped)
+	} else {
+		printSkipped(out, "No live trial ran. Skipped", g.skipped)
+	}
+}
+
+// printSkipped prints one line for each reason why live cells cannot run here. A reason includes its remedy.
+func printSkipped(out io.Writer, label string, skipped []results.LeftOut) {
+	systems := map[string][]string{} // by reason
+	for _, l := range skipped {
+		if !slices.Contains(systems[l.Reason], l.System) {
+			systems[l.Reason] = append(systems[l.Reason], l.System)
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(systems)) {
+		fmt.Fprintf(out, "%s live cells of %s: %s\n", label, strings.Join(systems[reason], ", "), escape.Line(reason))
+	}
+}
+
+// nameOrCount names a few scenarios, or counts many.
+func nameOrCount(scenarios []string) string {
+	if len(scenarios) > 3 {
+		return fmt.Sprintf("%d scenarios", len(scenarios))
+	}
+	return strings.Join(scenarios, ", ")
+}
