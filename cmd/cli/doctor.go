@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
+	"raftzab/internal/trial/disturbance"
 	"raftzab/internal/trial/limit"
 	"raftzab/internal/trial/schedstat"
 )
@@ -133,13 +134,12 @@ func pressureFact(share float64, counted bool, busyCores float64) lan.Fact {
 }
 
 func stolenFact(share float64) lan.Fact {
-	const maxShare = 0.05
 	f := lan.Fact{Name: "stolen time", State: fmt.Sprintf("%.0f %%", 100*share),
 		Meaning: "time in which the host of a virtual machine withholds the cores; it disturbs live trials"}
 	switch {
 	case math.IsNaN(share):
 		f.State = "not available"
-	case share > maxShare:
+	case share > disturbance.MaxStolen:
 		f.State += " of the cores' time went to the host of this virtual machine, so more live trials are repeated"
 		f.Remedy = "use a machine with dedicated cores, or measure at a quieter time"
 	}

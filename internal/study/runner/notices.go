@@ -9,6 +9,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/trial/schedstat"
 )
 
 // This file has what a run says before its first trial. Each fact gets one line, however many scenarios it
@@ -73,8 +75,10 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 	}
 	j.logSkipped(missing, UnavailableReason)
 	if live && (j.Budget == nil || j.Budget.Time > 0) {
+		before := schedstat.ReadMachine()
 		if share, _ := CPUPressure(); share > MaxPressure {
-			fmt.Fprintln(j.Log, "warning: other programs use the cores, which makes live trials slower; stop these programs")
+			stolen := schedstat.ReadMachine().StolenSince(before)
+			fmt.Fprintln(j.Log, "warning: the cores are busy, which makes live trials slower;", disturbance.Remedy(stolen))
 		}
 	}
 	j.startRunProgress(scenarios, func(cell *run.Cell) bool { return runs[cell] })

@@ -38,7 +38,7 @@ func (r Rule) Reason(row *results.Trial) string {
 	case row.LateMS > maxLateMS:
 		return fmt.Sprintf("one packet in 100 was more than %d ms late", maxLateMS)
 	case row.CoreWait > maxWaitMS && !r.closedLoop:
-		return fmt.Sprintf("other work made the servers wait for a core, for more than %g ms on average", maxWaitMS)
+		return fmt.Sprintf("other work or a CPU limit made the servers wait for a core, for more than %g ms on average", maxWaitMS)
 	case math.IsNaN(float64(row.LateMS)) && row.Pressure > maxPressure && !r.closedLoop:
 		return fmt.Sprintf("processes waited for a core during more than %.0f %% of the time", 100*maxPressure)
 	}
@@ -51,13 +51,13 @@ func RuleOf(c *results.Cell) Rule {
 	return NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
 }
 
-// maxStolen is the share of stolen time from which the host alone can make one packet in 100 late.
-const maxStolen = 0.01
+// MaxStolen is the share of stolen time above which the host counts as the cause of disturbed trials.
+const MaxStolen = 0.03
 
 // Remedy says what helps against disturbed trials. The argument is the share of the cores' time that the host of a virtual machine
 // has taken meanwhile, or NaN.
 func Remedy(stolen float64) string {
-	if stolen >= maxStolen {
+	if stolen > MaxStolen {
 		return fmt.Sprintf("the host of this virtual machine took %.0f %% of the processor's time (stolen time), so use dedicated cores", 100*stolen)
 	}
 	return "stop other programs and run again"
