@@ -76,38 +76,32 @@ zookeeper: $(BIN) ## measure the ZooKeeper in ZOOKEEPER_HOME, into results/refer
 agreement: ## compare the simulator with real servers, in random scenarios; missing live trials take 45 minutes
 	@$(GO) run ./internal/tools/agreement
 
-# Tests, the programs that they build, and the linters have the same build settings, so they share the build cache.
-# Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
+# bin/raftzab, the tests, the programs that they build, and the linters have the same build settings, so they share
+# the build cache. Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
 SHARED := CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) -trimpath'
-TEST    = $(SHARED) RAFTZAB_SERVERS="$${RAFTZAB_SERVERS:-$$PWD/bin}" $(GO) run ./internal/tools/testrun \
-	-vet=off -timeout 25m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+TEST    = $(SHARED) $(GO) run ./internal/tools/testrun -vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
 RACE    = $(subst CGO_ENABLED=0,CGO_ENABLED=1,$(TEST)) -race
 
-# Most tests of these packages need real processes or a browser.
-LIVE := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
-
-quick: ## the tests for each change: no live systems, browsers or long simulations
-	@$(TEST) -short -skip "$(SKIPPED)" ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(LIVE)|$(CLAIMS))$$')
-
-SLOW_PACKAGES = $$(awk '/^[a-z]/ {print "./" $$1}' internal/tests/slow.txt)
-SLOW_TESTS    = ^($$(awk '/^[a-z]/ {print $$2}' internal/tests/slow.txt | paste -sd '|' -))$$
-SKIPPED       = ^TestReleased|$(SLOW_TESTS)
-
-# These tests repeat experiments. make test checks the fingerprints of the experiments instead.
-CLAIMS := internal/tests/claims
+# These targets also run the tests that call need.Slow.
+test-all test-claims test-race race compat golden controls generated bugs node-bugs answers formulas operations advice theory live: \
+	export RAFTZAB_TEST_SLOW = 1
 
 # The slowest packages come first, because one of them would otherwise run alone at the end.
-test: setup ## test each part, with real servers and a browser
-	@$(TEST) -skip "$(SKIPPED)" ./cmd/cli ./bench/run $$($(GO) list ./... | grep -v '/$(CLAIMS)$$')
+PACKAGES := ./cmd/cli ./bench/run ./...
 
-test-all: test ## make test, make compat, and the tests that are slow by nature
-	@$(MAKE) --no-print-directory -k -j2 test-slow test-claims compat
+test: setup ## test each package, with real servers and a browser; go test ./... runs the same tests
+	@$(TEST) $(PACKAGES)
 
-test-slow:
-	@$(TEST) -run "$(SLOW_TESTS)" $(SLOW_PACKAGES)
+quick: ## make test without make setup
+	@$(TEST) $(PACKAGES)
+
+test-all: setup ## the tests of make test and the slow tests, which include those of make compat
+	@$(TEST) $(PACKAGES)
+
+test-slow: test-all
 
 test-claims:
-	@$(TEST) ./$(CLAIMS)
+	@$(TEST) ./internal/tests/claims
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, 24 minutes
 	@$(BIN) data
@@ -195,11 +189,11 @@ CONCURRENT := ./bench/live ./bench/live/clock ./bench/live/guest ./bench/live/ho
 CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader|LiveClustersRunSideBySide|OneFailedClusterDoesNotEndItsCell
 
 test-race:
-	@$(RACE) -short $(CONCURRENT)
+	@$(RACE) $(CONCURRENT)
 	@$(RACE) -run '^Test($(CONCURRENT_TESTS))$$' ./cmd/cli ./bench/run
 
 race: ## tests of all that has goroutines, with the race detector
-	@$(RACE) -timeout 90m -skip "$(SKIPPED)" ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
+	@$(RACE) -timeout 90m ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
 
 slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages; 95 minutes
 	@$(MAKE) --no-print-directory -k -j1 race bugs swarm fuzz dist
@@ -210,8 +204,7 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
 compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
-	@$(TEST) ./cmd/cli -run '^TestReleased' -api -count 1
-	@$(TEST) ./plots/lab -run '^TestReleased' -count 1
+	@$(TEST) ./cmd/cli ./plots/lab -run '^TestReleased'
 
 PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0
 PYTHON_BIN   := bin/.python/bin

@@ -72,9 +72,6 @@ func TestRunReturnsTheProblemsOfAScenario(t *testing.T) {
 // The servers are processes of this test program. The test needs no code to run them, because package
 // experiments does that in its init function.
 func TestRunStartsLiveServersFromTheCallingProgram(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	system, _ := run.Lookup("raft")
 	if why := system.Missing(run.World{Mode: run.Live, Loopback: true}); why != "" {
 		need.Network(t, errors.New(why))

@@ -143,8 +143,8 @@ rate    = 100.0
 reads   = 0.5`
 
 func TestOwnProtocolServesClientsAndLiveTrialsStayWithTheirBuild(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("needs real processes")
+	if runtime.GOOS != "linux" {
+		t.Skip("on Linux only")
 	}
 	const run = "run s.toml --systems backup,same-zab"
 	dir := newFolder(t, "warmup = \"600ms\"\nobserve = \"300ms\"", writes)

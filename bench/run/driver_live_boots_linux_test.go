@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -40,9 +41,7 @@ func checkBoots(t *testing.T, trials []bootedTrial, want map[int]int) {
 }
 
 func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	cell := liveReadCells(t, 5, "raft")[0]
 	cell.Turns, cell.Boots = false, 2
 	var all, rest []bootedTrial
@@ -61,9 +60,7 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 }
 
 func TestCellsInTurnsBootTogether(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	cells := liveReadCells(t, 2, "raft") // these cells share servers
 	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
 	for i, c := range cells {
@@ -102,9 +99,7 @@ func TestTurnsAreOrderedByBoot(t *testing.T) {
 }
 
 func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 2, "raft", "zab")
 	cells = []*Cell{cells[0], cells[2]}
@@ -140,9 +135,7 @@ func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 }
 
 func TestEachTrialWithAbsentServersHasItsOwnBoot(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	cell := liveReadCells(t, 2, "raft")[0]
 	cell.Turns, cell.Boots, cell.Settings.Cluster.Absent = false, 1, []NodeID{3}
 	var all []bootedTrial

@@ -29,9 +29,6 @@ var (
 // A kill loses only the data that the process has not passed to the kernel. So this test cannot find a
 // missing fsync. The tests of bench/live/wal can find one, because their disk loses unsynced data.
 func TestNothingIsLostToKills(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Parallel()
 	for _, c := range []struct {
 		system string

@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/tests/need"
 )
 
 func TestLiveTrialsBeginWithTheChosenLeader(t *testing.T) {
+	need.Slow(t)
 	c := liveCell("zab", 500*ms)
 	s := &c.Settings
 	s.Columns, s.Probe.Interval = []string{"roles"}, 20*ms

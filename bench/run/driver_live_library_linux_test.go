@@ -8,15 +8,13 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
 // productCell returns a cell with stock clients, and with a state that has more keys than ZooKeeper creates by transactions.
 func productCell(t *testing.T, system string, faults ...FaultSpec) *Cell {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	c := liveCell(system, 500*ms)
 	NeedSystem(t, c)
 	s := &c.Settings
@@ -69,6 +67,7 @@ func TestStockClientsFindTheNewLeader(t *testing.T) {
 
 // A client that goes from one paused server to the other stays there for longer than its session's timeout.
 func TestExpiredSessionsAreCounted(t *testing.T) {
+	need.Slow(t)
 	pause := FaultSpec{At: at(500 * ms), Kind: fault.Pause, Target: fault.Target{Who: fault.Follower}, For: 2500 * ms}
 	c := productCell(t, "zookeeper", pause, pause)
 	c.Settings.Cluster.Voters, c.Settings.Observe = 5, 5000*ms
@@ -91,6 +90,7 @@ func (r *reader) Reply(_ Time, reply bench.Reply) {
 }
 
 func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
+	need.Slow(t)
 	// ZooKeeper reports no size, but fails without the znode.
 	for name, size := range map[string]uint32{"zookeeper": 0, "etcd-server": 200} {
 		t.Run(name, func(t *testing.T) {
@@ -138,6 +138,7 @@ func TestAStateThatCannotFitIsRefused(t *testing.T) {
 }
 
 func TestARefusalHasTheProductsReason(t *testing.T) {
+	need.Slow(t)
 	for system, want := range map[string]string{"zookeeper": "NewConfigNoQuorum", "etcd-server": "unhealthy cluster"} {
 		t.Run(system, func(t *testing.T) {
 			crash := FaultSpec{At: at(300 * ms), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}

@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	maxTries = 1
+	need.UseBuiltServers("../..")
 	lan.Reexec() // if Reexec fails there is no LAN, so tests are skipped or use loopback
 	os.Exit(m.Run())
 }

@@ -19,9 +19,6 @@ import (
 // sideBySideCell returns a cell with a crash of the leader, a new cluster for each trial, and three clusters at once.
 func sideBySideCell(t *testing.T, trials int) *Cell {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	c := liveCell("raft", 300*ms)
 	c.Trials, c.Boots, c.LiveJobs, c.Settings.Limit = trials, trials, 3, 60_000*ms
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}}}

@@ -10,9 +10,6 @@ import (
 
 // After each fault, the servers of a product elect a new leader and serve again.
 func TestServersOfProductsFailOver(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	for name, timeout := range map[string]Duration{"etcd-server": 300 * ms, "consul-server": 1000 * ms} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

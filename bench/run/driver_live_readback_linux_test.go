@@ -11,14 +11,12 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 )
 
 // bootWorker boots the servers of a cell and returns their worker. The servers stop when the test ends.
 func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	system, err := Lookup(c.System)
 	if err != nil {
 		t.Fatal(err)
@@ -40,6 +38,7 @@ func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 // The test starts the servers with one scenario. Then it compares the reported configuration with a different
 // scenario, and expects an error.
 func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
+	need.Slow(t)
 	for system, want := range map[string]string{
 		"hashicorp":     "ElectionTimeout 1s instead of 2s",
 		"etcd-server":   "election-timeout 900ms instead of 1.95s",
@@ -67,6 +66,7 @@ func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 
 // A JVM flag from the environment fails the trial, unless zab.jvm contains the same flag.
 func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
+	need.Slow(t)
 	const flag = "-Dzookeeper.fastleader.minNotificationInterval=100"
 	t.Setenv("JAVA_TOOL_OPTIONS", flag)
 	c := liveCell("zookeeper", 1000*ms)
@@ -84,6 +84,7 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 // The test turns on Consul's cleanup of dead servers, which is Consul's default. Consul then removes the
 // crashed voter during the trial, so the trial must fail.
 func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
+	need.Slow(t)
 	c := liveCell("consul-server", 1000*ms)
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
 	c.Loopback, c.Settings.Observe, c.Settings.Limit = true, 25_000*ms, 60_000*ms

@@ -70,9 +70,7 @@ func watchChildren(t *testing.T) (newPIDs func() []string) {
 }
 
 func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 2, "raft", "hashicorp", "zab", "zookeeper")
 	var order []string
@@ -131,9 +129,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 }
 
 func TestJVMWarmupSendsUnmeasuredWrites(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	cells := liveReadCells(t, 1, "zookeeper")[:1]
 	s := &cells[0].Settings
 	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
@@ -155,9 +151,7 @@ func TestJVMWarmupSendsUnmeasuredWrites(t *testing.T) {
 }
 
 func TestInterruptedTurnsKeepFinishedTrialsAndStopAllProcesses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	newPIDs := watchChildren(t)
 	cells := liveReadCells(t, 1000, "zab")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -183,9 +177,7 @@ func TestInterruptedTurnsKeepFinishedTrialsAndStopAllProcesses(t *testing.T) {
 
 // A failure of one system's servers ends only that system's cells.
 func TestFailedServersEndOnlyTheirOwnCells(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	cells := liveReadCells(t, 2, "raft", "zab")
 	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // nodes reject this value
 	sums, err := Turns(t.Context(), cells, make([]Options, len(cells)))

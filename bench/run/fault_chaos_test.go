@@ -24,9 +24,6 @@ func chaosCell(system string, trials int) *Cell {
 // Chaos disturbs every simulated system, and each system serves again after the repairs. The result does not
 // depend on the number of jobs.
 func TestChaosInjectsAndRepairsFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
 		s, err := Lookup(system)

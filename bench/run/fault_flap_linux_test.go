@@ -5,15 +5,14 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
 // A live leader with flapping links is replaced, as in the simulator. The old leader follows the new leader
 // when the flapping ends.
 func TestLiveLinksFlap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	t.Parallel()
 	cell := liveCell("raft", 200*ms)
 	NeedSystem(t, cell)

@@ -116,9 +116,6 @@ func TestFlappingLinksAlternateAndAreUpAtTheEnd(t *testing.T) {
 // deposes the leader. After shorter cuts, or with PreVote, the leader stays. Zab keeps its leader, because
 // the other servers ignore a single server's vote.
 func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Parallel()
 	follower := fault.Target{Who: fault.Follower}
 	for _, c := range []struct {

@@ -21,9 +21,6 @@ run = [{mode = "live", systems = ["raft", "zab", "hashicorp", "zookeeper"], tria
 `
 
 func TestLiveServersReplaceTheirLeader(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	s, err := experiments.LoadText("replace.toml", []byte(replaceLeaderLive), experiments.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -24,9 +25,7 @@ func withLoopbackFallback(t *testing.T, cell *Cell) *Cell {
 // Every live system elects a leader while one server is absent. After the absent server is started, all
 // servers follow one leader.
 func TestAnAbsentServerJoinsWhenItIsStarted(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "hashicorp", "zookeeper"} {
 		t.Run(system, func(t *testing.T) {
@@ -53,9 +52,7 @@ func TestAnAbsentServerJoinsWhenItIsStarted(t *testing.T) {
 // The absent servers are absent again in each trial, although the previous trial started them. The other
 // servers begin with empty disks.
 func TestLiveJoinsAreMeasured(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
 		t.Run(system, func(t *testing.T) {

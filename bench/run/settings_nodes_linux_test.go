@@ -7,9 +7,6 @@ import (
 
 // Each process gets the election timeout of its server, including an override in [[node]].
 func TestEachProcessGetsItsTimeout(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	cell := liveCell("raft", 500*ms)
 	cell.Loopback = true
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}

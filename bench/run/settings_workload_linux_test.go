@@ -4,14 +4,13 @@ import (
 	"testing"
 
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 )
 
 // No operation can be faster than its round trip. If writers and readers shared a link by mistake, the reads
 // or the writes would be faster than their configured delay allows.
 func TestLiveWritersAndReadersHaveTheirOwnDelays(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts real processes")
-	}
+	need.Slow(t)
 	for system, far := range map[string][2]Duration{"zab": {30 * ms, 1 * ms}, "zookeeper": {1 * ms, 30 * ms}} {
 		t.Run(system, func(t *testing.T) {
 			cell := sidesCell(system, "leader", far[0], far[1])

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -15,9 +16,6 @@ import (
 // The ensemble has one real ZooKeeper server and two servers with our Zab. The leader crashes, and one of our
 // servers becomes the new leader. At the end all logs are equal.
 func TestAMixedEnsembleFailsOver(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	c := liveCell("mixed", 800*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
@@ -37,6 +35,7 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 // Our leader sends a restarted follower the transactions that the follower has missed. Set ZOOKEEPER_HOME to
 // test another version of ZooKeeper.
 func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
+	need.Slow(t)
 	c := liveCell("mixed", 4000*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Probe.Interval, c.Settings.Observe, c.Settings.Limit = 50*ms, 9000*ms, 60_000*ms

@@ -140,9 +140,6 @@ func newChaosTest(t testing.TB, seed uint64, deaths, more bool, edit func(*Confi
 
 // The driver keeps all its guarantees when all kinds of faults occur at once.
 func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	for name, c := range map[string]struct {
 		seeds uint64
 		more  bool

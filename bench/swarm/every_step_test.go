@@ -73,10 +73,7 @@ func TestAWriteSucceedsAfterACrashAtEveryStep(t *testing.T) {
 				t.Parallel()
 				s := op.story(system)
 				steps := op.steps(t, s)
-				for i, at := range steps {
-					if testing.Short() && i%8 != 0 {
-						continue
-					}
+				for _, at := range steps {
 					for _, id := range s.nodeIDs() {
 						checkWriteAfter(t, s, strike(at+1, fault.Crash, id))
 						checkWriteAfter(t, s, strike(at+1, fault.PowerOff, id))

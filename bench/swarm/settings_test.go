@@ -48,9 +48,6 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 
 // In runs with leases, no clock drifts more than the leases allow.
 func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	bounded := 0
 	for seed := uint64(1); seed <= 300; seed++ {
 		s, _ := Record("raft", seed)

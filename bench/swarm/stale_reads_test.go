@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/random"
 	"raftzab/bench/sim"
 	"raftzab/bench/workload"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -217,9 +218,6 @@ func (x *scenarioTrial) Observe(now Time, node NodeID, e protocols.Event) {}
 
 // The unmodified protocols serve no stale read in any scenario.
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	for i := range readScenarios {
 		g := &readScenarios[i]
 		t.Run(g.name, func(t *testing.T) {
@@ -279,6 +277,7 @@ func TestReadScenariosDetectUnsafeSettings(t *testing.T) {
 // This test plants each bug that causes stale reads. TestReadsThatPromiseLinearizabilityAreNeverStale must
 // then fail in the matching scenario.
 func TestReadScenariosDetectPlantedBugs(t *testing.T) {
+	need.Slow(t)
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -12,9 +12,6 @@ import (
 
 // Replaying a recorded story reproduces every event, also after the story is encoded and decoded.
 func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	for _, system := range Systems {
 		for seed := uint64(1); seed <= 60; seed++ {
 			drawn := Run(system, seed, nil)

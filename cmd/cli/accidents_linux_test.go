@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 func TestEveryCommandStopsAtCtrlC(t *testing.T) {
@@ -120,6 +121,7 @@ func TestAScriptFromWindowsIsRecognized(t *testing.T) {
 }
 
 func TestAnEtcdWithoutItsGatewayIsRecognized(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "etcd")
 	r := receive(t)
 	mustRun(t, "init", r.path("work/m.toml"), "--from", "etcd")

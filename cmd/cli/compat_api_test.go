@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,9 +14,8 @@ import (
 	"testing"
 
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 )
-
-var api = flag.Bool("api", false, "also compare exported names with those of the releases, by apidiff")
 
 // runInRoot runs a program in the root of the repository, and returns its standard output.
 // The go command may report downloads on standard error.
@@ -36,9 +34,7 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 
 // The program in testdata/506c419/program uses the API of release 506c419, as a user's program would.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	need.Slow(t)
 	want := string(read(t, oldest.path(t, "program.txt")))
 	source := "./" + path.Join("cmd/cli/testdata", oldest.commit, "program")
 	got, err := runInRoot(t, "go", "run", source, filepath.Join(copyOldestResults(t), "elections"), oldest.path(t, "scenarios/elections.toml"))
@@ -87,6 +83,7 @@ func withoutMoves(report string) (rest string) {
 // The tool apidiff does not look into an alias of an internal type. This test names the members that release
 // 25e9ba1 added to such a type.
 func TestReleasedAliasKeepsItsMembers(t *testing.T) {
+	need.Slow(t)
 	s := reflect.ValueOf(&experiments.Scenario{})
 	for name, want := range map[string]string{
 		"Added":         "[]string",
@@ -140,6 +137,7 @@ func withoutGrowth(report string) string {
 }
 
 func TestReleasedCountsMayOnlyGrow(t *testing.T) {
+	need.Slow(t)
 	const allowed = `- ./bench/fault.AllKinds: value changed from 18 to 19
 - ./raft.Kinds: value changed from 9 to 10
 - ./protocols.AllEvents: value changed from 16383 to 32767
@@ -168,9 +166,8 @@ func TestReleasedCountsMayOnlyGrow(t *testing.T) {
 // Then remove the main packages from the file with "zip -d", because no program can import them. The tool
 // apidiff reports a missing package, and ignores packages below internal.
 func TestReleasedNamesAreExported(t *testing.T) {
-	if !*api {
-		t.Skip("make compat does this: it needs apidiff")
-	}
+	need.Slow(t)
+	need.NoCache()
 	bin := t.TempDir()
 	t.Setenv("GOBIN", bin)
 	if _, err := runInRoot(t, "go", "install", apidiff); err != nil {

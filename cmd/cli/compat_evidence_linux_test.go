@@ -13,9 +13,7 @@ import (
 // The program scenarios/node.py loses writes, so each trial fails and leaves evidence. All checks share the
 // same runs, because live trials are expensive.
 func TestReleasedEvidenceStaysAndIsReplayed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	need.Slow(t)
 	need.Program(t, "python3")
 	eachReleaseWith(t, func(r release) bool { return r.evidence > 0 }, func(t *testing.T, r release) {
 		const (

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // A jsonCommand is a command whose output with --json is stored in json/NAME.json. The commands of a release
@@ -49,9 +51,7 @@ var jsonOfC936e2ac = []jsonCommand{
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return len(r.commands) > 0 }, func(t *testing.T, r release) {
 		t.Chdir(r.copyFolder(t, "."))
 		hideConsul(t)
@@ -83,6 +83,7 @@ func hideConsul(t *testing.T) {
 // trial, so the time of an event does not matter. A stored trace can be shortened, as long as each field
 // occurs in some line.
 func TestReleasedTracesHaveTheSameFields(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		for _, system := range []string{"raft", "zab"} {
 			args := append([]string{"replay", r.path(t, "scenarios/"+r.traced[0]), "--system", system, "--trace", "json"}, r.traced[1:]...)

@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/kv"
 	"raftzab/bench/live/wal"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -18,6 +19,7 @@ import (
 // The file logs.zip has the folders of live servers whose members have changed, as SYSTEM/nodeID. The file
 // logs/SYSTEM-nodeID.txt is the result of describeDisk, compiled with the code of the release.
 func TestReleasedServerLogsOpenWhole(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.logs }, func(t *testing.T, r release) {
 		dir := t.TempDir()
 		unpackArchive(t, r.path(t, "logs.zip"), dir)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/bench/baseline/etcdraft"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -15,6 +16,7 @@ import (
 // Release 25e9ba1 left every Op except 0 to the state machine. This program drives three replicas as a program of
 // that release does, and uses the Op that later became the Op of a change.
 func TestReleasedProgramMayUseEveryOp(t *testing.T) {
+	need.Slow(t)
 	voters := []protocols.NodeID{1, 2, 3}
 	t.Run("raft", func(t *testing.T) {
 		checkEveryOp(t, func(id protocols.NodeID, disk protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {

@@ -16,13 +16,12 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
 func TestReleasedResultsLoadCompletely(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
 		stored := r.matchingFiles(t, "results/*/manifest.json")
@@ -261,6 +260,7 @@ func (r release) checkRatios(t *testing.T, table string) {
 
 // The current program must complete a run that a release left unfinished.
 func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
 		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
@@ -278,6 +278,7 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 
 // Merging runs no trial, so the merged folder has exactly the stored rows.
 func TestReleasedShardsAreMerged(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.shards }, func(t *testing.T, r release) {
 		dir, out := r.copyFolder(t, "shards"), t.TempDir()
 		shards := []string{filepath.Join(dir, "1"), filepath.Join(dir, "2")}
@@ -312,6 +313,7 @@ func describeRows(d *results.Data) (rows []string) {
 
 // The times of a new run may differ, but the scenario must lead to the same number of voters.
 func TestReleasedScenarioChangesTheMembers(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.members }, func(t *testing.T, r release) {
 		describe := func(folder string) (trials []string) {
 			for _, trial := range load(t, folder).Trials {
@@ -330,6 +332,7 @@ func TestReleasedScenarioChangesTheMembers(t *testing.T) {
 
 // A new run must write the file of rows by region with the same name and columns.
 func TestReleasedRowsByRegionAreWritten(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.regions > 0 }, func(t *testing.T, r release) {
 		const file = "regions/regions-sim-zab.csv"
 		stored, out := r.path(t, "results/"+file), t.TempDir()

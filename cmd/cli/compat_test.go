@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftzab/bench/swarm"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -225,6 +226,7 @@ func (r release) checkListed(t *testing.T, name string, today []string) {
 }
 
 func TestReleasedFilesAreAllStored(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		dir, files := r.path(t, "."), 0
 		err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
@@ -243,6 +245,7 @@ func TestReleasedFilesAreAllStored(t *testing.T) {
 }
 
 func TestReleasedCommandsAndFlagsExist(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "commands.txt", commandsOf(rootCommand())) })
 }
 
@@ -272,6 +275,7 @@ func commandsOf(c *cobra.Command) (lines []string) {
 
 // All releases have these exit codes.
 func TestReleasedExitCodesAreTheSame(t *testing.T) {
+	need.Slow(t)
 	scenario, story := oldest.path(t, "scenarios/conversations.toml"), oldest.path(t, "story.toml")
 	t.Chdir(t.TempDir())
 	writeFile(t, "file", "")
@@ -298,6 +302,7 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 }
 
 func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return len(r.exits) > 0 }, func(t *testing.T, r release) {
 		t.Chdir(r.copyFolder(t, "scenarios"))
 		for args, want := range r.exits {
@@ -311,6 +316,7 @@ func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
 // Outside a checkout, the name of a scenario means the built-in one. The command list is slow, so this test also
 // checks the fields of its JSON.
 func TestReleasedBuiltInScenariosExist(t *testing.T) {
+	need.Slow(t)
 	hideConsul(t)
 	cmd := newProcess(t, "list", "--json")
 	cmd.Dir = t.TempDir()
@@ -336,6 +342,7 @@ func TestReleasedBuiltInScenariosExist(t *testing.T) {
 
 // The scenario files use every key that the release knew.
 func TestReleasedScenariosLoad(t *testing.T) {
+	need.Slow(t)
 	index := regexp.MustCompile(`\[\d+\]`)
 	eachRelease(t, func(t *testing.T, r release) {
 		var used []string
@@ -358,6 +365,7 @@ func TestReleasedScenariosLoad(t *testing.T) {
 }
 
 func TestReleasedColumnsExist(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "columns.txt", documentedColumns(t)) })
 }
 
@@ -383,6 +391,7 @@ func documentedColumns(t *testing.T) (today []string) {
 // A story is a file that the swarm writes. Each of its values must survive reading and writing.
 // Whether its replay violates an invariant depends on the simulator.
 func TestReleasedStoriesAreReplayed(t *testing.T) {
+	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		paths := r.matchingFiles(t, "story*.toml")
 		if len(paths) != r.stories {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/tune"
+	"raftzab/internal/tests/need"
 )
 
 // A tuning is a run of "raftzab tune --quick --json" in the folder scenarios. Its output is stored in
@@ -36,9 +37,7 @@ var tuningsOfC936e2ac = []tuning{
 // The advice of tune may change, so this test compares only fields, formats and stored results. All checks
 // share one run, because a run is expensive.
 func TestReleasedTuneRunsAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return len(r.tunings) > 0 }, func(t *testing.T, r release) {
 		for _, c := range r.tunings {
 			t.Run(c.product, func(t *testing.T) {
@@ -66,6 +65,7 @@ func TestReleasedTuneRunsAgain(t *testing.T) {
 // A run with --live takes too long for a test, and so does a run whose advice has steps. So the stored output must
 // survive reading and writing.
 func TestReleasedSlowTuningsHaveTheSameFields(t *testing.T) {
+	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return len(r.advice) > 0 }, func(t *testing.T, r release) {
 		for _, name := range r.advice {
 			path := r.path(t, "json/"+name)

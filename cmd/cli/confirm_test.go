@@ -24,9 +24,6 @@ func confirmationOf(t *testing.T, dir string) *results.Confirmation {
 }
 
 func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", "9")
 	dir := filepath.Join(runner.OwnResults, "small")

@@ -30,9 +30,7 @@ fault = [{ at = "2s", kind = "crash", target = "leader" }]
 `
 
 func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts Python and R")
-	}
+	need.Slow(t)
 	blocks := regexp.MustCompile("(?ms)^```(python|r)\n(.*?)^```").FindAllStringSubmatch(string(read(t, filepath.Join(root(t), "docs", "data.md"))), -1)
 	if len(blocks) != 4 {
 		t.Fatalf("docs/data.md has %d examples, want 4", len(blocks))

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/marks"
 )
 
@@ -78,9 +79,7 @@ election_timeout = "50ms-100ms"
 // The test runs random commands in a folder that also has files of the user. Some of the commands are
 // interrupted, are killed, or cannot write their files.
 func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	for seed := range uint64(*sequences) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s := &sequence{t: t, self: newProcess(t).Path, rng: rand.New(rand.NewPCG(seed, 43)), finished: map[string]bool{}, checked: map[[32]byte]bool{}}

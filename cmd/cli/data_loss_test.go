@@ -239,6 +239,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 }
 
 func TestOutputsReplaceEarlierOutputs(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, plainScenario)
 	earlier := map[string][]byte{}
 	checkReplaced := func(t *testing.T, name, by string) {
@@ -282,6 +283,7 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 }
 
 func TestAPathIsNotAPattern(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, plainScenario)
 	for _, out := range []string{"a [1]", "b[", `c*\`} {
 		mustRun(t, "run", "small.toml", "--out", out)

@@ -42,15 +42,13 @@ func wantRun(t *testing.T, dir string, code int, text string, args ...string) {
 // needProgram skips a test that runs real processes of a program.
 func needProgram(t *testing.T, name string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	need.Program(t, name)
 	t.Parallel()
 }
 
 // Each template runs as raftzab init writes it, if its program is installed.
 func TestTemplatesMeasureTheirPrograms(t *testing.T) {
+	need.Slow(t)
 	for template, program := range map[string]string{"maelstrom": "python3", "etcd": "etcd", "consul": "consul", "zookeeper": "java"} {
 		t.Run(template, func(t *testing.T) {
 			dir := t.TempDir()
@@ -174,6 +172,7 @@ func TestOnlyTheFlagStartsACommand(t *testing.T) {
 }
 
 func TestStoredTrialsNeedNoProgramAndNoticeItsChange(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "sh")
 	dir := writeOneNode(t, shellStore)
 	writeFile(t, filepath.Join(dir, "one.toml"), "claims = [\"R1\"]\n"+oneNode+"[[verdict]]\nclaim = \"R1\"\nsays = \"Raft writes.\"\nnumber = \"share of trials with writes\"\nn = 2\nholds = \"share(raft.writes > 0) == 1\"\n")
@@ -206,6 +205,7 @@ func TestStoredTrialsNeedNoProgramAndNoticeItsChange(t *testing.T) {
 }
 
 func TestABrokenProgramGetsAMessageWithItsLog(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "sh")
 	const log = "echo last words >&2\n"
 	for script, want := range map[string]string{
@@ -301,6 +301,7 @@ func TestTheSafetyOfAProgramIsChecked(t *testing.T) {
 
 // Nodes that send no messages have no leader.
 func TestAFaultOfTheLeaderNeedsALeader(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "sh")
 	dir := writeOneNode(t, shellStore)
 	writeFile(t, filepath.Join(dir, "one.toml"), oneNode+"[[fault]]\nkind = \"crash\"\ntarget = \"leader\"\nat = \"200ms\"\n")

@@ -155,9 +155,6 @@ func withoutCorrections(t *testing.T, dir string) {
 }
 
 func TestOldAndNewValuesOfACorrectedColumnAreNotMerged(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Chdir(t.TempDir())
 	writeFile(t, "x.toml", "title = 't'\nquestion = 'q?'\nseed = 1\nwarmup = '100ms'\ncolumns = ['join_ms']\ncluster.voters = 3\nprobe.interval = '10ms'\n"+
 		"fault = [{at = '400ms', kind = 'crash', target = 'follower', for = '100ms'}]\n"+

@@ -14,9 +14,6 @@ import (
 )
 
 func TestDoctorExplainsEachCheck(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	facts := checkMachine(t.TempDir()).facts()
 	names := map[string]bool{}
 	for _, f := range facts {

@@ -104,9 +104,6 @@ func TestParentFolderSelectsAllResultsFolders(t *testing.T) {
 }
 
 func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, strings.Replace(smallScenario+tableOnly, "trials = 3", "trials = 40\nquick = 2", 1))
 	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
 	dir := filepath.Join(runner.OwnResults, "small")

@@ -55,9 +55,6 @@ func fieldsAt(document any, path string) (names []string) {
 var skippingScenario = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(sweptScenario) + "[raft]\ncheck_quorum = false\n"
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	top := root(t)
 	page := string(read(t, filepath.Join(top, "docs", "reference", "json.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
@@ -254,9 +251,6 @@ func TestCompareJSONMatchesText(t *testing.T) {
 }
 
 func TestListAndDoctorJSONMatchesText(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Chdir(t.TempDir())
 	text := mustRun(t, "list")
 	var all inventory

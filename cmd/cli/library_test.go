@@ -4,14 +4,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 var programAndOutput = regexp.MustCompile("(?ms)^```go\n(.*?)^```\n\n```\n(.*?)^```")
 
 func TestLibraryExamplePrintsTheDocumentedOutput(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	need.Slow(t)
 	t.Parallel()
 	page := read(t, filepath.Join(root(t), "docs", "library.md"))
 	parts := programAndOutput.FindSubmatch(page)

@@ -281,9 +281,7 @@ func interfaces(t *testing.T) (names []string) {
 // clean up. The kernel then kills the servers and removes the namespaces and devices. The reaper process
 // removes the files.
 func TestStoppedLiveRunLeavesNoResources(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	quota := "0.5"
 	if lan.Limitable() != nil {
 		quota = "0.0"
@@ -395,9 +393,6 @@ func hasExited(pid int) bool {
 
 // An unprivileged run creates its network in user namespaces. Its files belong to the user.
 func TestAUserRunsLiveCellsOverTheSwitch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Parallel()
 	r := startLiveRun(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1", "[probe]", "[zab]\ntick = \"1s\"\n[probe]")
 	r.skipWithoutUser(true)

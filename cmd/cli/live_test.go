@@ -52,9 +52,6 @@ func writeLiveScenario(t *testing.T, dir string, replacements ...string) []strin
 // Every live system loses its leader twice and elects a new leader each time. The first election is the
 // warm-up trial. The test uses a virtual switch if this machine can create one.
 func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Parallel()
 	where, kind := "false", "power-off"
 	if err := lan.Possible(); err != nil {

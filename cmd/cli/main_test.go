@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 
 	"github.com/spf13/cobra"
 )
@@ -23,6 +24,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asCommandEnv) != "" || len(os.Args) > 1 && os.Args[1] == "node" { // a live run starts this binary with the argument "node"
 		Main()
 	}
+	need.UseBuiltServers("../..")
 	os.Exit(m.Run())
 }
 
@@ -159,9 +161,6 @@ func TestTheHelpListsAllExitCodes(t *testing.T) {
 }
 
 func TestListAndDoctorNameEverySystem(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	t.Chdir(root(t))
 	for _, text := range []string{mustRun(t, "list"), mustRun(t, "doctor", "--out", t.TempDir())} {
 		for _, name := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {

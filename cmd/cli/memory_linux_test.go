@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 )
 
 // manyClients is a scenario whose clients have more buffer memory than the usual heap limit allows.
@@ -37,9 +38,7 @@ rate    = 1000.0
 `
 
 func TestHeapLimitGrowsWithZooKeeperClientBuffers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	needZooKeeper(t)
 	// A process looks for ZooKeeper only once, and other tests hide ZooKeeper. So this test runs in its own
 	// process.

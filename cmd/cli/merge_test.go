@@ -27,9 +27,6 @@ func TestMergedShardsEqualTheUnshardedRun(t *testing.T) {
 }
 
 func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, smallScenario+tableOnly)
 	for out, args := range map[string]string{"one": "--shard 1/2", "two": "--shard 2/2", "third": "--shard 1/3", "whole": "", "seed": "--shard 2/2 --seed 8", "fewer": "--shard 2/2 --trials 2", "gone": "--shard 2/2", "edited": "--shard 2/2", "less": "--shard 2/2", "stopped": "--shard 2/2"} {
 		mustRun(t, append([]string{"run", "small.toml", "--out", out}, strings.Fields(args)...)...)
@@ -64,9 +61,6 @@ func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
 }
 
 func TestCompareSetsCellsSideBySide(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, smallScenario+tableOnly)
 	mustRun(t, "run", "small.toml", "--out", "a", "--trials", "120")
 	mustRun(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // buildOutside builds main.go in the current folder as a module of its own, and returns the executable.
@@ -38,9 +40,7 @@ func runOutside(t *testing.T, program, line string, code int, want string) {
 }
 
 func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	need.Slow(t)
 	clone := root(t)
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"main.go", "go.mod", "go.sum", "priorities.toml"} {
@@ -81,9 +81,7 @@ func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
 }
 
 func TestResultsOfTheManualsProgramBelongToOneBuild(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	need.Slow(t)
 	clone := root(t)
 	page := read(t, filepath.Join(clone, "docs", "own-system.md"))
 	t.Chdir(t.TempDir())

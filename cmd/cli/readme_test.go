@@ -34,9 +34,6 @@ var (
 )
 
 func TestDocumentedCommandsAreValid(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Chdir(root(t))
 	pages, _ := filepath.Glob("docs/*.md")
 	below, _ := filepath.Glob("docs/*/*.md")

@@ -121,8 +121,8 @@ func TestResultsOfAnEarlierModelAreReportedAndNotMixed(t *testing.T) {
 }
 
 func TestARuleIsUnconfirmedUntilLaterLiveTrials(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("runs real processes")
+	if runtime.GOOS != "linux" {
+		t.Skip("on Linux only")
 	}
 	t.Chdir(t.TempDir())
 	writeFile(t, "x.toml", `title = "t"

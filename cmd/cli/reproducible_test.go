@@ -14,9 +14,6 @@ import (
 // processors and jobs. The manifest has the checksums of all events. The test enables packet loss, so that
 // the trials draw more random numbers.
 func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Parallel()
 	const trials = 30
 	var first map[string][32]byte

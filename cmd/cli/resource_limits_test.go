@@ -9,12 +9,10 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Parallel()
 	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)
@@ -50,9 +48,7 @@ func TestTheLimitOfAddressSpaceCountsAsMemory(t *testing.T) {
 }
 
 func TestScenariosPastALimitGetAMessageWithTheirKeys(t *testing.T) {
-	if testing.Short() {
-		t.Skip("fills hundreds of megabytes")
-	}
+	need.Slow(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "big.toml")
 	writeFile(t, file, "title = 't'\nquestion = 'q?'\nseed = 1\nobserve = '50s'\n[[run]]\nmode = 'sim'\nsystems = ['raft']\ntrials = 1\n[cluster]\nvoters = 3\n[workload]\nclients = 1\n")

@@ -92,9 +92,6 @@ measures = ["median(read_p50_ms)", "mean(stale)", "mean(up)"]
 const tableOnly = "[[figure]]\nname = \"table\"\nmark = \"table\"\nmeasures = [\"median(elect_ms)\"]\n"
 
 func TestResumedRunEqualsUninterruptedRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, busyScenario)
 	args := []string{"run", "small.toml", "--jobs", "2", "--out"}
 	mustRun(t, append(args, "whole")...)
@@ -147,9 +144,6 @@ func onJournalGrowth(ctx context.Context, journal string, by int64, what func())
 
 // Real processes get Ctrl-C twice and then kill -9, at random moments.
 func TestAKilledRunResumesAndGivesTheSameFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft,zab,etcd", "--mode", "sim", "--trials", "150", "--out"}
@@ -183,9 +177,6 @@ func TestAKilledRunResumesAndGivesTheSameFiles(t *testing.T) {
 }
 
 func TestJournalOfAnotherRunIsNotResumed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "out", "--trials", "2")
 	want := filesIn(t, "out")
@@ -206,9 +197,6 @@ func TestJournalOfAnotherRunIsNotResumed(t *testing.T) {
 }
 
 func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "40")
 	want := filesIn(t, "whole")
@@ -239,9 +227,6 @@ func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
 }
 
 func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, smallScenario+tableOnly)
 	args := []string{"run", "small.toml", "--out", "out"}
 	mustRun(t, args...)

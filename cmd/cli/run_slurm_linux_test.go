@@ -45,9 +45,6 @@ type slurmCluster struct {
 }
 
 func startSlurm(t *testing.T) *slurmCluster {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
 	for _, program := range []string{"munged", "slurmctld", "slurmd", "sbatch", "nsenter", "ip"} {
 		_, err := exec.LookPath(program)
 		need.Found(t, "slurm", err)
@@ -161,6 +158,7 @@ target = "leader"
 `
 
 func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	c := startSlurm(t)
 	writeFile(t, filepath.Join(c.work, "my study.toml"), slurmScenario)

@@ -272,9 +272,6 @@ func TestSwarmRunsEachSeedOfEachSystem(t *testing.T) {
 }
 
 func TestTwoShardsHoldAllRowsAndEvents(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, sweptScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole")
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2")

@@ -66,9 +66,7 @@ target = "leader"
 // The test builds the command with a leader that answers ReadIndex without a quorum. The run must fail, and
 // so must a second run that only keeps the stored trials.
 func TestALiveRunCatchesAPlantedBug(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command and runs real processes")
-	}
+	need.Slow(t)
 	need.Network(t, lan.Possible())
 	t.Parallel()
 	dir := t.TempDir()

@@ -144,9 +144,6 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 
 // The output of a run fits into a terminal, and has no empty column.
 func TestRunOutputFitsTheTerminal(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
 	writeFile(t, "other.toml", smallScenario)
 	one, both := mustRun(t, "run", "small.toml"), mustRun(t, "run", "small.toml", "other.toml", "--force")

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench/swarm"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // writeStoryFile records the story of a seed, passes it to the function change, and writes it to a new
@@ -76,9 +77,7 @@ func buildWithBug(t *testing.T) (program string) {
 // The test builds the program with a known bug. The swarm must find the bug, shrink the run and write the run
 // to a file. The file reproduces the violation only in the program with the bug.
 func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the program again")
-	}
+	need.Slow(t)
 	program := buildWithBug(t)
 	t.Chdir(t.TempDir())
 	said, err := exec.CommandContext(t.Context(), program, "swarm", "--system", "raft", "-n", "100").CombinedOutput()

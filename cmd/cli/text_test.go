@@ -142,10 +142,8 @@ func (r textRun) shows(file, seen, names string) {
 }
 
 func TestRandomTextsStayText(t *testing.T) {
+	need.Slow(t)
 	seeds := uint64(2)
-	if testing.Short() {
-		seeds = 1
-	}
 	if n, err := strconv.ParseUint(os.Getenv("TEXT_SEEDS"), 10, 64); err == nil {
 		seeds = n
 	}

@@ -13,9 +13,6 @@ import (
 )
 
 func TestTunePrintsLinesAndLeavesAScenario(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Chdir(t.TempDir())
 	writeFile(t, "zoo.cfg", "tickTime=2000\ninitLimit=10\nsyncLimit=5\nforceSync=no\n")
 	writeFile(t, `my "table".csv`, "ms,us,eu\nus,,80\n")
@@ -72,9 +69,6 @@ func checkFitsScreen(t *testing.T, text string) {
 
 // The file of kubeadm needs the most lines, and each of the five disks gets a warning.
 func TestTheAnswerOfTuneFitsAScreenWithAllWarnings(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Chdir(t.TempDir())
 	writeFile(t, "kubeadm.yaml", "kind: ClusterConfiguration\n")
 	args := []string{"tune", "--config", "kubeadm.yaml", "--servers", "5", "--rtt", "90ms", "--max-failover", "1.7s", "--quick"}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 const onlyZooKeeper = `title = "t"
@@ -70,9 +71,7 @@ func TestRunExits3OnlyIfItCanRunNothing(t *testing.T) {
 }
 
 func TestStoredTrialsCountUnlessANewRunIsForced(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	need.Slow(t)
 	t.Parallel()
 	needZooKeeper(t)
 	dir := t.TempDir()
@@ -84,6 +83,7 @@ func TestStoredTrialsCountUnlessANewRunIsForced(t *testing.T) {
 }
 
 func TestSlurmExits3IfNoNodeCanRunATrial(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	c := startSlurm(t)
 	writeFile(t, filepath.Join(c.work, "live.toml"), onlyZooKeeper)

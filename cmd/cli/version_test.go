@@ -69,9 +69,7 @@ func change(t *testing.T, name, before, after string) {
 }
 
 func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	need.Slow(t)
 	t.Parallel()
 	dir, elsewhere := newCheckout(t), t.TempDir()
 	installed := filepath.Join(dir, "prefix", "bin", "raftzab")

@@ -3,31 +3,41 @@ package tests
 import (
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
 
-var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+var (
+	slowCall     = regexp.MustCompile(`need\.Slow\(`)
+	slowTest     = regexp.MustCompile(`(?m)^func Test\w+\(t \*testing\.T\) \{\s+need\.Slow\(t\)`)
+	anyTest      = regexp.MustCompile(`(?m)^func Test\w+\(t `)
+	releasedTest = regexp.MustCompile(`(?m)^func TestReleased`)
+	shortCall    = regexp.MustCompile(`testing\.Short\(`)
+)
 
-// make test skips names in all packages, but make test-all runs these names only in some packages. A test with such
-// a name in another package would never run.
 func TestEachTestBelongsToOneTarget(t *testing.T) {
 	t.Chdir(root)
-	packages := map[string][]string{} // by the name of a test
+	quickTests := map[string]int{} // by package
 	for _, file := range goFiles(t) {
-		for _, m := range testFunction.FindAllSubmatch(read(t, file), -1) {
-			name, pkg := string(m[1]), path.Dir(file)
-			packages[name] = append(packages[name], pkg)
-			if strings.HasPrefix(name, "TestReleased") && pkg != "cmd/cli" && pkg != "plots/lab" {
-				t.Errorf("%s: make compat does not run %s; rename or move the test", file, name)
-			}
+		if !strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		text := read(t, file)
+		pkg := path.Dir(file)
+		slow := len(slowTest.FindAll(text, -1))
+		if shortCall.Match(text) || len(slowCall.FindAll(text, -1)) != slow {
+			t.Errorf("%s: mark a slow test only with need.Slow, as its first statement", file)
+		}
+		if releasedTest.Match(text) && pkg != "cmd/cli" && pkg != "plots/lab" {
+			t.Errorf("%s: make compat does not run this package; rename or move its test of a release", file)
+		}
+		if tests := len(anyTest.FindAll(text, -1)); tests > 0 {
+			quickTests[pkg] += tests - slow
 		}
 	}
-	for line := range strings.Lines(string(read(t, "internal/tests/slow.txt"))) {
-		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if pkg != "" && pkg != "#" && (!slices.Equal(packages[name], []string{pkg}) || strings.HasPrefix(name, "TestReleased")) {
-			t.Errorf("slow.txt: %s must be a test of %s only, and not of make compat; it is in %q", name, pkg, packages[name])
+	for pkg, count := range quickTests {
+		if count == 0 {
+			t.Errorf("all tests of %s are slow, want at least one test for make test", pkg)
 		}
 	}
 }

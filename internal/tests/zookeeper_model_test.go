@@ -31,9 +31,6 @@ const (
 // means. It generates the last two sections of modelPage. All trials run only if the fingerprint has changed;
 // make golden then stores the new one.
 func TestZooKeeperModel(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates about 60 cells")
-	}
 	t.Chdir(root)
 	if stored, _ := os.ReadFile(modelSum); string(stored) == modelFingerprint(t) && !*update {
 		return

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
@@ -77,6 +78,7 @@ func pressServerButton(b *browser.Page, stage, server, button string) {
 }
 
 func TestViewDependsOnlyOnTheAddress(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	openAddress(b, "system=zab&delay=1000&at=1500")
 	withMessages := currentView(b)
@@ -156,6 +158,7 @@ func TestViewDependsOnlyOnTheAddress(t *testing.T) {
 // In a scenario without faults, the user's first fault moves the end of the workload. Events before the fault
 // can therefore change too.
 func TestViewMatchesAddressAfterEarlierEventsChange(t *testing.T) {
+	need.Slow(t)
 	b := openWithDriver(t, labPage(t, func(s *run.Settings) {
 		s.Workload.Clients, s.Warmup, s.Observe = 1, run.Duration(300*time.Millisecond), run.Duration(50*time.Millisecond)
 	}), 1440, 900)
@@ -166,6 +169,7 @@ func TestViewMatchesAddressAfterEarlierEventsChange(t *testing.T) {
 }
 
 func TestTheAddressIsUpToDate(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	press(b, "footer [name=run]")
 	press(b, ".story [name=stale-read]")

@@ -7,6 +7,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 	"raftzab/plots/lab"
 )
@@ -15,6 +16,7 @@ import (
 const raft, zab = ".stage:first-child ", ".stage:last-child "
 
 func TestEachStoryMatchesItsText(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	ends := map[string]struct {
 		selector, has, lacks string
@@ -54,6 +56,7 @@ func TestEachStoryMatchesItsText(t *testing.T) {
 }
 
 func TestAnAddressShowsTheSameRun(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 390, 844)
 	openAddress(b, "at=400")
 	for range 2 {
@@ -89,6 +92,7 @@ func TestAnAddressShowsTheSameRun(t *testing.T) {
 }
 
 func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	openAddress(b, "at=400")
 	for _, do := range []string{raft + "[data-server='5'] [role=button]", raft + "[name=crash]", raft + "[name=isolate]", zab + "[data-server='4'] [role=button]", zab + "[name=pause]"} {
@@ -113,6 +117,7 @@ func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
 }
 
 func TestAPausedPageShowsTheSameOnASlowMachine(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	// This fake clock runs so fast that no frame has time left to simulate ahead.
 	evaluate[bool](b, `let now = 0; driver.performance.now = () => (now += 10); return true`)
@@ -130,6 +135,7 @@ func playUntilLeaders(b *browser.Page) {
 }
 
 func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	setRealTime(b)
 	if now := shownText(b, "output"); now != "0.0 ms" {
@@ -181,6 +187,7 @@ func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
 // This is the only test that uses the browser's real animation frames. A story pauses at the same simulated
 // time, whatever the length of the frames.
 func TestAStoryPlaysInRealTime(t *testing.T) {
+	need.Slow(t)
 	b := browser.Open(t, labPage(t, nil), 1440, 900, "svg.ring")
 	serving := browser.Evaluate[int](b, `const speed = document.querySelector("[name=speed]");
 		speed.value = 1;

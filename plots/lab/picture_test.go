@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 func TestEachVoteHasItsReason(t *testing.T) {
@@ -35,6 +37,7 @@ func TestEachVoteHasItsReason(t *testing.T) {
 }
 
 func TestTheTimelineStaysInItsPlace(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	const place = `return document.querySelector(".lanes").offsetTop`
 	for _, width := range []int64{1440, 1000, 390} {
@@ -55,6 +58,7 @@ func TestTheTimelineStaysInItsPlace(t *testing.T) {
 }
 
 func TestNoLinkCrossesALabel(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	for servers := 2; servers <= 9; servers++ {
 		openAddress(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait

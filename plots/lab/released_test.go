@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
@@ -52,6 +53,8 @@ func describeAddress(b *browser.Page, address string) []string {
 }
 
 func TestReleasedAddressesShowTheSameRun(t *testing.T) {
+	need.Slow(t)
+	need.NoCache()
 	b := openLab(t, 1440, 900)
 	for _, release := range []struct {
 		commit    string

@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
 func TestAPageBeginsWithItsOwnStory(t *testing.T) {
+	need.Slow(t)
 	b := openWithDriver(t, bytes.Replace(labPage(t, nil), []byte(`"story":""`), []byte(`"story":"split-vote"`), 1), 1440, 900)
 	if got := address(b); !strings.Contains(got, "story=split-vote") {
 		t.Errorf("the address is %q", got)
@@ -17,6 +19,7 @@ func TestAPageBeginsWithItsOwnStory(t *testing.T) {
 }
 
 func TestAnOldBrowserGetsAnExplanation(t *testing.T) {
+	need.Slow(t)
 	page := labPage(t, nil)
 	for name, script := range map[string]string{
 		"no WebAssembly": "delete window.WebAssembly;",
@@ -34,6 +37,7 @@ func TestAnOldBrowserGetsAnExplanation(t *testing.T) {
 }
 
 func TestTheKeyHasEachMarkOfAServer(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	openAddress(b, "observers=1&raft=400_crash_1&zab=400_crash_5&at=450")
 	marks := evaluate[map[string]string](b, `return Object.fromEntries([...document.querySelectorAll(".server .icon")].map(e =>

@@ -3,9 +3,12 @@ package lab_test
 import (
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 func TestAStorySaysWhenAStepCannotHappen(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	expect := func(when string, missed bool) {
 		t.Helper()

@@ -62,7 +62,7 @@ func TestLayoutHoldsForManyCasesAndLongLabels(t *testing.T) {
 	} {
 		for i, label := range []string{"case", longLabel, strings.Repeat("W", 70), `two\nlines`} {
 			for _, n := range []int{1, 3, 50} {
-				if n == 1 && place == "legend" || n == 50 && (i > 1 || testing.Short()) { // One case needs no legend.
+				if n == 1 && place == "legend" || n == 50 && i > 1 { // One case needs no legend.
 					continue
 				}
 				t.Run(fmt.Sprint(place, ", label ", i, ", cases ", n), func(t *testing.T) {

@@ -20,9 +20,6 @@ import (
 )
 
 func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
 		if !n.MatchString(f.caption) {

@@ -293,9 +293,7 @@ var macroLine = regexp.MustCompile(`(?m)^\\raftzabcell\{(.*?)\}% (.*)\{MEASURE\}
 
 // The test compares every 500th macro with its value. With ALL_MACROS=1 it compares all, which takes minutes.
 func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	need.Slow(t)
 	var dirs []string
 	for _, manifest := range glob.In("../../results/reference", "*/manifest.json") {
 		dirs = append(dirs, filepath.Dir(manifest))

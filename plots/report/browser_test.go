@@ -6,6 +6,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
@@ -28,9 +29,7 @@ func followLink(b *browser.Page, id string) {
 }
 
 func TestAReaderWalksThroughThePage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs a browser")
-	}
+	need.Slow(t)
 	r, text := committedReport(t)
 	page, err := packPage([]byte(text))
 	if err != nil {

@@ -14,9 +14,6 @@ import (
 )
 
 func TestTheLinkToTheLabOpensItOrExplainsItsAbsence(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs a browser")
-	}
 	dir, files := writeResults(t)
 	r := read(t, dir, files)
 	r.Lab = []byte(`<!doctype html><title>Lab</title><p id="arrived">The lab</p>`)

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 	"raftzab/plots/spacetime"
 )
@@ -90,6 +91,7 @@ func stepUntilLeader(b *browser.Page, button string, panel, most int) (clicks in
 
 // A student steps through an election of Raft and an election of Zab.
 func TestAnElectionCanBeWalkedThrough(t *testing.T) {
+	need.Slow(t)
 	titles, traces := electionTraces(t)
 	var page bytes.Buffer
 	if err := spacetime.Page(&page, "Two elections", titles, traces); err != nil {

@@ -382,9 +382,6 @@ func TestDisconnectDropsTheReply(t *testing.T) {
 }
 
 func TestTrialsLeakNoGoroutines(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	before := runtime.NumGoroutine()
 	for trial := range 200 {
 		cfg := config150ms(trial)

@@ -52,6 +52,7 @@ func (e *Ensemble) activeLeader() protocols.NodeID {
 // restarted. The next leader is paused and resumed. In the end, all replies to clients must match the stored
 // data.
 func TestFailoverKeepsAcknowledgedWrites(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	inst := findOrSkip(t)
 	t.Log(inst.Version())
@@ -239,6 +240,7 @@ func (k *keyReader) Listen() protocols.EventSet                                {
 func (k *keyReader) Observe(protocols.Time, protocols.NodeID, protocols.Event) {}
 
 func TestStartThatFailsShowsTheEndOfTheLog(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	inst := findOrSkip(t)
 	inst.ClassPath = []string{filepath.Join(t.TempDir(), "nothing.jar")}
@@ -251,6 +253,7 @@ func TestStartThatFailsShowsTheEndOfTheLog(t *testing.T) {
 const helperDir = "RAFTZAB_ZOOKEEPER_TEST_DIR" // if set, the test binary acts as the parent that is killed
 
 func TestNoServerIsLeftWhenTheParentIsKilled(t *testing.T) {
+	need.Slow(t)
 	if dir := os.Getenv(helperDir); dir != "" {
 		c := fastConfig()
 		c.Dir, c.Voters = dir, 2

@@ -19,6 +19,7 @@ import (
 // and must acknowledge no write during the partition. After the old leader rejoins, the next leader's machine
 // is powered off and restarted. In the end, all replies to clients must match the stored data.
 func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	inst := findOrSkip(t)
 	need.Network(t, lan.Possible())

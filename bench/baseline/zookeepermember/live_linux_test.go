@@ -165,6 +165,7 @@ func (c *cluster) compare() {
 // Three voters and an observer form an ensemble, and all of them run this package. The ensemble loses its
 // leader twice, but must lose no data.
 func TestEnsembleWithoutZooKeeperServers(t *testing.T) {
+	need.Slow(t)
 	cfg := zookeeper.Default()
 	cfg.Observers = 1
 	c := startCluster(t, cfg, 1, 2, 3, 4)
@@ -183,6 +184,7 @@ func TestEnsembleWithoutZooKeeperServers(t *testing.T) {
 // Server 3 runs this package, and the other servers run ZooKeeper. First server 3 is a follower, and the
 // quorum needs its acknowledgement and its vote. Then server 3 leads. In the end all logs must be equal.
 func TestMemberInAZooKeeperEnsemble(t *testing.T) {
+	need.Slow(t)
 	cfg := zookeeper.Default()
 	cfg.Absent = []NodeID{3}
 	c := startCluster(t, cfg, 3)

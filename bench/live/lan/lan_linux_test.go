@@ -277,6 +277,7 @@ func readDatagram(t *testing.T, c *net.UDPConn) string {
 // In the simulator a cut breaks no connection. By default, Linux would drop a connection after 15 s and a
 // connection attempt after 7 s.
 func TestConnectionsOutlastALongCut(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	n := newTestLAN(t, 2, network.Quality{})
 	const port = 21821

@@ -47,9 +47,6 @@ func (y *model) runCrashes(restarts int) (problem string) {
 func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
 	t.Parallel()
 	seeds, total := uint64(3000), map[string]int{}
-	if testing.Short() {
-		seeds = 400
-	}
 	for seed := range seeds {
 		y := newModel(t, seed)
 		if problem := y.runCrashes(4); problem != "" {

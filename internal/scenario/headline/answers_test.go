@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/tests/need"
 )
 
 var (
@@ -107,6 +108,7 @@ func TestEachSentenceHasAStatement(t *testing.T) {
 }
 
 func TestStatementsThatNeedOneSettingAreRejected(t *testing.T) {
+	need.Slow(t)
 	for answer, all := range tooNarrow {
 		for _, c := range all {
 			text := ""
@@ -123,6 +125,7 @@ func TestStatementsThatNeedOneSettingAreRejected(t *testing.T) {
 
 // A read needs 0.2 ms to reach its follower, so clients see the old value for that much less than the true lag.
 func TestTheStaleTimeIsTheTrueLagWithAnyKeysAndReads(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab"} {
 		for _, keys := range []int{2, 50} {
 			for _, reads := range []float64{300, 1900} {

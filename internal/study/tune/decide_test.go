@@ -19,9 +19,6 @@ var simulated = map[string]map[string]*analysis.Cell{}
 // advise returns the report for pairs of a flag and its value. An @ stands for the folder testdata.
 func advise(t *testing.T, flags string) *Report {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	c := mustRead(t, strings.Fields(strings.ReplaceAll(flags, "@", "testdata/"))...)
 	c.Quick = true
 	p := newPlan(c)

@@ -55,9 +55,6 @@ func countElections(t *testing.T, c *conditions, hours int, section string) Esti
 
 // Weighting the lengths of pauses gives the same rate as waiting for the elections.
 func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	const pauses = "lognormal(800ms, 0.5)" // the mean is 0.9 s
 	for _, product := range []string{"etcd", "zookeeper", "raft"} {
 		c := mustRead(t, "for", product, "timeout", "1s", "pauses", pauses, "pause-every", "20.9s")
@@ -75,9 +72,6 @@ func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
 }
 
 func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	spikes := file(t, "rtt_ms,count\n1,990\n1600,10\n")
 	for _, flags := range [][]string{
 		{"for", "raft", "timeout", "300ms", "loss", "1%"},

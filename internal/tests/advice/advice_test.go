@@ -97,9 +97,6 @@ func (o *operator) ask(flags ...string) setting {
 
 // eachSeed runs a parallel subtest for n seeds, and waits for them.
 func eachSeed(t *testing.T, n int, test func(t *testing.T, seed int)) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	t.Run("seed", func(t *testing.T) {
 		for seed := *first; seed < *first+n; seed++ {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -140,9 +137,6 @@ const requiredGain = 0.5
 
 // Each cluster has a timeout that is clearly wrong. tune gets complete measurements, and must change the timeout.
 func TestAdviceIsUseful(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
 	tooShort := healthyCluster("etcd", 500)
 	tooShort.host = events{perDay: 20, median: 0.8, sigma: 0.4}
 	for name, c := range map[string]*cluster{"too short": tooShort, "too long": healthyCluster("zookeeper", 10_000)} {

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -49,6 +50,7 @@ func median(t *testing.T, trials []results.Trial, probed bool, of func(r *result
 // In Zab every server sends its votes to all others, so the number of messages grows faster than the number
 // of servers. In Raft each remaining server votes once, and receives and answers one request.
 func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
+	need.Slow(t)
 	all := map[string][]results.Trial{}
 	votes := func(r *results.Trial) results.Number { return r.Votes }
 	messages := func(r *results.Trial) results.Number { return r.Messages }
@@ -87,6 +89,7 @@ func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
 // A server ignores a vote that arrives before the server has noticed the crash. With three servers, an
 // ignored vote delays the election by 200 ms, but the best server still wins.
 func TestEarlyVoteDelaysTheElectionButRarelyChangesTheWinner(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms", Systems: []string{"zab"}}, func(c *run.Cell) string {
 		return c.Swept[0].Value
 	})
@@ -116,6 +119,7 @@ func TestEarlyVoteDelaysTheElectionButRarelyChangesTheWinner(t *testing.T) {
 // If a vote is repeated within finalizeWait, the repetition arrives in time at the servers that ignored the
 // first copy.
 func TestVotesRepeatedWithinFinalizeWaitCount(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms-repeat-100ms"}, func(c *run.Cell) string {
 		return c.System + " " + c.Swept[0].Value
 	})
@@ -138,6 +142,7 @@ func TestVotesRepeatedWithinFinalizeWaitCount(t *testing.T) {
 // Without finalizeWait, jitter lets another server win or causes a second round. If the wait is longer than
 // the repetition interval of votes, the best server always wins.
 func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "finalize-wait", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.Case + " " + c.Swept[0].Value })
 	vote := func(r *results.Trial) results.Number { return r.VoteMS }
 	count := func(name string, is func(r *results.Trial) bool) (k int) {
@@ -181,6 +186,7 @@ func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 // A deposed Zab leader remains leader for at most one tick after its first follower has left. The setting
 // syncLimit does not change this time.
 func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "stale-leader", scenario.Options{Trials: 30}, func(c *run.Cell) string {
 		s := &c.Settings
 		if c.System == "raft" {
@@ -237,6 +243,7 @@ func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 // In the simulated cells of zab-phases.toml, an ignored vote adds 200 ms and a refused connection adds 100
 // ms.
 func TestRetriesAddFixedStepsToThePhasesOfZab(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "zab-phases", scenario.Options{Trials: 300, Systems: []string{"zab"}}, func(c *run.Cell) string { return c.System })
 	retried, unheard := 0, 0
 	for _, r := range all["zab"] {

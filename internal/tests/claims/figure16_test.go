@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/plots"
 	"raftzab/protocols"
 )
@@ -65,6 +66,7 @@ func paperSample(t *testing.T, cell *run.Cell) metric.Sample {
 // With one hardware profile, the simulation must match each of the three published curves within 8 %. The
 // error of a curve is the mean difference at p10, p25, p50, p75, p90, p95 and p99.
 func TestQuantilesAreThoseOfThePapersFigure16(t *testing.T) {
+	need.Slow(t)
 	cells := figure16Cells(t, scenario.Options{})
 	for _, p := range plots.Figure16() {
 		cell := cells[p.ElectionTimeout]
@@ -90,6 +92,7 @@ func percent(shares []float64) string {
 // The Raft paper says: "In the absence of randomness, leader election consistently took longer than 10
 // seconds in our tests due to many split votes."
 func TestWithoutRandomnessNobodyWinsWithinTenSeconds(t *testing.T) {
+	need.Slow(t)
 	cell := figure16Cells(t, scenario.Options{Trials: 100})["150ms-150ms"]
 	if s := paperSample(t, cell); s.Censored() != len(s) {
 		t.Errorf("%d of %d trials found a leader", len(s)-s.Censored(), len(s))
@@ -152,6 +155,7 @@ func (p *profile) scaleSettings(s run.Settings, by []float64) run.Settings {
 // and takes random steps that become smaller. It also prints the effect of changing each parameter by 20 %.
 // It averages over several seeds to avoid fitting noise.
 func TestFitOfFigure16(t *testing.T) {
+	need.Slow(t)
 	if *fitTime == 0 {
 		t.Skip("fits for as long as -fit says")
 	}

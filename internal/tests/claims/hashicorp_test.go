@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -14,6 +15,7 @@ import (
 func bySystemAndCase(c *run.Cell) string { return c.System + " " + c.Case }
 
 func TestOnlyHashicorpRefusesWritesAfterTwoTransfers(t *testing.T) {
+	need.Slow(t)
 	// The bug occurs in half of the trials, so 25 trials almost never miss it.
 	all := trialsOf(t, "stuck-transfer", scenario.Options{Trials: 25}, bySystemAndCase)
 	for _, name := range []string{"raft once", "raft twice", "hashicorp once", "hashicorp twice"} {
@@ -33,6 +35,7 @@ func TestOnlyHashicorpRefusesWritesAfterTwoTransfers(t *testing.T) {
 }
 
 func TestHashicorpInstallsASnapshotRepeatedly(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "snapshot-loop", scenario.Options{Trials: 5}, bySystemAndCase)
 	for name, loops := range map[string]bool{"hashicorp short": true, "hashicorp long": false} {
 		installed := median(t, all[name], true, func(r *results.Trial) results.Number { return r.Installed })

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -13,6 +14,7 @@ import (
 // one more heartbeat. A Zab server asks the others for the leader, so it needs the same time after every kind
 // of fault.
 func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "late-joiner", scenario.Options{Trials: 200}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 9 {
 		t.Errorf("%d cells", len(all))

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -46,6 +47,7 @@ func rowsByOptions(t *testing.T, file string) map[string][]results.Trial {
 // "With the Pre-Vote extension, a server that was partitioned does not disrupt the cluster when it rejoins"
 // (dissertation 9.6). Without Pre-Vote, the server returns with a higher term and deposes the leader.
 func TestRejoiningServerCausesANewTermWithoutPreVote(t *testing.T) {
+	need.Slow(t)
 	all := rowsByOptions(t, "prevote-rejoin")
 	for _, system := range []string{"raft", "etcd"} {
 		for _, options := range []string{"", " check_quorum", " prevote", " check_quorum prevote"} {
@@ -70,6 +72,7 @@ func TestRejoiningServerCausesANewTermWithoutPreVote(t *testing.T) {
 // This test checks the outcomes of the three partial partitions of the Omni-Paxos paper. The file
 // partial-partitions.toml explains the partitions.
 func TestPartialPartitionsEndAsPredicted(t *testing.T) {
+	need.Slow(t)
 	all := rowsByOptions(t, "partial-partitions")
 	cells := 0
 	for want, names := range map[string][]string{

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -12,6 +13,7 @@ import (
 // candidate, and the others refuse to vote for it. The votes split only if a second election timer expires
 // within a few milliseconds.
 func TestARefusedCandidateIsNoSplitVote(t *testing.T) {
+	need.Slow(t)
 	var n, lost, split, refused float64
 	eachRow(t, "raft-figure16", scenario.Options{}, func(_ *run.Cell, r results.Trial) {
 		if r.SplitVotes+r.RefusedRounds != r.SplitRounds {
@@ -28,6 +30,7 @@ func TestARefusedCandidateIsNoSplitVote(t *testing.T) {
 
 // With equal logs and a round trip below the timeout, a lone candidate always wins.
 func TestWithEqualLogsEveryLostRoundIsASplitVote(t *testing.T) {
+	need.Slow(t)
 	splits := map[string]results.Number{}
 	eachRow(t, "election-rounds", scenario.Options{Mode: "sim", Trials: 100}, func(c *run.Cell, r results.Trial) {
 		if r.RefusedRounds != 0 || r.SplitVotes != r.Rounds-1 {

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -22,6 +23,7 @@ func shareWon(trials []results.Trial, server results.Number) float64 {
 // In Raft the first candidate wins. In Zab the best server wins, but the election takes longer if that server
 // notices the failure earlier or later than the others.
 func TestClocksAndTimeoutsDecideRaftWinnerAndZabDuration(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "election-servers", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 13 {
 		t.Errorf("%d cells", len(all))
@@ -51,6 +53,7 @@ func TestClocksAndTimeoutsDecideRaftWinnerAndZabDuration(t *testing.T) {
 // If one server starts with a higher term, Raft needs an extra round, and etcd first elects a short-lived
 // leader. If a majority starts with the higher term, both systems behave alike.
 func TestTermsThatDifferCostRounds(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "initial-terms", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	elect := func(r *results.Trial) results.Number { return r.ElectMS }
 	for name, want := range map[string]struct{ rounds, least, most float64 }{
@@ -69,6 +72,7 @@ func TestTermsThatDifferCostRounds(t *testing.T) {
 
 // A write costs two, three or four messages per follower, depending on the system.
 func TestMessagesOfACommitGrowWithTheServers(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "commit-messages", scenario.Options{Trials: 2}, func(c *run.Cell) string { return c.System + " " + c.Case + " " + c.Swept[0].Value })
 	for n, voters := range map[string]float64{"3": 3, "9": 9, "15": 15} {
 		for system, each := range map[string]float64{"raft": 2, "zab": 3, "etcd": 4} {

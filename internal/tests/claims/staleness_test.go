@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -16,6 +17,7 @@ import (
 // leader announces commits at once. Zab and etcd always do so, and Raft has an option for it. Otherwise the
 // lag is up to one heartbeat interval longer.
 func TestFollowersLagAsPredicted(t *testing.T) {
+	need.Slow(t)
 	lags := map[string][]float64{}
 	eachRow(t, "commit-notice", scenario.Options{Trials: 3, Case: "leader"}, func(c *run.Cell, r results.Trial) {
 		name := c.System
@@ -47,6 +49,7 @@ var heartbeatMillis = map[string]float64{"50ms": 50, "100ms": 100, "200ms": 200}
 
 // A leader that was cut off or paused answers a sync with old state, unless it asks a quorum.
 func TestSyncIsStaleOnlyAtADeposedLeader(t *testing.T) {
+	need.Slow(t)
 	all := trialsOf(t, "sync-limits", scenario.Options{Trials: 6, Mode: "sim"}, func(c *run.Cell) string { return c.Case })
 	for name, trials := range all {
 		stale := 0
@@ -70,6 +73,7 @@ func TestSyncIsStaleOnlyAtADeposedLeader(t *testing.T) {
 // A deposed leader returns old values if it does not check its leadership, or if it answers a sync without a
 // quorum. After a pause, a leader may read a request before the new leader's messages.
 func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
+	need.Slow(t)
 	may := []string{"raft leader", "etcd leader", "raft isolated-leader", "etcd isolated-leader", "zab local", "zab isolated-local", "zab sync", "zab isolated-sync"}
 	all := trialsOf(t, "pause-stale-reads", scenario.Options{Trials: 12, Mode: "sim"}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	for name, trials := range all {
@@ -86,6 +90,7 @@ func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
 // Local reads at followers and observers are stale. Without a fault, reads in all other modes are fresh,
 // including those at the leader.
 func TestReadModesKeepTheirGuarantees(t *testing.T) {
+	need.Slow(t)
 	stale, reads := map[string]int{}, map[string]int{}
 	eachRow(t, "read-staleness", scenario.Options{Trials: 2}, func(c *run.Cell, r results.Trial) {
 		name := c.System + " " + c.Case

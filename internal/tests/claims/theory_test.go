@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -26,9 +27,6 @@ var electionsPerCell = flag.Int("elections", 1000, "elections in each cell of th
 // cells with these values run.
 func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, results.Trial), swept ...string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("simulates many trials")
-	}
 	scenarios, err := scenario.Load([]string{file}, o)
 	if err != nil {
 		t.Fatal(err)
@@ -82,6 +80,7 @@ func binomial(n, k int) float64 {
 }
 
 func TestPredictionIsThatOfTheDissertation(t *testing.T) {
+	need.Slow(t)
 	for l, want := range map[float64]string{0.01: "0.06", 0.05: "1.4", 0.1: "5.2", 0.2: "18.1"} {
 		if got := fmt.Sprintf("%.*f", len(want)-1-strings.Index(want, "."), 100*splitProbability(5, l)); got != want {
 			t.Errorf("n = 5, l = %v: %s %%, want %s %%", l, got, want)
@@ -91,6 +90,7 @@ func TestPredictionIsThatOfTheDissertation(t *testing.T) {
 
 // The simulated Raft has split votes as often as theory predicts.
 func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
+	need.Slow(t)
 	type count struct{ split, n int }
 	counts := map[*run.Cell]*count{}
 	var order []*run.Cell
@@ -137,6 +137,7 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 // later, when the others have already decided. If the repeated vote arrives just before some servers decide,
 // the first winner has no majority of followers. A second round then follows.
 func TestZabElectsTheBestInOneRound(t *testing.T) {
+	need.Slow(t)
 	for delay, least := range map[string]struct{ best, once float64 }{"uniform(5ms, 10ms)": {1, 1}, "uniform(0ms, 10ms)": {0.97, 0.99}} {
 		var mu sync.Mutex
 		var n, won, once, restarts, restarted float64
@@ -166,6 +167,7 @@ func TestZabElectsTheBestInOneRound(t *testing.T) {
 
 // With the same settings and seeds, our Raft and etcd/raft need the same time for an election.
 func TestRaftAgreesWithEtcd(t *testing.T) {
+	need.Slow(t)
 	var mu sync.Mutex
 	elect := map[string][]float64{}
 	for _, system := range []string{"raft", "etcd"} {

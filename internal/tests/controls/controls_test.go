@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", 0, "number of scenarios; default: 45, or 18 with -short")
+	scenarioCount = flag.Int("scenarios", 45, "number of scenarios")
 	firstSeed     = flag.Uint64("first", 1, "seed of the first scenario")
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
@@ -62,11 +62,6 @@ func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 
 func TestControlsFindNoBias(t *testing.T) {
 	count := uint64(*scenarioCount)
-	if count == 0 && testing.Short() {
-		count = 18
-	} else if count == 0 {
-		count = 45
-	}
 	var begun atomic.Uint64
 	var findings atomic.Int64
 	var wg sync.WaitGroup

@@ -31,7 +31,7 @@ import (
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", 0, "number of accepted scenarios to check; default: 200, or 40 with -short")
+	scenarioCount = flag.Int("scenarios", 200, "number of accepted scenarios to check")
 	firstSeed     = flag.Uint64("first", 1, "seed of the first scenario")
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
@@ -40,11 +40,6 @@ func TestScenariosMeanWhatTheySay(t *testing.T) { checkScenarios(t, generate, ch
 
 func checkScenarios(t *testing.T, generate func(seed uint64) *generator, checkScenario func(string, *generator, *run.Cell, *atomic.Int64) *finding) {
 	count := int64(*scenarioCount)
-	if count == 0 && testing.Short() {
-		count = 40
-	} else if count == 0 {
-		count = 200
-	}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	var accepted int64

@@ -1,5 +1,6 @@
 // Package need decides what happens to a test if this machine lacks something. The test is skipped, and make test
 // names what is missing. With CI=true the test fails instead, so a green CI has run the test.
+// The package also marks the slow tests.
 package need
 
 import (
@@ -7,20 +8,24 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// RunVariable names an environment variable that has a new value in each run of the tests. A skipped test reads
-// it, so go test never takes a skip from its cache after the missing program was installed.
+// RunVariable names an environment variable that has a new value in each run of make test.
 const RunVariable = "RAFTZAB_TEST_RUN"
 
 const network = "a network for live runs"
 
 // InCI reports whether a missing program fails a test.
 func InCI() bool { return os.Getenv("CI") == "true" }
+
+// NoCache keeps make test from taking the package's result from the cache of go test. A test needs this if its
+// result depends on files that only another process reads.
+func NoCache() { _ = os.Getenv(RunVariable) }
 
 // Program returns the path of a program of programs.txt, or ends the test.
 func Program(t testing.TB, name string) string {
@@ -37,6 +42,16 @@ func Found(t testing.TB, name string, err error) {
 		t.Fatalf("CI does not install %s; add it to internal/tests/need/programs.txt", name)
 	}
 	end(t, name, err, InCI())
+}
+
+// UseBuiltServers makes the tests find the programs of make servers, unless RAFTZAB_SERVERS names another folder.
+// TestMain calls it with the root of the repository.
+func UseBuiltServers(root string) {
+	const variable = "RAFTZAB_SERVERS"
+	bin, err := filepath.Abs(filepath.Join(root, "bin"))
+	if err == nil && os.Getenv(variable) == "" {
+		os.Setenv(variable, bin)
+	}
 }
 
 // Network ends the test if the check of the network for live runs has returned an error.
@@ -57,7 +72,7 @@ func end(t testing.TB, name string, err error, required bool) {
 	if err == nil {
 		return
 	}
-	_ = os.Getenv(RunVariable)
+	NoCache() // the program may be installed before the next run
 	message := fmt.Sprintf("needs [%s]: %v. Remedy: %s", name, err, Remedy(name))
 	if required {
 		t.Fatalf("with CI=true, this test must run, but it %s", message)

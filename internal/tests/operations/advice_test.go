@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -193,6 +194,7 @@ func TestTheAdviceHolds(t *testing.T) {
 }
 
 func TestPlausibleButWrongAdviceIsRejected(t *testing.T) {
+	need.Slow(t)
 	for _, a := range []advice{
 		{"restart the next server as soon as one serves", "hashicorp",
 			func(s setting) procedure { return rollingRestart(s, false) }, keepsWriting},
