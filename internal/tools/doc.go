@@ -4,5 +4,5 @@
 //	instructions  make bench: the simulator's instructions, against the last release
 //	release       the HTML manual and the licences, for make dist
 //	sourcesum     the checksum of the source text
-//	testrun       make test: go test, with a last line on the skipped tests
+//	testrun       make test: go test, with a report on the slowest and the skipped tests
 package tools

@@ -16,7 +16,8 @@ import (
 type event struct {
 	Action string
 	testID
-	Output string
+	Output  string
+	Elapsed float64 // seconds
 }
 
 // A testID names a test. Test is "" for the package as a whole.
@@ -33,6 +34,7 @@ type report struct {
 	verbose bool    // print all output
 	pending []event // the output of the tests that have not ended
 	skips   []skip
+	times   timings
 }
 
 func (r *report) read(events io.Reader) {
@@ -58,6 +60,9 @@ func (r *report) handle(e event) {
 		if r.verbose {
 			fmt.Fprint(r.out, e.Output)
 		}
+		if e.Test == "" && strings.Contains(e.Output, "\t(cached)") {
+			r.times.cached = append(r.times.cached, e.Package)
+		}
 		if !strings.HasPrefix(e.Output, "=== ") {
 			r.pending = append(r.pending, e)
 		}
@@ -67,6 +72,9 @@ func (r *report) handle(e event) {
 }
 
 func (r *report) end(e event) {
+	if e.Test != "" {
+		r.times.add(e)
+	}
 	lines := r.takeOutput(e.testID)
 	switch {
 	case e.Action == "skip" && e.Test != "":
@@ -107,6 +115,26 @@ func reasonIn(lines []string) string {
 func (r *report) listSkips() {
 	for _, s := range r.skips {
 		fmt.Fprintf(r.out, "skip\t%s %s: %s\n", s.Package, s.Test, s.reason)
+	}
+}
+
+// listSlow prints the slowest tests, and the number of tests that need.Slow has skipped.
+func (r *report) listSlow() {
+	slowest := r.times.slowest()
+	if len(slowest) > 0 {
+		fmt.Fprintln(r.out, "The slowest tests:")
+	}
+	for _, test := range slowest {
+		fmt.Fprintf(r.out, "%7.1f s  %s %s\n", test.seconds, test.Package, test.Test)
+	}
+	skipped := 0
+	for _, s := range r.skips {
+		if s.reason == need.SlowReason {
+			skipped++
+		}
+	}
+	if skipped > 0 {
+		fmt.Fprintf(r.out, "Slow tests that make test-all adds: %d.\n", skipped)
 	}
 }
 

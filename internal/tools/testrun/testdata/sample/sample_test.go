@@ -33,3 +33,8 @@ func TestLacksAFeature(t *testing.T) { need.Feature(t, "CPU quotas", errAbsent) 
 func TestNeedsAnUnlistedProgram(t *testing.T) { need.Found(t, "cobol", nil) }
 
 func TestIsOptional(t *testing.T) { t.Skip("runs only with -measure") }
+
+func TestIsSlow(t *testing.T) {
+	need.Slow(t)
+	t.Error("the slow test has run")
+}
