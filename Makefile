@@ -33,6 +33,7 @@ $(BIN): FORCE
 # Where users expect a program: root installs for all, others install where go install does.
 BINDIR = $(or $(PREFIX:%=%/bin),$(if $(filter 0,$(shell id -u)),/usr/local/bin),$(shell $(GO) env GOBIN),$(firstword $(subst :, ,$(shell $(GO) env GOPATH)))/bin)
 
+install: export PGO ?= $(PROFILE)
 install: $(BIN) ## install raftzab into PREFIX/bin; without PREFIX into /usr/local/bin as root, into Go's bin folder otherwise
 	@mkdir -p '$(DESTDIR)$(BINDIR)' && install -m 755 $(BIN) '$(DESTDIR)$(BINDIR)/raftzab'
 	@echo 'installed $(DESTDIR)$(BINDIR)/raftzab'
@@ -51,7 +52,7 @@ servers: $(SERVERS:%=bin/raftzab-%-server) ## build the etcd, Consul and Dragonb
 
 bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
-	@$(SHARED) $(GO) -C bench/baseline/$*server build -o '$(CURDIR)/$@' .
+	@$(SHARED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
 
 experiments: setup $(BIN) ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
 	@$(BIN) experiments --out '$(OUT)' --tier='$(TIER)'

@@ -1,5 +1,5 @@
 #!/bin/sh
-# build.sh FILE builds raftzab into FILE, for GOOS and GOARCH if they are set.
+# build.sh FILE builds raftzab into FILE, for GOOS and GOARCH if they are set. PGO may name a CPU profile.
 #
 # The program contains its commit and a sum of its source text; internal/tools/sourcesum says what the sum
 # covers. Users' results stay valid as long as this sum is the same. Built without cgo, the program is
@@ -8,14 +8,17 @@ set -e
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0 GOGC=400 # the compiler is faster with fewer collections
 go=${GO:-go}
-flags="-trimpath -buildvcs=false -pgo=${PGO:-packaging/simulator.pgo}" # make profile writes this file; PGO=off builds faster
+# Without PGO, these are the settings of the tests, so both share their compiled packages.
+flags="-trimpath -buildvcs=false -pgo=${PGO:-off}"
 
 # The page of raftzab lab contains the simulation as WebAssembly. Without inlining it is smaller.
 lab=cmd/cli/lab
-(GOOS=js GOARCH=wasm && export GOOS GOARCH && $go build -trimpath -buildvcs=false -gcflags=all=-l -ldflags='-s -w' -o $lab/.lab.wasm ./bench/lab/wasm)
-gzip -9 -n -c $lab/.lab.wasm >$lab/lab.wasm.gz
+wasm=bin/.lab.wasm # go build does not link this file again while it is up to date
+(GOOS=js GOARCH=wasm && export GOOS GOARCH && $go build -trimpath -buildvcs=false -gcflags=all=-l -ldflags='-s -w' -o $wasm ./bench/lab/wasm)
+if ! gzip -d -c $lab/lab.wasm.gz 2>/dev/null | cmp -s - $wasm; then
+	gzip -9 -n -c $wasm >$lab/lab.wasm.gz
+fi
 cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
-rm $lab/.lab.wasm
 
 code=$(GOOS= GOARCH= $go run -trimpath ./internal/tools/sourcesum)
 stamp="-X raftzab/internal/study/stamp.sourceSum=$code"
@@ -23,4 +26,5 @@ if commit=$(git rev-parse --verify --quiet HEAD && git cat-file -e HEAD:./cmd/ra
 	changed=$(git status --porcelain --untracked-files=no -- :/ ':(top,exclude)results/reference') # runs write there
 	stamp="$stamp -X raftzab/internal/study/stamp.commit=$commit -X raftzab/internal/study/stamp.changes=${changed:+yes}"
 fi
-$go build $flags -ldflags "$LDFLAGS $stamp" -o "$1" ./cmd/raftzab
+# Debug information makes linking much slower. Stack traces and profiles do not need it.
+$go build $flags -ldflags "-w $LDFLAGS $stamp" -o "$1" ./cmd/raftzab

@@ -49,7 +49,7 @@ for system in ${SYSTEMS:-linux darwin windows}; do
 		if [ "$system" = windows ]; then
 			program=$program.exe format=zip
 		fi
-		GOOS=$system GOARCH=$ARCH LDFLAGS='-s -w' packaging/build.sh "$program"
+		GOOS=$system GOARCH=$ARCH PGO=${PGO:-packaging/simulator.pgo} LDFLAGS='-s -w' packaging/build.sh "$program"
 		$go run ./internal/tools/release notices "$system" "$ARCH" >"$files/NOTICES.txt"
 		archive "raftzab-$1-$system-$ARCH" $format
 		if [ "$system" = linux ]; then
