@@ -1,15 +1,17 @@
-package editor
+package editor_test
 
 import (
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftzab/internal/scenario/editor"
 )
 
 func TestSaveReplacesOnlyUnchangedSchemas(t *testing.T) {
-	current := Seal([]byte("{\n\t\"type\": \"object\"\n}\n"))
-	earlier := string(Seal([]byte("{\n\t\"type\": \"string\"\n}\n")))
+	current := editor.Seal([]byte("{\n\t\"type\": \"object\"\n}\n"))
+	earlier := string(editor.Seal([]byte("{\n\t\"type\": \"string\"\n}\n")))
 	for _, c := range []struct {
 		name, old string
 		replaced  bool
@@ -22,11 +24,11 @@ func TestSaveReplacesOnlyUnchangedSchemas(t *testing.T) {
 		{"an empty file", "", false},
 	} {
 		dir := t.TempDir()
-		path := filepath.Join(dir, SchemaFile)
+		path := filepath.Join(dir, editor.SchemaFile)
 		if err := os.WriteFile(path, []byte(c.old), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if err := Save(dir, current); (err == nil) != c.replaced {
+		if err := editor.Save(dir, current); (err == nil) != c.replaced {
 			t.Errorf("error of Save over %s = %v, want an error: %v", c.name, err, !c.replaced)
 		}
 		want := c.old
@@ -42,10 +44,10 @@ func TestSaveReplacesOnlyUnchangedSchemas(t *testing.T) {
 func TestSaveDoesNotWriteThroughALink(t *testing.T) {
 	dir := t.TempDir()
 	target := filepath.Join(dir, "target")
-	if err := os.Symlink(target, filepath.Join(dir, SchemaFile)); err != nil {
+	if err := os.Symlink(target, filepath.Join(dir, editor.SchemaFile)); err != nil {
 		t.Fatal(err)
 	}
-	if err := Save(dir, Seal([]byte("{\n}\n"))); err == nil {
+	if err := editor.Save(dir, editor.Seal([]byte("{\n}\n"))); err == nil {
 		t.Error("Save over a link returned no error, want one")
 	}
 	if _, err := os.Stat(target); err == nil {
@@ -56,7 +58,7 @@ func TestSaveDoesNotWriteThroughALink(t *testing.T) {
 func TestAScenarioGetsOneDirective(t *testing.T) {
 	const want = "#:schema ./raftzab.schema.json\n# About.\n"
 	for _, text := range []string{"# About.\n", "#:schema ../other.json\n# About.\n"} {
-		if got := Connect(text); got != want {
+		if got := editor.Connect(text); got != want {
 			t.Errorf("Connect(%q) = %q, want %q", text, got, want)
 		}
 	}
