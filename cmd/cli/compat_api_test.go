@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -32,12 +31,13 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// The program in testdata/506c419/program uses the API of release 506c419, as a user's program would.
+// The stored program uses the API of release 506c419, as a user's program would.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	need.Slow(t)
 	want := string(read(t, oldest.path(t, "program.txt")))
-	source := "./" + path.Join("cmd/cli/testdata", oldest.commit, "program")
-	got, err := runInRoot(t, "go", "run", source, filepath.Join(copyOldestResults(t), "elections"), oldest.path(t, "scenarios/elections.toml"))
+	args := append([]string{"run"}, oldest.matchingFiles(t, "program/*.go")...)
+	args = append(args, oldest.path(t, "results/elections"), oldest.path(t, "scenarios/elections.toml"))
+	got, err := runInRoot(t, "go", args...)
 	switch {
 	case err != nil:
 		oldest.reportBreak(t, "a program that was written for the release fails: %v", err)
@@ -158,7 +158,7 @@ func TestReleasedCountsMayOnlyGrow(t *testing.T) {
 	}
 }
 
-// The file testdata/COMMIT/api.zip holds the exported names of a release. The file for 506c419 covers only
+// The stored file api.zip holds the exported names of a release. The file for 506c419 covers only
 // eight packages. To write the file for a release, run this command on Linux in a checkout of the release:
 //
 //	GOFLAGS=-trimpath apidiff -m -w api.zip raftzab

@@ -19,16 +19,18 @@ import (
 
 	"raftzab/bench/swarm"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/tests/released"
 	"raftzab/results"
 )
 
 // If a compatibility test fails, the change breaks something for users. Change the stored files only if the
 // release itself was wrong.
 
-// A release is a published commit, with its folder in testdata. The fields count the contents of that folder,
-// so that a test fails if a file or a line is lost.
+// A release is a published commit, with its archive in internal/tests/released. The fields count the contents of
+// the archive, so that a test fails if a file or a line is lost.
 type release struct {
 	commit   string
+	dir      string            // the folder with the unpacked archive; see unpack
 	files    int               // number of files in the folder and its subfolders
 	lines    map[string]int    // number of lines in each stored list
 	folders  int               // number of folders in results
@@ -60,7 +62,7 @@ var releases = []release{
 	},
 	{
 		commit:   "34056ce",
-		files:    95,
+		files:    96,
 		lines:    map[string]int{"commands.txt": 20, "keys.txt": 93, "columns.txt": 2, "scenarios.txt": 53},
 		folders:  5,
 		stories:  7,
@@ -143,7 +145,7 @@ var oldest = releases[0]
 // eachRelease runs a test once for each release.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	for _, r := range releases {
-		t.Run(r.commit, func(t *testing.T) { test(t, r) })
+		t.Run(r.commit, func(t *testing.T) { test(t, r.unpack(t)) })
 	}
 }
 
@@ -155,7 +157,7 @@ func eachReleaseWith(t *testing.T, hasFiles func(release) bool, test func(*testi
 	}
 	for _, r := range releases {
 		if hasFiles(r) {
-			t.Run(r.commit, func(t *testing.T) { test(t, r) })
+			t.Run(r.commit, func(t *testing.T) { test(t, r.unpack(t)) })
 		}
 	}
 }
@@ -166,10 +168,20 @@ func (r release) reportBreak(t *testing.T, format string, args ...any) {
 	t.Errorf("%s\nThis worked with release %s and must keep working: restore it, and put the new form beside it.", fmt.Sprintf(format, args...), r.commit)
 }
 
-// path returns the path of a file or folder that the release wrote. Call it before t.Chdir.
+// unpack returns the release with its files in a temporary folder.
+func (r release) unpack(t *testing.T) release {
+	t.Helper()
+	r.dir = r.copyFolder(t, ".")
+	return r
+}
+
+// path returns the path of a file or folder that the release wrote.
 func (r release) path(t *testing.T, name string) string {
 	t.Helper()
-	return filepath.Join(root(t), "cmd", "cli", "testdata", r.commit, name)
+	if r.dir == "" {
+		r = r.unpack(t)
+	}
+	return filepath.Join(r.dir, name)
 }
 
 // matchingFiles returns the stored files that match a pattern.
@@ -185,11 +197,7 @@ func (r release) matchingFiles(t *testing.T, pattern string) []string {
 // copyFolder returns a copy of a folder that the release wrote.
 func (r release) copyFolder(t *testing.T, name string) string {
 	t.Helper()
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(r.path(t, name))); err != nil {
-		t.Fatal(err)
-	}
-	return dir
+	return released.Copy(t, r.commit, name)
 }
 
 // copyOldestResults returns a copy of the results that the oldest release wrote.
@@ -227,6 +235,9 @@ func (r release) checkListed(t *testing.T, name string, today []string) {
 
 func TestReleasedFilesAreAllStored(t *testing.T) {
 	need.Slow(t)
+	if commits := released.Commits(t); len(commits) != len(releases) {
+		t.Errorf("there are archives of %q, want one for each of the %d releases", commits, len(releases))
+	}
 	eachRelease(t, func(t *testing.T, r release) {
 		dir, files := r.path(t, "."), 0
 		err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {

@@ -27,7 +27,7 @@ var floors = [][]string{
 	{"internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
-		"internal/tests/need", "internal/tests/alone", "internal/system/theory", "internal/trial/reuse"},
+		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "internal/system/theory", "internal/trial/reuse"},
 	{"internal/system/logentry", "internal/text/formula", "internal/text/tabular", "internal/trial/latency", "internal/trial/cpu", "internal/tools/instructions", "internal/tools/testrun",
 		"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
 		"internal/trial/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",

@@ -2,12 +2,12 @@ package lab_test
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
+	"io/fs"
 	"slices"
 	"testing"
 
 	"raftzab/internal/tests/need"
+	"raftzab/internal/tests/released"
 	"raftzab/plots/browser"
 )
 
@@ -74,7 +74,7 @@ func TestReleasedAddressesShowTheSameRun(t *testing.T) {
 // releasedViews reads the stored addresses of a release.
 func releasedViews(t *testing.T, commit string, want int) (all []releasedView) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", commit, "addresses.json"))
+	text, err := fs.ReadFile(released.Open(t, commit, "."), "addresses.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/editor"
 	"raftzab/internal/scenario/outline"
+	"raftzab/internal/tests/released"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/systems"
@@ -68,8 +69,14 @@ func validate(t *testing.T, text string) error {
 }
 
 func TestTheSchemaAcceptsTheScenariosOfTheRepository(t *testing.T) {
-	for _, pattern := range []string{"experiments/*.toml", "examples/*/*.toml", "cmd/cli/start.toml", "cmd/cli/testdata/*/scenarios/*.toml"} {
-		files := glob.In("../../..", pattern)
+	groups := map[string][]string{}
+	for _, pattern := range []string{"experiments/*.toml", "examples/*/*.toml", "cmd/cli/start.toml"} {
+		groups[pattern] = glob.In("../../..", pattern)
+	}
+	for _, commit := range released.Commits(t) {
+		groups[commit+"/scenarios/*.toml"] = glob.In(released.Copy(t, commit, "scenarios"), "*.toml")
+	}
+	for pattern, files := range groups {
 		if len(files) == 0 {
 			t.Errorf("no file matches %s, want some", pattern)
 		}

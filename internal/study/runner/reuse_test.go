@@ -7,13 +7,14 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/released"
 )
 
 // copyReleasedLive copies results of release 506c419 to out/live. The results have simulated and live trials.
 func copyReleasedLive(t *testing.T, out string) (dir string) {
 	t.Helper()
 	dir = filepath.Join(out, "live")
-	if err := os.CopyFS(dir, os.DirFS("../../../cmd/cli/testdata/506c419/results/live")); err != nil {
+	if err := os.CopyFS(dir, released.Open(t, "506c419", "results/live")); err != nil {
 		t.Fatal(err)
 	}
 	return dir

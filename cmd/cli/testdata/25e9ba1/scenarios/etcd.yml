@@ -1,2 +1,0 @@
-heartbeat-interval: 500
-election-timeout: 5000
