@@ -227,7 +227,10 @@ lint-ci:
 	@for linter in 'shellcheck .ci/install' actionlint; do \
 		if [ "$$CI" = true ] || command -v $${linter%% *} >/dev/null; then $$linter || exit 1; else echo "skipped, because it is not installed: $$linter"; fi; done
 
-lint: lint-python lint-ci ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff, mypy, shellcheck and actionlint
+lint-paths:
+	@$(TEST) ./internal/tests -run '^TestFilesHaveNoPrivatePaths$$' -count 1 -lint
+
+lint: lint-python lint-ci lint-paths ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff, mypy, shellcheck, actionlint; private paths
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
 	@$(SHARED) GOOS=linux $(GO) vet ./...
 	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
@@ -259,4 +262,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated lint-paths lint-ci lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE
