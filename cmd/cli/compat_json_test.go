@@ -48,6 +48,11 @@ var jsonOfC936e2ac = []jsonCommand{
 	{"swarm", 0, "swarm -n 2"},
 }
 
+var jsonOf1148e9b3 = []jsonCommand{
+	{"check", 0, "check scenarios/requests.toml"},
+	{"run", 0, "run scenarios/requests.toml --force"},
+}
+
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {

@@ -69,11 +69,17 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 		switch {
 		case strings.HasPrefix(f.Name, "trials-"):
 			checkValues(t, read(t, path), d.Trials)
+		case strings.HasPrefix(f.Name, "replaced-"):
+			checkRows(t, f.Name, read(t, path), d.Replaced, (*results.Trial).Value)
+		case strings.HasPrefix(f.Name, "latencies-"):
+			checkRows(t, f.Name, read(t, path), d.Latencies, columnValue)
+		case strings.HasPrefix(f.Name, "histograms-"):
+			checkRows(t, f.Name, read(t, path), d.Visible, columnValue)
 		case strings.HasPrefix(f.Name, "regions-"):
 			checkRows(t, f.Name, read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
-	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
+	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) + len(d.Latencies) + len(d.Replaced)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}
@@ -130,6 +136,8 @@ func (r release) checkRedraw(t *testing.T, folder string, figures []string) {
 			}
 		case !slices.Contains(written, path):
 			r.reportBreak(t, "plot does not write %s", path)
+		case r.headings > 0 && filepath.Ext(stored) == ".csv":
+			r.checkHeadings(t, path, headingsOf(t, stored))
 		}
 	}
 	after, err := results.ReadSummaries(folder)
@@ -295,18 +303,21 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 		slices.Sort(want)
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
-			r.reportBreak(t, "the merge has %d trials and rows by region, want the same %d rows as the shards", len(got), len(want))
+			r.reportBreak(t, "the merge has %d rows, want the same %d rows as the shards", len(got), len(want))
 		}
 	})
 }
 
-// describeRows returns a text for each trial and each row by region.
+// describeRows returns a text for each trial, each row by region and each histogram of latencies.
 func describeRows(d *results.Data) (rows []string) {
 	for _, trial := range d.Trials {
 		rows = append(rows, fmt.Sprintf("%+v", trial))
 	}
 	for _, region := range d.Regions {
 		rows = append(rows, fmt.Sprintf("%+v", region))
+	}
+	for _, histogram := range d.Latencies {
+		rows = append(rows, fmt.Sprintf("%+v", histogram))
 	}
 	return rows
 }
@@ -348,12 +359,8 @@ func TestReleasedRowsByRegionAreWritten(t *testing.T) {
 // checkColumns checks that a new CSV file has all columns of a stored one.
 func (r release) checkColumns(t *testing.T, stored, written string) {
 	t.Helper()
-	now := parseTable(t, written, read(t, written))[0]
-	for _, name := range parseTable(t, stored, read(t, stored))[0] {
-		if !slices.Contains(now, name) {
-			r.reportBreak(t, "%s has the columns %q, want also %q", filepath.Base(written), now, name)
-		}
-	}
+	parseTable(t, written, read(t, written)) // the file must have a row
+	r.checkHeadings(t, written, headingsOf(t, stored))
 }
 
 // parseTable returns the lines of a CSV file, which must have a header and a row.

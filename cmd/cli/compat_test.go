@@ -49,6 +49,10 @@ type release struct {
 	regions  int      // number of rows by region in results/regions
 	evidence int      // number of folders with evidence, in found and results/failing
 	logs     bool     // the folder has logs.zip
+
+	histograms []string // the files with histograms in results/requests
+	replaced   int      // number of replaced attempts in results/live
+	headings   int      // number of lines in headings.csv; if there are any, the figures in results keep their headings too
 }
 
 var releases = []release{
@@ -136,6 +140,29 @@ var releases = []release{
 		regions:  8,
 		evidence: 4,
 		logs:     true,
+	},
+	{
+		commit:   "1148e9b3",
+		files:    193,
+		lines:    map[string]int{"commands.txt": 4, "keys.txt": 12, "columns.txt": 16, "scenarios.txt": 8},
+		folders:  6,
+		traced:   []string{"stop.toml", "--from", "1s"},
+		shards:   true,
+		commands: jsonOf1148e9b3,
+		exits: map[string]int{
+			"keys --schema":                      0,
+			"manual tutorial":                    0,
+			"manual fsync":                       0, // a word, not a page
+			"columns write_latency_ms":           0,
+			"init tail.toml --from latency-tail": 0,
+			"run stop.toml --live-jobs 2":        0,
+			"tune --max-failover soon":           2,
+		},
+		lists:      6,
+		tunings:    tuningsOf1148e9b3,
+		histograms: []string{"latencies-sim-zab.csv", "histograms-sim-zab.csv"},
+		replaced:   8,
+		headings:   127,
 	},
 }
 
@@ -383,7 +410,7 @@ func TestReleasedColumnsExist(t *testing.T) {
 // documentedColumns lists the columns of each kind of file, with their units.
 func documentedColumns(t *testing.T) (today []string) {
 	t.Helper()
-	kinds := []string{"trials", "reads", "regions", "windows", "timeline", "histograms", "summary"}
+	kinds := []string{"trials", "reads", "regions", "windows", "timeline", "histograms", "summary", "latencies", "requests"}
 	tables := strings.Split(results.Dictionary(), "|---|---|---|\n")[1:]
 	if len(tables) < len(kinds) {
 		t.Fatalf("the dictionary has %d tables", len(tables))

@@ -34,6 +34,10 @@ var tuningsOfC936e2ac = []tuning{
 		[]string{`^election-timeout: \d+$`, `^heartbeat-interval: \d+$`}},
 }
 
+var tuningsOf1148e9b3 = []tuning{
+	{"etcd", "--config etcd.yml --ping ping.txt --pauses 20ms --max-failover 20s", []string{`^election-timeout: \d+$`, `^heartbeat-interval: \d+$`}},
+}
+
 // The advice of tune may change, so this test compares only fields, formats and stored results. All checks
 // share one run, because a run is expensive.
 func TestReleasedTuneRunsAgain(t *testing.T) {

@@ -1,0 +1,122 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"testing"
+
+	"raftzab/internal/tests/need"
+	"raftzab/results"
+)
+
+// Stored histograms must give the same quantiles, and a new run must write files with the same names and columns.
+func TestReleasedHistogramsKeepTheirMeaning(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return len(r.histograms) > 0 }, func(t *testing.T, r release) {
+		stored := r.path(t, "results/requests")
+		redrawn := r.copyFolder(t, "results/requests")
+		r.mustStillRun(t, "plot", redrawn)
+		const figure = "figures/latency.csv"
+		got := columnIn(t, filepath.Join(redrawn, figure), "value")
+		want := columnIn(t, filepath.Join(stored, figure), "value")
+		if !slices.Equal(got, want) {
+			r.reportBreak(t, "the stored histograms give the latencies %q, want %q", got, want)
+		}
+
+		out := t.TempDir()
+		r.mustStillRun(t, "run", r.path(t, "scenarios/requests.toml"), "--out", out)
+		for _, name := range r.histograms {
+			r.checkColumns(t, filepath.Join(stored, name), filepath.Join(out, "requests", name))
+		}
+	})
+}
+
+// A run that keeps the live trials must also keep their replaced attempts, and must not count these as trials.
+func TestReleasedReplacedAttemptsStay(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return r.replaced > 0 }, func(t *testing.T, r release) {
+		before := load(t, r.path(t, "results/live"))
+		if len(before.Replaced) != r.replaced {
+			r.reportBreak(t, "%d replaced attempts are loaded, want %d", len(before.Replaced), r.replaced)
+		}
+		dir := r.copyFolder(t, "results")
+		r.mustStillRun(t, "run", r.path(t, "scenarios/live.toml"), "--keep-live", "--force", "--out", dir)
+		after := load(t, filepath.Join(dir, "live"))
+		if fmt.Sprint(after.Replaced) != fmt.Sprint(before.Replaced) || len(after.Trials) != len(before.Trials) {
+			r.reportBreak(t, "run --keep-live leaves %d trials and %d replaced attempts, want the stored %d and %d, unchanged",
+				len(after.Trials), len(after.Replaced), len(before.Trials), len(before.Replaced))
+		}
+	})
+}
+
+// The built-in scenarios choose the labels of their figures, and labels become headings. The reference results show
+// today's headings. TestReleasedResultsLoadCompletely checks the headings of each mark in newly drawn figures.
+func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return r.headings > 0 }, func(t *testing.T, r release) {
+		reader := csv.NewReader(bytes.NewReader(read(t, r.path(t, "headings.csv"))))
+		reader.FieldsPerRecord = -1
+		lines, err := reader.ReadAll()
+		if err != nil || len(lines) != r.headings {
+			t.Fatalf("headings.csv has %d lines and the error %v, want %d lines", len(lines), err, r.headings)
+		}
+		for _, line := range lines {
+			r.checkHeadings(t, filepath.Join(root(t), "results", "reference", line[0]), line[1:])
+		}
+	})
+}
+
+// checkHeadings checks that a CSV file has the given headings. The file may have further columns.
+func (r release) checkHeadings(t *testing.T, path string, want []string) {
+	t.Helper()
+	now := headingsOf(t, path)
+	for _, name := range want {
+		if !slices.Contains(now, name) {
+			r.reportBreak(t, "%s has the columns %q, want also %q", path, now, name)
+		}
+	}
+}
+
+// headingsOf returns the first line of a CSV file.
+func headingsOf(t *testing.T, path string) []string {
+	t.Helper()
+	headings, err := csv.NewReader(bytes.NewReader(read(t, path))).Read()
+	if err != nil {
+		t.Fatalf("%s has no headings: %v", path, err)
+	}
+	return headings
+}
+
+// columnIn returns the values in one column of a CSV file.
+func columnIn(t *testing.T, path, heading string) (values []string) {
+	t.Helper()
+	lines := parseTable(t, path, read(t, path))
+	index := slices.Index(lines[0], heading)
+	if index < 0 {
+		t.Fatalf("%s has no column %s", path, heading)
+	}
+	for _, line := range lines[1:] {
+		values = append(values, line[index])
+	}
+	return values
+}
+
+// columnValue returns the value of a column, for the kinds of rows that have no method Value.
+func columnValue[Row any](row *Row, column string) any {
+	for field, value := range reflect.ValueOf(row).Elem().Fields() {
+		if field.Tag.Get("csv") == column {
+			return value.Interface()
+		}
+		swept, _ := value.Interface().([]results.Setting)
+		for _, setting := range swept {
+			if setting.Key == column {
+				return setting.Value
+			}
+		}
+	}
+	return nil
+}
