@@ -19,6 +19,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -31,6 +32,7 @@ const (
 // means. It generates the last two sections of modelPage. All trials run only if the fingerprint has changed;
 // make golden then stores the new one.
 func TestZooKeeperModel(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(root)
 	if stored, _ := os.ReadFile(modelSum); string(stored) == modelFingerprint(t) && !*update {
 		return
