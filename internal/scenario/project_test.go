@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 )
@@ -18,12 +19,20 @@ func projectFiles(t testing.TB) []string {
 	return paths
 }
 
-// loadProject loads all scenario files of the project.
+// loadedProjects has the results of loadProject, by their options.
+var loadedProjects = map[string][]*Scenario{}
+
+// loadProject loads all scenario files of the project. Tests share the result, and must not change it.
 func loadProject(t *testing.T, o Options) []*Scenario {
 	t.Helper()
+	key := fmt.Sprintf("%+v", o)
+	if loadedProjects[key] != nil {
+		return loadedProjects[key]
+	}
 	scenarios, err := Load(projectFiles(t), o)
 	if err != nil {
 		t.Fatal(err)
 	}
+	loadedProjects[key] = scenarios
 	return scenarios
 }
