@@ -88,7 +88,7 @@ test-all test-claims test-race race compat golden controls generated bugs node-b
 	export RAFTZAB_TEST_SLOW = 1
 
 # The slowest packages come first, because one of them would otherwise run alone at the end.
-PACKAGES := ./cmd/cli ./bench/run ./...
+PACKAGES := ./cmd/cli ./bench/run ./internal/tests ./plots/lab ./bench/swarm ./plots/marks ./...
 
 test: setup ## test each package, with real servers and a browser; go test ./... runs the same tests
 	@$(TEST) $(PACKAGES)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/bench/swarm"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"
@@ -143,6 +144,7 @@ rate    = 100.0
 reads   = 0.5`
 
 func TestOwnProtocolServesClientsAndLiveTrialsStayWithTheirBuild(t *testing.T) {
+	need.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("on Linux only")
 	}

@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/big"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // The expected values for 8 successes in 10 trials come from R's prop.test(correct = FALSE) and binom.test.
@@ -33,6 +35,7 @@ func TestProportionIntervalsAtTheEnds(t *testing.T) {
 // At each bound of the exact interval, a result as extreme as the observed one has the probability
 // (1-level)/2. The test verifies this with 200-bit arithmetic.
 func TestExactIntervalOfTwentyThousandHasTheTailsItPromises(t *testing.T) {
+	need.Slow(t)
 	const n, level = 20000, 0.999
 	for _, k := range []int{1, 12, 280, 1040, 3620, 19990} {
 		i := ClopperPearson(k, n, level)

@@ -3,9 +3,12 @@ package protocoltest
 import (
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 func TestToyConforms(t *testing.T) {
+	need.Slow(t)
 	seen, err := check(toyProtocol(""), 150)
 	if err != nil {
 		t.Error(err)

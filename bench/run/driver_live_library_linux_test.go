@@ -45,6 +45,7 @@ func runProduct(t *testing.T, c *Cell) (result *TrialResult) {
 func at(ms Duration) random.Distribution { return random.Always(ms.Time()) }
 
 func TestStockClientsFindTheNewLeader(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"zookeeper", "etcd-server"} {
 		t.Run(system, func(t *testing.T) {
 			c := productCell(t, system, FaultSpec{At: at(1000 * ms), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}})

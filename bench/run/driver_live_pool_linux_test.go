@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/internal/system/declared"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/trial/disturbance"
 	"raftzab/results"
 )
@@ -27,6 +28,7 @@ func sideBySideCell(t *testing.T, trials int) *Cell {
 }
 
 func TestLiveClustersRunSideBySide(t *testing.T) {
+	need.Slow(t)
 	newPIDs := watchChildren(t)
 	var clusters []results.Number
 	sum, err := Run(t.Context(), sideBySideCell(t, 6), Options{Ended: func(trial int, result *TrialResult) {
@@ -45,6 +47,7 @@ func TestLiveClustersRunSideBySide(t *testing.T) {
 }
 
 func TestOneFailedClusterDoesNotEndItsCell(t *testing.T) {
+	need.Slow(t)
 	cell, newPIDs, ok := sideBySideCell(t, 7), watchChildren(t), 0
 	ctx, cancel := context.WithCancel(t.Context())
 	killed := make(chan struct{})

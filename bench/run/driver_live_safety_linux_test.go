@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -54,6 +55,7 @@ func runUnwarmed(t *testing.T, w *liveWorker) (results.Trial, *Violation) {
 }
 
 func TestLaterWritesDoNotHideALoss(t *testing.T) {
+	need.Slow(t)
 	for _, c := range []struct {
 		name              string
 		versioned, counts bool

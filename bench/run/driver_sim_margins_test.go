@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/internal/tests/alone"
+	"raftzab/internal/tests/need"
 )
 
 func (w *simWorker[M]) margins() *check.Margins { return &w.checks.Margins }
@@ -28,6 +29,7 @@ func faultyLoad(system string, kind fault.Kind, length, down Duration) *Cell {
 
 // The usual margins suffice. Narrow ones make the trial run again. Neither changes any row.
 func TestMarginsDoNotChangeResults(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	for _, system := range []string{"raft", "zab"} {
 		for _, kind := range []fault.Kind{fault.Crash, fault.Pause, fault.Isolate} {
@@ -59,6 +61,7 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 // The test counts the bytes that are reachable after a trial. While a server is absent, a few bytes per
 // write must stay, to measure when the write becomes visible there.
 func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
+	need.Slow(t)
 	alone.Run(t, func(t *testing.T) {
 		const short, long = 5, 25 // seconds with 10,000 operations each
 		for _, system := range []string{"raft", "zab"} {
@@ -96,6 +99,7 @@ func reachable() float64 {
 }
 
 func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
+	need.Slow(t)
 	alone.Run(t, func(t *testing.T) {
 		memory := func(seconds Duration) float64 {
 			cell := loadedCell("etcd", seconds*1000*ms)
@@ -115,6 +119,7 @@ func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
 
 // Lost packets cause elections and repeated entries. With a fault in its settings, a worker keeps all entries.
 func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	for _, channel := range []string{"", datagram} {
 		run := func(faults []FaultSpec) (rows string) {

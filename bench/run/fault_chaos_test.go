@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -24,6 +25,7 @@ func chaosCell(system string, trials int) *Cell {
 // Chaos disturbs every simulated system, and each system serves again after the repairs. The result does not
 // depend on the number of jobs.
 func TestChaosInjectsAndRepairsFaults(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
 		s, err := Lookup(system)

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -116,6 +117,7 @@ func TestFlappingLinksAlternateAndAreUpAtTheEnd(t *testing.T) {
 // deposes the leader. After shorter cuts, or with PreVote, the leader stays. Zab keeps its leader, because
 // the other servers ignore a single server's vote.
 func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	follower := fault.Target{Who: fault.Follower}
 	for _, c := range []struct {

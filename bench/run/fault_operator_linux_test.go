@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 )
 
 const replaceLeaderLive = `
@@ -21,6 +22,7 @@ run = [{mode = "live", systems = ["raft", "zab", "hashicorp", "zookeeper"], tria
 `
 
 func TestLiveServersReplaceTheirLeader(t *testing.T) {
+	need.Slow(t)
 	s, err := experiments.LoadText("replace.toml", []byte(replaceLeaderLive), experiments.Options{})
 	if err != nil {
 		t.Fatal(err)

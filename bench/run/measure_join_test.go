@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -27,6 +28,7 @@ func lateJoinCell(system string, trials int) *Cell {
 // After a power-off the first heartbeat goes to a dead connection, so a second heartbeat is needed. A join is
 // measured only if clients write.
 func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
+	need.Slow(t)
 	for _, c := range []struct {
 		system      string
 		least, most results.Number

@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
 	"raftzab/bench/workload"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -189,6 +190,7 @@ func TestLoadIsReproducible(t *testing.T) {
 // A cell's histograms cover all its trials, grouped by batch. The order in which the trials end does not
 // matter. The histograms must agree with the trials' rows on the numbers of stale reads and applied entries.
 func TestHistogramsCoverAllTrials(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
 		cell := workloadCell(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
 		var first []results.Visibility

@@ -16,6 +16,7 @@ import (
 // The ensemble has one real ZooKeeper server and two servers with our Zab. The leader crashes, and one of our
 // servers becomes the new leader. At the end all logs are equal.
 func TestAMixedEnsembleFailsOver(t *testing.T) {
+	need.Slow(t)
 	c := liveCell("mixed", 800*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}

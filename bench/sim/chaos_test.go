@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/trial/cpu"
 )
 
@@ -140,6 +141,7 @@ func newChaosTest(t testing.TB, seed uint64, deaths, more bool, edit func(*Confi
 
 // The driver keeps all its guarantees when all kinds of faults occur at once.
 func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
+	need.Slow(t)
 	for name, c := range map[string]struct {
 		seeds uint64
 		more  bool

@@ -1,8 +1,13 @@
 package swarm
 
-import "testing"
+import (
+	"testing"
+
+	"raftzab/internal/tests/need"
+)
 
 func TestConnectedRunsPassAndCanBeReplayed(t *testing.T) {
+	need.Slow(t)
 	for seed := uint64(1); seed <= 60; seed++ {
 		story, drawn := Options{Connected: true, Early: seed%5 == 0, Membership: seed%7 == 0}.Record("zab", seed)
 		if drawn.Violation != "" || (len(story.Unchanged) > 0) != (seed%mixedEvery == 0) {

@@ -3,10 +3,13 @@ package swarm
 import (
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // A run with Options.Early has the options and resets, and its story file repeats it.
 func TestEarlyRunsHaveTheOptionsAndCanBeReplayed(t *testing.T) {
+	need.Slow(t)
 	for system, key := range map[string]string{"raft": "disconnect_timeout", "zab": "finalize_early"} {
 		for seed := uint64(1); seed <= 4; seed++ {
 			story, drawn := Options{Early: true}.Record(system, seed)

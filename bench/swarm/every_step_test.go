@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/bench/trace"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -64,6 +65,7 @@ func strike(at Time, kind fault.Kind, id NodeID) Strike {
 // Each server stops for good after each event of an operation. The clusters are so large that all needed majorities
 // are left. The test demands a write itself, so it has none of the exceptions of check.Liveness.
 func TestAWriteSucceedsAfterACrashAtEveryStep(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab"} {
 		for _, op := range operations {
 			if op.only != "" && op.only != system {

@@ -2,9 +2,12 @@ package swarm
 
 import (
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 func TestMembersChangeWithoutViolations(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab"} {
 		var tally Tally
 		for seed := range uint64(60) {
@@ -20,6 +23,7 @@ func TestMembersChangeWithoutViolations(t *testing.T) {
 }
 
 func TestStoryFilesRepeatChanges(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab"} {
 		for seed := range uint64(4) {
 			story, drawn := Options{Membership: true}.Record(system, seed)

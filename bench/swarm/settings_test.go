@@ -3,6 +3,8 @@ package swarm
 import (
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // The swarm only tests the values that it draws. Each value must occur in at least 5% of the runs.
@@ -48,6 +50,7 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 
 // In runs with leases, no clock drifts more than the leases allow.
 func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
+	need.Slow(t)
 	bounded := 0
 	for seed := uint64(1); seed <= 300; seed++ {
 		s, _ := Record("raft", seed)

@@ -218,6 +218,7 @@ func (x *scenarioTrial) Observe(now Time, node NodeID, e protocols.Event) {}
 
 // The unmodified protocols serve no stale read in any scenario.
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
+	need.Slow(t)
 	for i := range readScenarios {
 		g := &readScenarios[i]
 		t.Run(g.name, func(t *testing.T) {

@@ -8,10 +8,12 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
+	"raftzab/internal/tests/need"
 )
 
 // Replaying a recorded story reproduces every event, also after the story is encoded and decoded.
 func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
+	need.Slow(t)
 	for _, system := range Systems {
 		for seed := uint64(1); seed <= 60; seed++ {
 			drawn := Run(system, seed, nil)

@@ -17,6 +17,7 @@ import (
 	"raftzab/bench/swarm"
 	"raftzab/bench/trace"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -141,6 +142,7 @@ func lines(t *testing.T, text string) (header line, events []line) {
 }
 
 func TestEveryLineKeepsTheSchema(t *testing.T) {
+	need.Slow(t)
 	seen, lost := map[string]int{}, map[string]int{}
 	traces := []*trace.Trace{recordTrial(t, "raft", true), recordTrial(t, "zab", true), recordTrial(t, "etcd", false)}
 	for seed := range uint64(16) {

@@ -21,7 +21,9 @@ func traceOf(events ...Event) *trace.Trace {
 	return t
 }
 
-func faultEvent(f fault.Fault) trace.Event { return trace.Event{Kind: trace.Fault, Fault: &f, Text: f.String()} }
+func faultEvent(f fault.Fault) trace.Event {
+	return trace.Event{Kind: trace.Fault, Fault: &f, Text: f.String()}
+}
 
 // formatSpans lists the spans of a trace with their start and end.
 func formatSpans(t *trace.Trace) string {
@@ -69,11 +71,13 @@ func TestSpansEndWithTheirStateOrFault(t *testing.T) {
 }
 
 func TestAWindowBeginsWithTheOpenSpans(t *testing.T) {
-	message := func(number uint32, kind trace.Kind) trace.Event { return trace.Event{Kind: kind, Node: 1, Peer: 3, Message: number} }
+	message := func(number uint32, kind trace.Kind) trace.Event {
+		return trace.Event{Kind: kind, Node: 1, Peer: 3, Message: number}
+	}
 	all := traceOf(
 		trace.Event{Kind: trace.Boot, Node: 3}, trace.Event{Kind: trace.Changed, Node: 3, State: &protocols.Status{Role: protocols.Candidate}}, // times 0 and 1
 		trace.Event{Kind: trace.Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}, // time 2
-		faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: []trace.NodeID{2}}),                // time 3
+		faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: []trace.NodeID{2}}),                      // time 3
 		message(1, trace.Message), message(2, trace.Message), message(1, trace.Received), // times 4 to 6
 		trace.Event{Kind: trace.Replica, Node: 3, Text: "in"}, message(3, trace.Message), message(2, trace.Lost), // times 7 to 9
 		trace.Event{Kind: trace.Replica, Node: 3, Text: "out"}) // time 10

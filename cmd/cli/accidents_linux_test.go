@@ -92,6 +92,7 @@ func TestMissingShardsAreRanges(t *testing.T) {
 
 // Several clusters need Slurm's database, so two scripts give the answers of such an installation.
 func TestJobsAreFollowedOnTheClusterThatSbatchNames(t *testing.T) {
+	need.Slow(t)
 	r := receive(t)
 	for name, answer := range map[string]string{"sbatch": "7;other", "squeue": ""} {
 		r.write("work/"+name, "#!/bin/sh\necho "+name+` "$@" >>`+r.path("work/calls")+"\necho '"+answer+"'\n")

@@ -149,6 +149,7 @@ func wantNotStarted(t *testing.T, dir string) {
 }
 
 func TestOnlyTheFlagStartsACommand(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	dir := writeOneNode(t, shellStore)
 	wantRun(t, dir, exit.Usage, `command "sh" "node.sh" "{{scenario_dir}}"`, "run", "one.toml")
@@ -227,6 +228,7 @@ func TestABrokenProgramGetsAMessageWithItsLog(t *testing.T) {
 // The program starts a daemon, which leaves its process group and loses its parent. The daemon must pause with
 // the program, and must end with the run, even if the run is killed during the pause.
 func TestNoChildOfAProgramSurvives(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "setsid")
 	for _, killed := range []bool{false, true} {
 		dir := writeOneNode(t, `(setsid sleep 60 & echo $! >>"$1/daemons")`+"\n"+shellStore)
@@ -275,6 +277,7 @@ func waitUntil(t *testing.T, what string, is func() bool) {
 
 // The program kills its supervisor, and has a child in its process group.
 func TestNoChildSurvivesItsSupervisor(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "sh")
 	dir := writeOneNode(t, `sleep 60 & echo $! >"$1/child"; kill -9 $PPID; wait`)
 	wantRun(t, dir, exit.Environment, "ended on its own", "run", "one.toml", "--allow-commands", "--mode", "live")
@@ -287,6 +290,7 @@ func TestNoChildSurvivesItsSupervisor(t *testing.T) {
 
 // The node forgets its keys at a restart, or answers every read with the first value of the key.
 func TestTheSafetyOfAProgramIsChecked(t *testing.T) {
+	need.Slow(t)
 	needProgram(t, "sh")
 	args := []string{"run", "one.toml", "--allow-commands", "--mode", "live", "--trials", "1"}
 	dir := writeOneNode(t, "rm -f [0-9]*\n"+shellStore)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 )
 
 const observedScenario = `title = "t"
@@ -25,6 +26,7 @@ voters = 3
 const leaderCrash = "[[fault]]\nat = \"1.2s\"\nkind = \"crash\"\ntarget = \"leader\"\n"
 
 func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
+	need.Slow(t)
 	const workload = "[workload]\nclients = 2\nrate = 50\n"
 	for _, c := range []struct{ add, figures, shown, absent string }{
 		{workload + "reads = 0.9\nread_mode = \"readindex\"\n", "latency read-latency throughput", "read_p50_ms commit_p50_ms", ""},

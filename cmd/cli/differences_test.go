@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/unequal"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -28,6 +29,7 @@ func runAndCaption(t *testing.T, keys, y string) (out, caption string) {
 }
 
 func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T) {
+	need.Slow(t)
 	const (
 		clients = "observe = '1s'; workload.clients = 3; "
 		equal   = clients + "workload.attach = 'leader'; "
@@ -155,6 +157,7 @@ func withoutCorrections(t *testing.T, dir string) {
 }
 
 func TestOldAndNewValuesOfACorrectedColumnAreNotMerged(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "x.toml", "title = 't'\nquestion = 'q?'\nseed = 1\nwarmup = '100ms'\ncolumns = ['join_ms']\ncluster.voters = 3\nprobe.interval = '10ms'\n"+
 		"fault = [{at = '400ms', kind = 'crash', target = 'follower', for = '100ms'}]\n"+

@@ -11,12 +11,14 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 )
 
 // commandsWithoutFolder lists commands that the tests call without a folder argument.
 var commandsWithoutFolder = [][]string{{"plot"}, {"report"}, {"verdicts"}, {"paper"}, {"verify", "--all"}}
 
 func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
 	want := filesIn(t, runner.ReferenceResults)

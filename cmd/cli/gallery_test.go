@@ -11,6 +11,7 @@ import (
 )
 
 func TestTheGalleryShowsItsScenariosAndTheyRun(t *testing.T) {
+	need.Slow(t)
 	docs := filepath.Join(root(t), "docs")
 	sections := strings.Split(string(read(t, filepath.Join(docs, "gallery.md"))), "`--from ")[1:]
 	if len(sections) != len(galleryNames()) || len(sections) != 12 {
@@ -47,6 +48,7 @@ func TestTheGalleryShowsItsScenariosAndTheyRun(t *testing.T) {
 }
 
 func TestShardsMergeTheirLatencies(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	mustRun(t, "init", "s.toml", "--from", "leader-region")
 	mustRun(t, "run", "s.toml", "--out", "whole")

@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/tests/need"
 )
 
 func TestTheThreeMainScenariosComeFirst(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	first, _, _ := strings.Cut(mustRun(t, "list"), "\n\n")
 	lines := strings.Split(first, "\n")[1:]

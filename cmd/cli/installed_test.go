@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // An installed program runs outside the repository, so it must use its built-in scenarios.
 func TestScenariosRunByNameInAnyFolder(t *testing.T) {
+	need.Slow(t)
 	file := filepath.Join(root(t), "experiments", "raft-figure16.toml")
 	t.Chdir(t.TempDir())
 	mustRun(t, "check", "raft-figure16")

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -55,6 +56,7 @@ func fieldsAt(document any, path string) (names []string) {
 var skippingScenario = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(sweptScenario) + "[raft]\ncheck_quorum = false\n"
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
+	need.Slow(t)
 	top := root(t)
 	page := string(read(t, filepath.Join(top, "docs", "reference", "json.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
@@ -251,6 +253,7 @@ func TestCompareJSONMatchesText(t *testing.T) {
 }
 
 func TestListAndDoctorJSONMatchesText(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	text := mustRun(t, "list")
 	var all inventory

@@ -393,6 +393,7 @@ func hasExited(pid int) bool {
 
 // An unprivileged run creates its network in user namespaces. Its files belong to the user.
 func TestAUserRunsLiveCellsOverTheSwitch(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	r := startLiveRun(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1", "[probe]", "[zab]\ntick = \"1s\"\n[probe]")
 	r.skipWithoutUser(true)

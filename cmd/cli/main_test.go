@@ -161,6 +161,7 @@ func TestTheHelpListsAllExitCodes(t *testing.T) {
 }
 
 func TestListAndDoctorNameEverySystem(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(root(t))
 	for _, text := range []string{mustRun(t, "list"), mustRun(t, "doctor", "--out", t.TempDir())} {
 		for _, name := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {

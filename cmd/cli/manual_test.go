@@ -16,6 +16,7 @@ import (
 )
 
 func TestEveryKeyColumnAndFaultIsDescribed(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	names := map[string][]string{"keys": scenario.Keys()}
 	for _, m := range regexp.MustCompile("(?m)^\\| `(\\w+)`").FindAllStringSubmatch(results.Dictionary(), -1) {

@@ -9,6 +9,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
 	"raftzab/plots/summary"
@@ -65,6 +66,7 @@ func TestEachOutputWarnsOfAMedianBetweenTwoModes(t *testing.T) {
 }
 
 func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	_, out, errs := raftzab("run", "failover", "--out", t.TempDir(), "--mode", "sim", "--systems", "zab", "--case", "crash", "--trials", "40", "--verbose")
 	if !strings.Contains(out, "mean(activate_ms)") || strings.Contains(out+errs, analysis.BetweenModes) {

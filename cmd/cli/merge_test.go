@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 func TestMergedShardsEqualTheUnshardedRun(t *testing.T) {
@@ -61,6 +62,7 @@ func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
 }
 
 func TestCompareSetsCellsSideBySide(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario+tableOnly)
 	mustRun(t, "run", "small.toml", "--out", "a", "--trials", "120")
 	mustRun(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")

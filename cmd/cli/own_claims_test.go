@@ -1,6 +1,10 @@
 package cli
 
-import "testing"
+import (
+	"testing"
+
+	"raftzab/internal/tests/need"
+)
 
 const ownClaimScenario = `claims = ["my_H1"]
 ` + untitledScenario + `
@@ -12,6 +16,7 @@ holds = "median(raft.elect_ms) > 0"
 `
 
 func TestAnOwnClaimReachesAllOutputsAsText(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "mine.toml", ownClaimScenario)
 	mustRun(t, "check", "mine.toml")

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 )
 
 // These patterns find commands and scenarios in the documentation. Pages show commands in code fences and
@@ -93,6 +94,7 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 
 // README.md shows a scenario, and the figure that a run of it draws.
 func TestReadmeHasTheFigureOfItsScenario(t *testing.T) {
+	need.Slow(t)
 	page, shown := read(t, filepath.Join(root(t), "README.md")), read(t, filepath.Join(root(t), "docs", "mine.png"))
 	m := saved.FindSubmatch(page)
 	if m == nil {

@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"raftzab/internal/files/owned"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 )
 
@@ -159,6 +160,7 @@ func TestAReceivedFolderCannotReachOtherFiles(t *testing.T) {
 }
 
 func TestNoChangeOfAFolderReachesOtherFiles(t *testing.T) {
+	need.Slow(t)
 	withoutLaTeX(t)
 	files := strings.Fields(dataFile + ` manifest.json run.json summary.csv.gz confirmation.json journal.jsonl .raftzab-files report.html CLAIMS.md
 		process moves figures/drawn.txt figures/drawn.svg figures/drawn.pgf figures/drawn.csv figures/notes.csv figures/figures.toml`)

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 )
 
@@ -46,6 +47,7 @@ func setUpReference(t *testing.T) (dir string, makeReference func() (said string
 }
 
 func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
+	need.Slow(t)
 	dir, makeReference := setUpReference(t)
 	mustExec(t, ".", "git", "init", "--quiet")
 	commitAll(t, ".")
@@ -121,6 +123,7 @@ func TestResultsOfAnEarlierModelAreReportedAndNotMixed(t *testing.T) {
 }
 
 func TestARuleIsUnconfirmedUntilLaterLiveTrials(t *testing.T) {
+	need.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("on Linux only")
 	}

@@ -8,12 +8,15 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // The same seed gives the same trials files, manifest and figures in every process, for any number of
 // processors and jobs. The manifest has the checksums of all events. The test enables packet loss, so that
 // the trials draw more random numbers.
 func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	const trials = 30
 	var first map[string][32]byte

@@ -13,6 +13,7 @@ import (
 )
 
 func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)

@@ -17,6 +17,7 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 )
 
 // filesIn returns the files of a folder, except earlier runs and the machine-dependent run.json.
@@ -92,6 +93,7 @@ measures = ["median(read_p50_ms)", "mean(stale)", "mean(up)"]
 const tableOnly = "[[figure]]\nname = \"table\"\nmark = \"table\"\nmeasures = [\"median(elect_ms)\"]\n"
 
 func TestResumedRunEqualsUninterruptedRun(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, busyScenario)
 	args := []string{"run", "small.toml", "--jobs", "2", "--out"}
 	mustRun(t, append(args, "whole")...)
@@ -144,6 +146,7 @@ func onJournalGrowth(ctx context.Context, journal string, by int64, what func())
 
 // Real processes get Ctrl-C twice and then kill -9, at random moments.
 func TestAKilledRunResumesAndGivesTheSameFiles(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft,zab,etcd", "--mode", "sim", "--trials", "150", "--out"}
@@ -177,6 +180,7 @@ func TestAKilledRunResumesAndGivesTheSameFiles(t *testing.T) {
 }
 
 func TestJournalOfAnotherRunIsNotResumed(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "out", "--trials", "2")
 	want := filesIn(t, "out")
@@ -197,6 +201,7 @@ func TestJournalOfAnotherRunIsNotResumed(t *testing.T) {
 }
 
 func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "40")
 	want := filesIn(t, "whole")
@@ -296,6 +301,7 @@ func edit(t *testing.T, dir, name, from, to string) {
 }
 
 func TestTwoProcessesDoNotWriteIntoOneFolder(t *testing.T) {
+	need.Slow(t)
 	dir := t.TempDir()
 	out := filepath.Join(dir, "election-latency")
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft", "--mode", "sim", "--trials", "20000", "--out", dir}

@@ -134,6 +134,7 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 
 // The document is written even if LaTeX is not installed.
 func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	// checkPaper writes the paper into a folder. It returns what the command prints on standard error.
@@ -272,6 +273,7 @@ func TestSwarmRunsEachSeedOfEachSystem(t *testing.T) {
 }
 
 func TestTwoShardsHoldAllRowsAndEvents(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, sweptScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole")
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2")

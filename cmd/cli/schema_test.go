@@ -7,11 +7,13 @@ import (
 
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 const schemaDirective = "#:schema ./raftzab.schema.json\n"
 
 func TestInitConnectsItsScenarioToTheSchema(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	if err := os.Mkdir("experiments", 0o777); err != nil {
 		t.Fatal(err)

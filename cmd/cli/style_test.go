@@ -16,6 +16,7 @@ import (
 
 // docs/figures.md restyles the README's scenario, and puts the figure into a LaTeX document.
 func TestTheManualsFigureFitsItsColumn(t *testing.T) {
+	need.Slow(t)
 	scenario := string(saved.FindSubmatch(read(t, filepath.Join(root(t), "README.md")))[2])
 	_, section, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "figures.md"))), "## Style")
 	blocks := fence.FindAllStringSubmatch(section, 2)

@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -57,6 +58,7 @@ func TestHeadingsAreWordsWithUnits(t *testing.T) {
 }
 
 func TestOnlyCheckWarnsOfBuiltInScenarios(t *testing.T) {
+	need.Slow(t)
 	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick})
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"raftzab/experiments"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -144,6 +145,7 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 
 // The output of a run fits into a terminal, and has no empty column.
 func TestRunOutputFitsTheTerminal(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
 	writeFile(t, "other.toml", smallScenario)
 	one, both := mustRun(t, "run", "small.toml"), mustRun(t, "run", "small.toml", "other.toml", "--force")

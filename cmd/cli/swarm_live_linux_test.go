@@ -19,6 +19,7 @@ var logWrites = []string{"        kind = body[\"type\"]\n", `        kind = body
 `}
 
 func TestSwarmKeepsTheEvidenceOfAViolation(t *testing.T) {
+	need.Slow(t)
 	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t, append(logWrites, nodeBugs["commit without majority"]...)...)
@@ -43,6 +44,7 @@ func TestSwarmKeepsTheEvidenceOfAViolation(t *testing.T) {
 }
 
 func TestSwarmSaysWhatItHasNotTried(t *testing.T) {
+	need.Slow(t)
 	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t)
@@ -54,6 +56,7 @@ func TestSwarmSaysWhatItHasNotTried(t *testing.T) {
 }
 
 func TestSwarmNamesANodeThatExits(t *testing.T) {
+	need.Slow(t)
 	need.Network(t, lan.Possible())
 	needProgram(t, "python3")
 	dir := plantedNode(t, "        kind = body[\"type\"]\n", "        kind = body[\"type\"]\n        assert (kind, self.name) != (\"read\", \"n2\"), \"<last words>\"\n")

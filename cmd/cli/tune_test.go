@@ -10,9 +10,11 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/tune"
+	"raftzab/internal/tests/need"
 )
 
 func TestTunePrintsLinesAndLeavesAScenario(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "zoo.cfg", "tickTime=2000\ninitLimit=10\nsyncLimit=5\nforceSync=no\n")
 	writeFile(t, `my "table".csv`, "ms,us,eu\nus,,80\n")
@@ -69,6 +71,7 @@ func checkFitsScreen(t *testing.T, text string) {
 
 // The file of kubeadm needs the most lines, and each of the five disks gets a warning.
 func TestTheAnswerOfTuneFitsAScreenWithAllWarnings(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "kubeadm.yaml", "kind: ClusterConfiguration\n")
 	args := []string{"tune", "--config", "kubeadm.yaml", "--servers", "5", "--rtt", "90ms", "--max-failover", "1.7s", "--quick"}

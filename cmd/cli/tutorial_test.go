@@ -16,6 +16,7 @@ var tutorialStep = regexp.MustCompile("(?s)`([a-z]+\\.toml)`:\n\n```toml\n(.*?)`
 
 // Simulated output must be as the page shows it. Of the live output, only the words must agree.
 func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	steps := tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(root(t), "docs", "tutorial.md"))), -1)
 	if len(steps) < 10 {

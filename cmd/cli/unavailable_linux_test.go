@@ -43,6 +43,7 @@ func runWithoutZooKeeper(t *testing.T, dir, args string, wantCode int, wantText 
 }
 
 func TestRunExits3OnlyIfItCanRunNothing(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	const nothing, skipped = "none of the trials can run here:\n  zookeeper: ", "zookeeper is skipped: "
 	for _, c := range []struct {

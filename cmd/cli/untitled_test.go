@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 )
 
@@ -35,6 +36,7 @@ func reportPage(t *testing.T) string {
 }
 
 func TestAScenarioWithoutTitleAndQuestionLeavesNoGaps(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "bare.toml", untitledScenario)
 	writeFile(t, "titled.toml", "title = \"A title\"\n"+untitledScenario)

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"raftzab"
+	"raftzab/internal/tests/need"
 )
 
 // A built-in scenario must have the same name and text as its file, because both decide whether results are
 // up to date.
 func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
+	need.Slow(t)
 	fromFiles := loadProject(t, Options{})
 	t.Chdir(t.TempDir())
 	builtIn, err := Load(raftzab.ScenarioNames(), Options{})

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
+	"raftzab/internal/tests/need"
 )
 
 const tieredScenario = `title = "t"
@@ -101,6 +102,7 @@ func problems(t *testing.T, text string) string {
 // conservative. It requires the rule's minimum number of trials in all cells of each system that the rule
 // names.
 func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
+	need.Slow(t)
 	quick := loadProject(t, Options{Tier: Quick})
 	tested, measured := map[string]bool{}, map[string]bool{}
 	for _, s := range quick {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
@@ -16,6 +17,7 @@ func playFor(b *browser.Page, seconds, rate int) {
 }
 
 func TestLeadersAppearSoonAtAnyFrameRate(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1366, 768)
 	for _, rate := range []int{20, 5, 1} {
 		evaluate[bool](b, `await driver.open("at=0"); return true`)
@@ -30,6 +32,7 @@ func TestLeadersAppearSoonAtAnyFrameRate(t *testing.T) {
 }
 
 func TestAStoryAboutVotesWaitsAtAVote(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1366, 768)
 	press(b, ".story [name=finalize-wait]")
 	playUntilPause(b)
@@ -44,6 +47,7 @@ func TestAStoryAboutVotesWaitsAtAVote(t *testing.T) {
 }
 
 func TestButtonsThatCannotActAreDisabled(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1366, 768)
 	for address, want := range map[string]string{
 		"at=0":                         "restart stepback crashleader writeleader",
@@ -63,6 +67,7 @@ func TestButtonsThatCannotActAreDisabled(t *testing.T) {
 }
 
 func TestTheTimelinesHaveTheSameAxis(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1366, 768)
 	openAddress(b, "at=400")
 	axes := evaluate[[][]string](b, `const lanes = [...document.querySelectorAll(".lanes")], axes = lanes.map(() => []);

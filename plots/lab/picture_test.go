@@ -81,6 +81,7 @@ func TestNoLinkCrossesALabel(t *testing.T) {
 }
 
 func TestBothSystemsFitOnALaptop(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1366, 768)
 	resize(b, 1366, 768)
 	openAddress(b, "story=epochs&steps=0&at=30")
@@ -94,6 +95,7 @@ func TestBothSystemsFitOnALaptop(t *testing.T) {
 }
 
 func TestAPhoneShowsTheSystemsOfTheText(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 390, 844)
 	for steps, want := range map[string]string{"0": "Raft Zab", "0_5": "Zab", "0_5_12_170": "Raft"} {
 		openAddress(b, "story=finalize-wait&at=200&steps="+steps)

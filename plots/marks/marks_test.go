@@ -15,11 +15,13 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
 func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
+	need.Slow(t)
 	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
 		if !n.MatchString(f.caption) {
@@ -45,6 +47,7 @@ func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 }
 
 func TestTextsDoNotOverlapOrOverflow(t *testing.T) {
+	need.Slow(t)
 	for _, f := range everyFigure(t) {
 		if f.drawing.draw == nil {
 			continue // a table
@@ -59,6 +62,7 @@ func TestTextsDoNotOverlapOrOverflow(t *testing.T) {
 
 // Legend entries differ in lightness, dashes or shape, so they are distinct without colour.
 func TestLegendEntriesDifferInGreyscale(t *testing.T) {
+	need.Slow(t)
 	for _, f := range everyFigure(t) {
 		for _, wrong := range similarEntries(f.drawing.legend) {
 			t.Errorf("the legend of %s is ambiguous in greyscale: %s", f.name, wrong)
@@ -67,6 +71,7 @@ func TestLegendEntriesDifferInGreyscale(t *testing.T) {
 }
 
 func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
+	need.Slow(t)
 	single := map[string]bool{} // scenarios with a figure of one column, or a table
 	for _, f := range everyFigure(t) {
 		d := f.drawing
@@ -84,6 +89,7 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 }
 
 func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
+	need.Slow(t)
 	all := testScenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "election-latency" })]
 	dir := saveResults(t, syntheticResults(t, s, 12))

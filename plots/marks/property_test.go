@@ -17,6 +17,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -286,6 +287,7 @@ func build(t *testing.T, d *results.Data, text string) (b *builder, warnings str
 }
 
 func TestADrawnSectionIsRefusedOrHasTheRightValuesAndNames(t *testing.T) {
+	need.Slow(t)
 	d := measured(t, sectionBase+"mark = 'cdf'\ny = 'elect_ms'")
 	firstLine, outcomes := strings.Count(sectionBase, "\n")-1, map[string]int{}
 	path := filepath.Join(t.TempDir(), "drawn.toml")

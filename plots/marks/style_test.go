@@ -16,6 +16,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -125,6 +126,7 @@ func makeLive(disturbed int) func(*results.Data) {
 }
 
 func TestEachStyleKeyChangesEachMarkOrIsRefusedWithItsLine(t *testing.T) {
+	need.Slow(t)
 	values := map[string]string{
 		"width": `"100mm"`, "height": `"7in"`, "font_size": "9", "x_label": `"across"`, "y_label": `"up"`,
 		"x_min": "0.25", "x_max": "0.75", "y_min": "0.25", "y_max": "0.75", "order": `["zab"]`, "rename": `{ zab = "Other" }`,

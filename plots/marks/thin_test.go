@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 )
 
@@ -64,6 +65,7 @@ func TestSimplifiedStepsStayWithinTolerance(t *testing.T) {
 }
 
 func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
+	need.Slow(t)
 	picture := drawFigure(t, "returning-leader", 0)
 	text, err := picture.render("png")
 	if err != nil {
@@ -88,6 +90,7 @@ func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
 }
 
 func TestCoordinatesHaveNoExponent(t *testing.T) {
+	need.Slow(t)
 	picture := drawFigure(t, "election-latency", 1)
 	exponent := regexp.MustCompile(`[0-9]e[-+][0-9]+`)
 	for _, format := range []string{"svg", "pgf"} {

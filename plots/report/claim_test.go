@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/scenario/outline"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -94,6 +95,7 @@ func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
 var notYet []string
 
 func TestEveryClaimHasACurrentVerdict(t *testing.T) {
+	need.Slow(t)
 	r, err := Read("../../results/reference", "../../experiments")
 	if err != nil {
 		t.Fatal(err)

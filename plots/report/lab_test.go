@@ -10,10 +10,12 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 )
 
 func TestTheLinkToTheLabOpensItOrExplainsItsAbsence(t *testing.T) {
+	need.Slow(t)
 	dir, files := writeResults(t)
 	r := read(t, dir, files)
 	r.Lab = []byte(`<!doctype html><title>Lab</title><p id="arrived">The lab</p>`)

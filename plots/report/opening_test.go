@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -25,6 +26,7 @@ func TestThePageOpensWithTheUsersAnswers(t *testing.T) {
 }
 
 func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
+	need.Slow(t)
 	r, page := committedReport(t)
 	if len(r.Answers()) > 0 || r.Headline() == nil || len(r.Differences()) != 3 {
 		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and three", len(r.Answers()), r.Headline() != nil, r.Differences())

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -295,6 +296,7 @@ func TestTheSameResultsGiveTheSameBytes(t *testing.T) {
 }
 
 func TestCommittedPageIsSelfContained(t *testing.T) {
+	need.Slow(t)
 	_, page := committedReport(t)
 	if found := regexp.MustCompile(`(?i)(?:src|href|url)\s*[=(]\s*["']?(?:https?:)?//[^"')\s]*`).FindAllString(page, -1); len(found) > 0 {
 		t.Errorf("the page wants %q", found)

@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -38,6 +39,7 @@ func TestBubbleOutsideTests(t *testing.T) {
 }
 
 func TestElectionAfterCrash(t *testing.T) {
+	need.Slow(t)
 	const n = 200
 	var elect, detect []Time
 	failed := 0
@@ -382,6 +384,7 @@ func TestDisconnectDropsTheReply(t *testing.T) {
 }
 
 func TestTrialsLeakNoGoroutines(t *testing.T) {
+	need.Slow(t)
 	before := runtime.NumGoroutine()
 	for trial := range 200 {
 		cfg := config150ms(trial)

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/live/wire"
 	"raftzab/bench/workload"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -156,6 +157,7 @@ func runGate(t *testing.T, env ...string) *gateResult {
 }
 
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	g := runGate(t)
 	if v := g.stale.Violation(); v != nil {

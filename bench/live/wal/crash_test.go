@@ -2,6 +2,8 @@ package wal
 
 import (
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // runCrashes runs a store through several crashes and recoveries.
@@ -45,6 +47,7 @@ func (y *model) runCrashes(restarts int) (problem string) {
 // After any failure of the process, the machine or a single call, recovery finds a prefix of the writes. The
 // prefix includes all synced writes.
 func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	seeds, total := uint64(3000), map[string]int{}
 	for seed := range seeds {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
 
@@ -79,6 +80,7 @@ func findExtents(t testing.TB, d *disk, name string, number uint64) (all []exten
 // The test changes about every third durable byte, one at a time. Open must fail and report the position. If
 // the byte is unused, such as padding, Open may instead succeed with the complete log.
 func TestDamageIsReportedWithFileAndOffset(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	flips := map[bool]int{}
 	for seed := range uint64(3) {

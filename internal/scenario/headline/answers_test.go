@@ -77,6 +77,7 @@ func (c statement) counterexample(t *testing.T, answer string, seed int) string 
 }
 
 func TestEachStatementHoldsInItsRange(t *testing.T) {
+	need.Slow(t)
 	for answer, all := range statements {
 		for _, c := range all {
 			t.Run(answer+"/"+c.says, func(t *testing.T) {

@@ -8,12 +8,14 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
 // This test names the scenarios whose reference results are outdated. It ignores the versions of the products
 // on this machine.
 func TestTheReferenceResultsAreCurrent(t *testing.T) {
+	need.Slow(t)
 	if runtime.GOARCH != "amd64" {
 		t.Skip("the fingerprints are those of amd64")
 	}

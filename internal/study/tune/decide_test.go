@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -58,6 +59,7 @@ const (
 func calmMinutes(t *testing.T, n int) string { return "pauses " + file(t, strings.Repeat("12ms\n", n)) }
 
 func TestAShorterTimeoutNeedsACompleteRecord(t *testing.T) {
+	need.Slow(t)
 	week := calmMinutes(t, 7*1440)
 	if r := advise(t, slowEtcd+week+oneMinute+declared); !r.shortens() {
 		t.Errorf("with a complete record: %s", r.Reason)
@@ -82,6 +84,7 @@ func TestAShorterTimeoutNeedsACompleteRecord(t *testing.T) {
 }
 
 func TestExtrapolatedStallsAreNotMeasured(t *testing.T) {
+	need.Slow(t)
 	r := advise(t, "fsync @fio.txt")
 	mustContain(t, r.Inputs, "10000 times")
 	mustContain(t, r.Warnings, "no sync above 25 ms")
@@ -104,6 +107,7 @@ func TestAGuessDoesNotDecide(t *testing.T) {
 }
 
 func TestMetricsGiveTheRatesAndTheCause(t *testing.T) {
+	need.Slow(t)
 	r := advise(t, "fsync @etcd-metrics.txt")
 	mustContain(t, r.Inputs, "60 fsyncs per second", "86 changes of the leader in 14 days")
 	mustContain(t, r.Diagnosis.Text, "6.1/day", "cause is the disk")
@@ -118,6 +122,7 @@ func TestMetricsGiveTheRatesAndTheCause(t *testing.T) {
 }
 
 func TestObservedElectionsCheckTheInputs(t *testing.T) {
+	need.Slow(t)
 	for text, flags := range map[string]string{
 		"less than half": calmMinutes(t, 7*1440) + " elections 6/day",
 		"contradict":     "pauses 7s election-cost 1m elections 1/year",
@@ -131,6 +136,7 @@ func TestObservedElectionsCheckTheInputs(t *testing.T) {
 }
 
 func TestThePresentTimeoutCanBeTooShort(t *testing.T) {
+	need.Slow(t)
 	reasons := map[string]string{"rtt 500ms": "too near the round trip", "timeout 100ms heartbeat 10ms": "busy processors"}
 	for flags, reason := range reasons {
 		r := advise(t, flags)
@@ -143,6 +149,7 @@ func TestThePresentTimeoutCanBeTooShort(t *testing.T) {
 
 // Of two followers of etcd with a timeout of 1 s, the first times out after 0.9 to 1.9 s.
 func TestAGoalForTheFailoverGivesTheLongestTimeoutThatMeetsIt(t *testing.T) {
+	need.Slow(t)
 	const flags = "timeout 5s max-failover "
 	o := advise(t, flags+"2s").Recommended()
 	if o.TimeoutMS != 1000 || o.FailoverP95MS < 1500 || o.SafePauseMS < 790 || o.SafePauseMS > 800 {

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/random"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 )
 
 // simulate runs scenarios beside the input files of c.
@@ -55,6 +56,7 @@ func countElections(t *testing.T, c *conditions, hours int, section string) Esti
 
 // Weighting the lengths of pauses gives the same rate as waiting for the elections.
 func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
+	need.Slow(t)
 	const pauses = "lognormal(800ms, 0.5)" // the mean is 0.9 s
 	for _, product := range []string{"etcd", "zookeeper", "raft"} {
 		c := mustRead(t, "for", product, "timeout", "1s", "pauses", pauses, "pause-every", "20.9s")
@@ -72,6 +74,7 @@ func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
 }
 
 func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
+	need.Slow(t)
 	spikes := file(t, "rtt_ms,count\n1,990\n1600,10\n")
 	for _, flags := range [][]string{
 		{"for", "raft", "timeout", "300ms", "loss", "1%"},
@@ -90,6 +93,7 @@ func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
 
 // With pauses of one length, the downtime follows from a multiplication.
 func TestDowntimeAddsUp(t *testing.T) {
+	need.Slow(t)
 	near := func(what string, got, want float64) {
 		t.Helper()
 		if !(math.Abs(got-want) <= 0.01*want+1e-6) {

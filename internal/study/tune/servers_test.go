@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // diskOf returns a day of ten syncs a second. Some of them last for 4 to 8 s, which deposes the leader of etcd.
@@ -15,6 +17,7 @@ func diskOf(slow int) string {
 
 // The servers lead for 1, 1 and 1/500 days in turn. So three elections take two days.
 func TestASlowServerRarelyLeads(t *testing.T) {
+	need.Slow(t)
 	fast, slow := file(t, diskOf(1)), file(t, diskOf(500))
 	var page string
 	for i, n := range []int{1, 500, 1} {
@@ -40,6 +43,7 @@ func TestASlowServerRarelyLeads(t *testing.T) {
 
 // Five servers lead for 1, 1, 1, 1 and 1/500 days in turn. tune expects three servers.
 func TestMoreDisksThanVotersStayApart(t *testing.T) {
+	need.Slow(t)
 	var flags, page string
 	for i, n := range []int{1, 1, 1, 500, 1} {
 		flags += " fsync " + file(t, diskOf(n))

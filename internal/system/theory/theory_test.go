@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/system/theory"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -149,6 +150,7 @@ var formulas = []formula{
 
 // A formula may miss in one setting of twenty. A time must be within 10 %, and a probability within 10 % or one point.
 func TestTheFormulasPredictTheSimulation(t *testing.T) {
+	need.Slow(t)
 	for _, f := range formulas {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()

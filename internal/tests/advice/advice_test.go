@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"raftzab/cmd/cli"
+	"raftzab/internal/tests/need"
 )
 
 var (
@@ -137,6 +138,7 @@ const requiredGain = 0.5
 
 // Each cluster has a timeout that is clearly wrong. tune gets complete measurements, and must change the timeout.
 func TestAdviceIsUseful(t *testing.T) {
+	need.Slow(t)
 	tooShort := healthyCluster("etcd", 500)
 	tooShort.host = events{perDay: 20, median: 0.8, sigma: 0.4}
 	for name, c := range map[string]*cluster{"too short": tooShort, "too long": healthyCluster("zookeeper", 10_000)} {

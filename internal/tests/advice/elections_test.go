@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 // A stall stops one server, or cuts it off.
@@ -78,6 +80,7 @@ func drawRestlessCluster(t *testing.T, r *rand.Rand) (c *cluster, perDay float64
 
 // tune gets the records of one week, and must predict the elections of another week.
 func TestThePredictedElectionsOccur(t *testing.T) {
+	need.Slow(t)
 	var near atomic.Int64
 	eachSeed(t, *restless, func(t *testing.T, seed int) {
 		r := rand.New(rand.NewPCG(uint64(seed), 4))

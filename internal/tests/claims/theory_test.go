@@ -80,7 +80,6 @@ func binomial(n, k int) float64 {
 }
 
 func TestPredictionIsThatOfTheDissertation(t *testing.T) {
-	need.Slow(t)
 	for l, want := range map[float64]string{0.01: "0.06", 0.05: "1.4", 0.1: "5.2", 0.2: "18.1"} {
 		if got := fmt.Sprintf("%.*f", len(want)-1-strings.Index(want, "."), 100*splitProbability(5, l)); got != want {
 			t.Errorf("n = 5, l = %v: %s %%, want %s %%", l, got, want)

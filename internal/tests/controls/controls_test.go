@@ -16,6 +16,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 var (
@@ -60,7 +62,14 @@ func pick[T any](d *draw, of ...T) T { return of[d.IntN(len(of))] }
 
 func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 
+func TestAFailoverAndAJoinKeepTheirBounds(t *testing.T) {
+	if err := errors.Join(checkFailoverBound(newDraw(0, 1)), checkJoinBound(newDraw(0, 1))); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestControlsFindNoBias(t *testing.T) {
+	need.Slow(t)
 	count := uint64(*scenarioCount)
 	var begun atomic.Uint64
 	var findings atomic.Int64
@@ -85,6 +94,7 @@ func TestControlsFindNoBias(t *testing.T) {
 }
 
 func TestControlsFindAPlantedBiasOfTenPercent(t *testing.T) {
+	need.Slow(t)
 	const rounds = 2
 	biases := map[string]float64{"equal latency": 1.1, "equal throughput": 1.1, "instrument, failover": 1.1, "instrument, workload": 1.1,
 		"bound of requests": 0.9} // the other bounds are not tight

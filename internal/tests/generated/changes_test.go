@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -68,6 +69,7 @@ func generateWithChanges(seed uint64) *generator {
 }
 
 func TestChangesMeanWhatTheySay(t *testing.T) {
+	need.Slow(t)
 	checkScenarios(t, generateWithChanges, func(dir string, g *generator, cell *run.Cell, _ *atomic.Int64) *finding {
 		return checkRun(dir, g, cell, checkChanges)
 	})

@@ -27,6 +27,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -36,7 +37,10 @@ var (
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
 
-func TestScenariosMeanWhatTheySay(t *testing.T) { checkScenarios(t, generate, checkScenario) }
+func TestScenariosMeanWhatTheySay(t *testing.T) {
+	need.Slow(t)
+	checkScenarios(t, generate, checkScenario)
+}
 
 func checkScenarios(t *testing.T, generate func(seed uint64) *generator, checkScenario func(string, *generator, *run.Cell, *atomic.Int64) *finding) {
 	count := int64(*scenarioCount)

@@ -181,6 +181,7 @@ func (a advice) counterexample(t *testing.T, seed int) string {
 }
 
 func TestTheAdviceHolds(t *testing.T) {
+	need.Slow(t)
 	for _, a := range pieces {
 		t.Run(a.says, func(t *testing.T) {
 			t.Parallel()

@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )
@@ -20,6 +21,7 @@ import (
 var update = flag.Bool("update", false, "write the page and the figure from the stored results")
 
 func TestReferenceIsUpToDate(t *testing.T) {
+	need.Slow(t)
 	t.Chdir("../../..")
 	if *update {
 		if err := writeReport(referenceDir); err != nil {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/bench"
+	"raftzab/internal/tests/need"
 )
 
 // isLinearizable tries all orders of the operations on one key. It ignores the versions.
@@ -134,6 +135,7 @@ func drawStory(rng *rand.Rand, wrong float64, versions bool) (story string, ops 
 // Check must report its first violation in the first trial after which the search finds no order. The proof
 // alone must have no order either.
 func TestCheckAgreesWithASearch(t *testing.T) {
+	need.Slow(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	const stories = 15_000
 	violated := 0
