@@ -8,10 +8,12 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/trial/limit"
 )
 
 func TestAClosedLoopWithoutDelayEndsWithTheSameErrorForAnyJobs(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "hashicorp"} {
 		cell := failoverCell(system, fault.Crash, 50)
 		s := &cell.Settings

@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -76,6 +77,7 @@ func medianFailover(rows []results.Trial) float64 {
 }
 
 func TestHarmlessFaultsBeforeACrashLeaveTheFailoverAsItIs(t *testing.T) {
+	need.Slow(t)
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		want := medianFailover(runFaults(t, system, 100, "", crashAt20s))
 		for _, harmless := range []string{

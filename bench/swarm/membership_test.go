@@ -7,7 +7,6 @@ import (
 )
 
 func TestMembersChangeWithoutViolations(t *testing.T) {
-	need.Slow(t)
 	for _, system := range []string{"raft", "zab"} {
 		var tally Tally
 		for seed := range uint64(60) {

@@ -3,6 +3,8 @@ package swarm
 import (
 	"flag"
 	"testing"
+
+	"raftzab/internal/tests/need"
 )
 
 var (
@@ -12,6 +14,7 @@ var (
 
 // TestSwarm runs the swarm on the unmodified protocols. It expects no violation, and progress after healing.
 func TestSwarm(t *testing.T) {
+	need.Slow(t)
 	for _, system := range Systems {
 		for _, o := range []Options{{}, {Early: true}} {
 			t.Run(system+o.flags(), func(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 )
 
 // traceOf returns a trace of five nodes. The time of each event is its index.
-func traceOf(events ...Event) *trace.Trace {
+func traceOf(events ...trace.Event) *trace.Trace {
 	t := &trace.Trace{Header: trace.Header{Voters: 5, Protocol: "raft"}}
 	for i := range events {
 		events[i].At = trace.Time(i)
@@ -43,7 +43,7 @@ func formatSpans(t *trace.Trace) string {
 }
 
 func TestSpansEndWithTheirStateOrFault(t *testing.T) {
-	nodes := func(ids ...NodeID) []trace.NodeID { return ids }
+	nodes := func(ids ...trace.NodeID) []trace.NodeID { return ids }
 	boot, stop, quiet := trace.Event{Kind: trace.Boot, Node: 3}, trace.Event{Kind: trace.Stop, Node: 3}, trace.Event{Kind: trace.Replica, Node: 1}
 	leads := trace.Event{Kind: trace.Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}
 	follows := trace.Event{Kind: trace.Changed, Node: 3, State: &protocols.Status{Role: protocols.Follower}}

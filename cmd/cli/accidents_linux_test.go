@@ -72,6 +72,7 @@ func TestAFullDiskLeavesNoPartOfATrace(t *testing.T) {
 }
 
 func TestAKeptRunIsNotKeptAgain(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	r := receive(t, "--seed", "1")
 	for _, seed := range []string{"2", "1", "2", "1", "2"} {

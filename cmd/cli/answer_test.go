@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
 )
@@ -59,6 +60,7 @@ func (w *interrupter) Write(p []byte) (int, error) {
 }
 
 func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "other.toml", plainScenario)
 	args := strings.Fields("run --report --tier quick --mode sim --systems raft,zab --trials 6 failover election-rounds stale-reads other.toml mixed-chaos zookeeper-lost-writes")

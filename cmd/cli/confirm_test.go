@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -24,6 +25,7 @@ func confirmationOf(t *testing.T, dir string) *results.Confirmation {
 }
 
 func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", "9")
 	dir := filepath.Join(runner.OwnResults, "small")

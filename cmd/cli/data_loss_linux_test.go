@@ -45,6 +45,7 @@ func checkFigures(t *testing.T, dir, after string) {
 }
 
 func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
+	need.Slow(t)
 	self := newProcess(t).Path
 	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml")

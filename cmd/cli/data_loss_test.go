@@ -89,6 +89,7 @@ func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
 var movedTo = regexp.MustCompile(`moved to (\S+?);?\s`)
 
 func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
+	need.Slow(t)
 	withoutLaTeX(t)
 	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
@@ -167,6 +168,7 @@ func TestInterruptedRunKeepsOldAndNewResults(t *testing.T) {
 }
 
 func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
+	need.Slow(t)
 	for _, flags := range [][]string{{"--mode", "sim"}, {"--systems", "raft"}} {
 		results := copyOldestResults(t)
 		dir, scenario := filepath.Join(results, "live"), filepath.Join(t.TempDir(), "live.toml")

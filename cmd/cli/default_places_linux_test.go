@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 // linkTo creates a symbolic link and its folder.
@@ -23,6 +24,7 @@ func linkTo(t *testing.T, target, name string) {
 
 // The user works in a received folder. Its link leads from a default place of output to the user's own files.
 func TestALinkAtADefaultPlaceOfOutputIsRefused(t *testing.T) {
+	need.Slow(t)
 	withoutLaTeX(t)
 	for _, c := range []struct {
 		link, target   string

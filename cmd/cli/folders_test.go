@@ -46,6 +46,7 @@ func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) 
 }
 
 func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
+	need.Slow(t)
 	withoutLaTeX(t)
 	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
@@ -67,6 +68,7 @@ func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
 // In a fresh clone, the reference results lack the large simulated files and the figures for print. The
 // results must still count as up to date.
 func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, claimsScenario)
 	args := []string{"run", "small.toml", "--out", runner.ReferenceResults}
 	mustRun(t, args...)
@@ -91,6 +93,7 @@ func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
 }
 
 func TestParentFolderSelectsAllResultsFolders(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario)
 	writeFile(t, "other.toml", smallScenario)
 	mustRun(t, "run", "small.toml", "other.toml", "--trials", "1", "--out", "all")
@@ -106,6 +109,7 @@ func TestParentFolderSelectsAllResultsFolders(t *testing.T) {
 }
 
 func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, strings.Replace(smallScenario+tableOnly, "trials = 3", "trials = 40\nquick = 2", 1))
 	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
 	dir := filepath.Join(runner.OwnResults, "small")

@@ -123,6 +123,7 @@ func TestThePageShowsACellAsJSON(t *testing.T) {
 }
 
 func TestRunJSONMatchesText(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1))
 	text := regexp.MustCompile(` {2,}`).ReplaceAllString(mustRun(t, "run", "small.toml"), "  ")
 	var document struct{ Scenarios []scenarioResult }

@@ -45,6 +45,7 @@ func TestEveryKeyColumnAndFaultIsDescribed(t *testing.T) {
 }
 
 func TestTheReferenceAnswersByName(t *testing.T) {
+	need.Slow(t)
 	for _, c := range []struct {
 		line string
 		code int

@@ -41,6 +41,7 @@ holds = "low(median(zab.elect_ms)) > 0"
 `
 
 func TestEachOutputWarnsOfAMedianBetweenTwoModes(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	for delay, want := range map[string]bool{"uniform(4ms, 6ms)": true, "5ms": false} {
 		file, out := filepath.Join(t.TempDir(), "modes.toml"), t.TempDir()
@@ -84,6 +85,7 @@ func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
 }
 
 func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	dir := filepath.Join(root(t), "results/reference/failover")
 	d, err := results.Describe(dir)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -34,6 +35,7 @@ readers.region = "far"
 `
 
 func TestRunSaysWhereFaultsAndClientsWere(t *testing.T) {
+	need.Slow(t)
 	const probes = "probe.interval = '20ms'\n"
 	for _, c := range []struct {
 		system, keys, want, not string

@@ -35,6 +35,7 @@ var (
 )
 
 func TestDocumentedCommandsAreValid(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(root(t))
 	pages, _ := filepath.Glob("docs/*.md")
 	below, _ := filepath.Glob("docs/*/*.md")

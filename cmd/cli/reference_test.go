@@ -80,6 +80,7 @@ func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 }
 
 func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
+	need.Slow(t)
 	for _, committed := range []bool{false, true} {
 		t.Run(fmt.Sprint("committed ", committed), func(t *testing.T) {
 			dir, makeReference := setUpReference(t)

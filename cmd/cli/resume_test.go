@@ -232,6 +232,7 @@ func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
 }
 
 func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario+tableOnly)
 	args := []string{"run", "small.toml", "--out", "out"}
 	mustRun(t, args...)

@@ -206,6 +206,7 @@ func read(t *testing.T, name string) []byte {
 
 // The fields of a row must be enough to replay its trial.
 func TestReplayOfARowGivesItsNumbers(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, sweptScenario)
 	mustRun(t, "run", "small.toml", "--out", "out")
 	sums := map[string]string{}

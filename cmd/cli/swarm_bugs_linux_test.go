@@ -60,6 +60,7 @@ func plantedNode(t *testing.T, changes ...string) (dir string) {
 var swarmSeeds = flag.String("swarm-seeds", "", "search for each bug of nodeBugs once from each of these seeds, separated by commas")
 
 func TestSwarmFindsTheBugsOfANode(t *testing.T) {
+	need.Slow(t)
 	for _, name := range slices.Sorted(maps.Keys(nodeBugs)) {
 		t.Run(name, func(t *testing.T) {
 			dir := plantedNode(t, nodeBugs[name]...)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 )
 
 func TestVerifyReportsDifferences(t *testing.T) {
@@ -42,6 +43,7 @@ func TestVerifyReportsDifferences(t *testing.T) {
 // With a tiny time budget, the verify command checks only one cell. The seed decides which cell. The first
 // line of output is the command that repeats the sample.
 func TestSampleIsReproducibleBySeed(t *testing.T) {
+	need.Slow(t)
 	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	seen := map[string]bool{}

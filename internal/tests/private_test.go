@@ -49,12 +49,12 @@ func filesWithPath(t *testing.T, name string, text []byte, checkout string) (fou
 	t.Helper()
 	unpack := func(packed io.ReadCloser, err error) []byte {
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("unpacking %s: %v", name, err)
 		}
 		defer packed.Close()
 		unpacked, err := io.ReadAll(packed)
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("unpacking %s: %v", name, err)
 		}
 		return unpacked
 	}
@@ -62,7 +62,7 @@ func filesWithPath(t *testing.T, name string, text []byte, checkout string) (fou
 	case ".zip":
 		archive, err := zip.NewReader(bytes.NewReader(text), int64(len(text)))
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("unpacking %s: %v", name, err)
 		}
 		for _, file := range archive.File {
 			found = append(found, filesWithPath(t, name+"/"+file.Name, unpack(file.Open()), checkout)...)

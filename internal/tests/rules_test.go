@@ -251,6 +251,7 @@ func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
 }
 
 func TestEveryScenarioLoads(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(root)
 	files, err := filepath.Glob("experiments/*.toml")
 	if err != nil || len(files) == 0 {

@@ -95,6 +95,7 @@ func TestExtrapolatedStallsAreNotMeasured(t *testing.T) {
 }
 
 func TestAGuessDoesNotDecide(t *testing.T) {
+	need.Slow(t)
 	flags := kafka + "pauses @gc.txt pause-every 43s" + declared
 	if r := advise(t, flags); !r.Recommended().Present || !r.asksFor("--election-cost") {
 		t.Errorf("without a cost: %s", r.Reason)
