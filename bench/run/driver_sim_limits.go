@@ -48,7 +48,9 @@ func (g *guard) check(now Time, events uint64) error {
 	if err := g.ctx.Err(); err != nil {
 		return err
 	}
-	g.work.Delay = *g.base
+	if g.work.Progress != nil {
+		g.work.Delay = *g.base
+	}
 	err := g.work.Check(now, events)
 	switch s := &g.cell.Settings; {
 	case err == nil:

@@ -59,7 +59,7 @@ func TestFewTrialsAreShownOneByOneBesideTheReference(t *testing.T) {
 		trials int
 		want   string
 	}{
-		{"failover", 1, `real( +\d+!? n=1){4}\n  reference( +\d+ \[\d+, \d+\]!? n=\d+){4}\n`},
+		{"failover", 1, `real( +\d+!? n=1){4}\n  reference( +\d+ \[\d+, \d+\]!?( n=\d+)?){4}\n`}, // n can wrap
 		{"failover", 3, `real( +\d+, \d+, \d+!?){4}\n  reference `},
 		{"election-rounds", 5, `real( +\d of 5 trials!?){4}\n  reference `},
 		{"failover", 6, `real +\d+ \[\d+, \d+\]!? n=6`},
