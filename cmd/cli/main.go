@@ -93,7 +93,7 @@ Exit codes:
 		SilenceErrors: true,
 	}
 	root.SetVersionTemplate("{{raftzabVersion}}")
-	addGroup(root, "First steps", experimentsCommand(), initCommand(), runCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
+	addGroup(root, "First steps", initCommand(), runCommand(), experimentsCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
 	const reference = "Help"
 	addGroup(root, reference, manualCommand(), keysCommand(), columnLookup.newCommand(), faultLookup.newCommand())
 	addGroup(root, "Scenarios and trials", checkCommand(), replayCommand(), swarmCommand())
