@@ -55,7 +55,7 @@ bin/raftzab-%-server: FORCE
 	@$(SHARED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
 
 experiments: setup $(BIN) ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
-	@$(BIN) experiments --out '$(OUT)' --tier='$(TIER)'
+	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER)
 
 # report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## bring results/reference up to date; live trials run only where they are outdated
