@@ -236,7 +236,7 @@ func TestSummaryHasTheMostFrequentValueOfARequestedText(t *testing.T) {
 }
 
 func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
-	m := &runner.Measurement{Scenario: &experiments.Scenario{Name: "x", Question: "Is it\nso?"}, Cells: make([]runner.Cell, 1), Verdicts: []results.Verdict{
+	m := &runner.Measurement{Scenario: &experiments.Scenario{Name: "x", Question: "Is it\nso?"}, Cells: []runner.Cell{{Spec: &run.Cell{}}}, Verdicts: []results.Verdict{
 		{Claim: "R1", Verdict: results.Holds}, {Claim: "R2", Verdict: results.Holds}, {Claim: "R1", Verdict: results.Refuted}, {Claim: "R3", Verdict: results.NotMeasured},
 	}}
 	if got := oneLine(formatOneLine(m)); got != "x Is it so? [holds: R2; parts have different verdicts: R1]" {
