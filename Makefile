@@ -167,7 +167,7 @@ answers: ## check each sentence of the README's answers with 200 random settings
 	@$(TEST) ./internal/scenario/headline -v -timeout 0 -settings 200 -first $(SEED)
 
 formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 random settings (from SEED=1)
-	@$(TEST) ./internal/system/theory -v -timeout 0 -settings 200 -first $(SEED)
+	@$(TEST) ./bench/internal/theory -v -timeout 0 -settings 200 -first $(SEED)
 
 operations: ## follow each piece of advice to operators with 200 random settings (from SEED=1); 8 minutes
 	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)
@@ -186,7 +186,7 @@ live: setup ## the live systems in full: kills, measurements of the switch
 # These packages coordinate goroutines, and have short tests. The named tests of the command cover the other such code:
 # the parallel trials, the swarms, and a live failover of each system.
 CONCURRENT := ./bench/live ./bench/live/clock ./bench/live/guest ./bench/live/host ./bench/live/lan ./bench/load \
-	./bench/baseline/hashicorpnode ./internal/study/nemesis ./internal/system/adapter ./internal/trial/limit ./internal/trial/admission
+	./bench/baseline/hashicorpnode ./internal/study/nemesis ./bench/internal/adapter ./internal/trial/limit ./bench/internal/admission
 CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader|LiveClustersRunSideBySide|OneFailedClusterDoesNotEndItsCell
 
 test-race:

@@ -3,7 +3,6 @@ package raft
 import (
 	"fmt"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -109,7 +108,7 @@ func (r *Replica) commit(index uint64, out *Output) {
 // is not yet durable.
 func (r *Replica) deliver(out *Output) {
 	if r.restoreSeq == 0 && r.delivered < r.commitIndex {
-		out.Committed = logentry.AppendDelivered(out.Committed, r.log.Slice(r.countUpTo(r.delivered), r.countUpTo(r.commitIndex)))
+		out.Committed = protocols.AppendDelivered(out.Committed, r.log.Slice(r.countUpTo(r.delivered), r.countUpTo(r.commitIndex)))
 		r.delivered = r.commitIndex
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -202,7 +201,7 @@ func (r *Replica) configurationAt(index uint64) protocols.Configuration {
 // recordChanges records the configurations among the last entries of the log, and reports whether there are any.
 func (r *Replica) recordChanges(es []protocols.Entry) (found bool) {
 	for i := range es {
-		if c, ok := logentry.Change(&es[i].Command); ok {
+		if c, ok := protocols.LoggedChange(&es[i].Command); ok {
 			r.changes, found = append(r.changes, change{es[i].ID.Index, c.To}), true
 		}
 	}

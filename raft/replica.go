@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -254,7 +253,7 @@ func (r *Replica) Disconnected(now protocols.Time, peer protocols.NodeID, out *O
 // The leader also rejects them during a leadership transfer.
 func (r *Replica) Propose(now protocols.Time, commands []protocols.Command, out *Output) {
 	if r.role == protocols.Leader && r.transferee == protocols.None {
-		r.propose(logentry.Escape(commands), out)
+		r.propose(protocols.EscapeCommands(commands), out)
 	} else {
 		leader := r.leader
 		if r.transferee != protocols.None {

@@ -3,7 +3,6 @@ package zab
 import (
 	"fmt"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -91,7 +90,7 @@ func (r *Replica) commit(z Zxid, out *Output) {
 	}
 	r.committed = z
 	out.Emit(Event{Kind: protocols.CommitAdvanced, At: z})
-	out.Committed = logentry.AppendDelivered(out.Committed, r.history.Slice(i, j))
+	out.Committed = protocols.AppendDelivered(out.Committed, r.history.Slice(i, j))
 	if r.pending.version != 0 {
 		r.activatePending(out)
 	}

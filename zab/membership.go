@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -172,7 +171,7 @@ func (r *Replica) observes(id NodeID) bool {
 // recordChanges looks for a pending configuration among new entries of the log.
 func (r *Replica) recordChanges(entries []Entry) {
 	for i := range entries {
-		if c, ok := logentry.Change(&entries[i].Command); ok && versionOf(entries[i].ID) > r.active.version {
+		if c, ok := protocols.LoggedChange(&entries[i].Command); ok && versionOf(entries[i].ID) > r.active.version {
 			r.setConfigurations(r.active, configuration{c.To, versionOf(entries[i].ID)})
 		}
 	}
@@ -202,7 +201,7 @@ func (r *Replica) activatePending(out *Output) {
 // writes them together with these entries, so a log never has two pending changes.
 func (r *Replica) activateCommitted(entries []Entry, out *Output) {
 	for i := range entries {
-		if c, ok := logentry.Change(&entries[i].Command); ok {
+		if c, ok := protocols.LoggedChange(&entries[i].Command); ok {
 			r.activate(configuration{c.To, versionOf(entries[i].ID)}, out)
 		}
 	}

@@ -3,7 +3,6 @@ package zab
 import (
 	"fmt"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -153,7 +152,7 @@ func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
 }
 
 func (m Message) String() string {
-	switch change, isChange := logentry.Change(&m.Command); {
+	switch change, isChange := protocols.LoggedChange(&m.Command); {
 	case m.Type == Commit && m.Version != 0 && m.Version == versionOf(m.Zxid), m.Type == Inform && isChange:
 		return fmt.Sprintf("%vANDACTIVATE %v", m.Type, m.Zxid)
 	case isChange:

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -227,7 +226,7 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 // Propose proposes the commands if this server is the leader. A learner forwards them to the leader, and
 // learns each result from the COMMIT or INFORM that it receives.
 func (r *Replica) Propose(now Time, commands []Command, out *Output) {
-	commands = logentry.Escape(commands)
+	commands = protocols.EscapeCommands(commands)
 	switch {
 	case !r.serving:
 		r.refuse(commands, out)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -90,7 +89,7 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 			return false
 		}
 		*e.recordAt(ent.ID.Index) = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
-		if change, ok := logentry.Change(&ent.Command); ok {
+		if change, ok := protocols.LoggedChange(&ent.Command); ok {
 			c.recordChange(now, id, ent.ID, change.To)
 		}
 	case x.command != ent.Command:

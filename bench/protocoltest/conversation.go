@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/ballot"
 	"raftzab/bench/kv"
-	"raftzab/internal/trial/ballot"
 	"raftzab/protocols"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/admission"
 	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/admission"
 	"raftzab/internal/trial/limit"
 	"raftzab/internal/trial/schedstat"
 )

@@ -9,11 +9,11 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/admission"
+	"raftzab/bench/internal/stock"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
-	"raftzab/internal/system/stock"
-	"raftzab/internal/trial/admission"
 	"raftzab/internal/trial/safety"
 	"raftzab/internal/trial/schedstat"
 	"raftzab/protocols"

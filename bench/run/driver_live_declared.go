@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/adapter"
 	"raftzab/bench/live"
-	"raftzab/internal/system/adapter"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
 	"raftzab/results"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench"
-	"raftzab/internal/system/stock"
+	"raftzab/bench/internal/stock"
 	"raftzab/results"
 )
 

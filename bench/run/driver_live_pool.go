@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"raftzab/internal/trial/admission"
+	"raftzab/bench/internal/admission"
 	"raftzab/internal/trial/schedstat"
 )
 

@@ -14,11 +14,11 @@ import (
 	"slices"
 	"syscall"
 
+	"raftzab/bench/internal/adapter"
 	"raftzab/bench/live"
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
-	"raftzab/internal/system/adapter"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
 	"raftzab/protocols"

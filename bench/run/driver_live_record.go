@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftzab/internal/system/adapter"
+	"raftzab/bench/internal/adapter"
 	"raftzab/internal/trial/safety"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/trial/admission"
+	"raftzab/bench/internal/admission"
 	"raftzab/internal/trial/disturbance"
 	"raftzab/results"
 )

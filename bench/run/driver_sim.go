@@ -7,11 +7,11 @@ import (
 
 	"raftzab/bench/baseline/etcdraft"
 	"raftzab/bench/check"
+	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/registry"
-	"raftzab/internal/system/zkmodel"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"

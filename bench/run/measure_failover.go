@@ -6,8 +6,8 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/ballot"
 	"raftzab/bench/trace"
-	"raftzab/internal/trial/ballot"
 	"raftzab/internal/trial/faultstate"
 	"raftzab/internal/trial/reuse"
 	"raftzab/protocols"

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/cpu"
 	"raftzab/bench/random"
 	"raftzab/internal/system/declared"
-	"raftzab/internal/trial/cpu"
 	"raftzab/protocols"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/bench/internal/stock"
 	"raftzab/internal/system/effective"
 	"raftzab/internal/system/proctree"
-	"raftzab/internal/system/stock"
 )
 
 // etcdServerSystem is a cluster of real etcd servers.

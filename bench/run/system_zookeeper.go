@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/internal/stock"
+	"raftzab/bench/internal/znode"
 	"raftzab/bench/metric"
-	"raftzab/internal/system/stock"
-	"raftzab/internal/system/znode"
 	"raftzab/results"
 )
 

@@ -6,9 +6,9 @@ import (
 	"cmp"
 	"math/rand/v2"
 
+	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/sim"
 	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/zkmodel"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

@@ -6,9 +6,9 @@ import (
 	"context"
 	"slices"
 
+	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/stock"
 )
 
 // This file has the parts of System that a browser cannot run. The browser's version is in systems_js.go.

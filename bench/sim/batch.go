@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench"
-	"raftzab/internal/trial/cpu"
+	"raftzab/bench/internal/cpu"
 	"raftzab/protocols"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/cpu"
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/cpu"
 )
 
 // A chaosTest injects a random fault every few milliseconds. Processes therefore stop while packets from

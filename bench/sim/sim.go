@@ -25,12 +25,12 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/clientconn"
+	"raftzab/bench/internal/cpu"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
 	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/clientconn"
-	"raftzab/internal/trial/cpu"
 	"raftzab/protocols"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/expr-lang/expr/ast"
 
+	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/theory"
 	"raftzab/protocols"
 )
 

@@ -70,7 +70,7 @@ func withoutAliases(report string) (rest string) {
 
 // withoutMoves removes apidiff's reports about types whose package has only moved within internal. No program can name them.
 func withoutMoves(report string) (rest string) {
-	folders := regexp.MustCompile(`raftzab/internal/(\w+/)*`)
+	folders := regexp.MustCompile(`raftzab/(bench/)?internal/(\w+/)*`)
 	for line := range strings.Lines(report) {
 		_, change, _ := strings.Cut(folders.ReplaceAllString(strings.TrimSpace(line), "internal/"), ": changed from ")
 		if from, to, _ := strings.Cut(change, " to "); from != to || !folders.MatchString(line) || change == "" {

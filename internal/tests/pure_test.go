@@ -19,7 +19,7 @@ import (
 
 // corePackages lists the packages that must be deterministic: the same calls give the same outputs. Each
 // package is listed after the packages that it imports.
-var corePackages = []string{"protocols", "internal/system/logentry", "raft", "zab"}
+var corePackages = []string{"protocols", "raft", "zab"}
 
 // allowedStdPackages lists the standard packages that a core package may import. The package "maps" is not
 // allowed, because its iterators have a random order.

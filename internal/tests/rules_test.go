@@ -24,27 +24,27 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
+	{"bench/internal", "internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
-		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "internal/system/theory", "internal/trial/reuse"},
-	{"internal/system/logentry", "internal/text/formula", "internal/text/tabular", "internal/trial/latency", "internal/trial/cpu", "internal/tools/instructions", "internal/tools/testrun",
-		"bench/random", "internal/text/typeset", "internal/trial/limit", "internal/trial/ballot", "internal/text/manual", "internal/tools/release",
-		"internal/trial/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",
+		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/trial/reuse"},
+	{"internal/text/formula", "internal/text/tabular", "internal/trial/latency", "bench/internal/cpu", "internal/tools/instructions", "internal/tools/testrun",
+		"bench/random", "internal/text/typeset", "internal/trial/limit", "bench/internal/ballot", "internal/text/manual", "internal/tools/release",
+		"bench/internal/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",
 		"internal/scenario/editor"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
-	{"internal/system/catalog", "internal/trial/faultstate", "internal/system/zkmodel", "internal/trial/tcp"},
+	{"internal/system/catalog", "internal/trial/faultstate", "bench/internal/zkmodel", "internal/trial/tcp"},
 	{"results", "internal/system/declared"},
 	{"internal/study/unequal", "internal/scenario/outline", "internal/system/registry", "internal/trial/disturbance"},
 	{"internal/study/analysis", "internal/study/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
-	{"plots/figure", "plots/summary", "internal/trial/clientconn", "internal/trial/safety", "bench/node", "bench/workload", "bench/live/lan",
+	{"plots/figure", "plots/summary", "bench/internal/clientconn", "internal/trial/safety", "bench/node", "bench/workload", "bench/live/lan",
 		"bench/live/wal", "bench/live/wire"},
-	{"internal/system/znode"},
-	{"internal/system/stock", "internal/study/store", "internal/trial/evidence", "bench/sim", "bench/check", "bench/protocoltest",
+	{"bench/internal/znode"},
+	{"bench/internal/stock", "internal/study/store", "internal/trial/evidence", "bench/sim", "bench/check", "bench/protocoltest",
 		"bench/live", "bench/live/host",
 		"bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
-	{"plots/marks", "internal/system/adapter", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode",
+	{"plots/marks", "bench/internal/adapter", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode",
 		"bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
@@ -58,11 +58,10 @@ var floors = [][]string{
 // allowedImports restricts some packages further. Such a package may import only the listed packages of this
 // module.
 var allowedImports = map[string][]string{
-	"protocols":                {},
-	"raft":                     {"protocols", "internal/system/logentry"},
-	"zab":                      {"protocols", "internal/system/logentry"},
-	"internal/system/logentry": {"protocols"},
-	"plots":                    {".", "results", "bench/metric", "plots/marks"},
+	"protocols": {},
+	"raft":      {"protocols"},
+	"zab":       {"protocols"},
+	"plots":     {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks": {"internal/text/tabular", "internal/trial/latency", "internal/study/unequal", "internal/text/formula", "internal/scenario/stored", "results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary",
 		"internal/study/analysis", "internal/system/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
 		"internal/text/typeset"},
@@ -155,6 +154,9 @@ func TestImportViolationIsDetected(t *testing.T) {
 func crossesGroups(from, to string) bool {
 	in := func(pkg string, groups ...string) bool {
 		return slices.ContainsFunc(groups, func(g string) bool { return strings.HasPrefix(pkg+"/", "internal/"+g+"/") })
+	}
+	if strings.HasPrefix(from, "bench/internal/") {
+		return to == "internal/scenario" || in(to, "study")
 	}
 	return in(from, "files") || in(from, "text") && strings.HasPrefix(to, "internal/") && !in(to, "text") ||
 		in(from, "system", "trial") && to == "internal/scenario" || in(from, "system", "trial", "scenario") && in(to, "study")

@@ -1,12 +1,13 @@
-// Package trial groups the parts of one trial that the drivers and bench/run share. Its packages import neither the parser of scenarios nor
-// a study.
+// Package trial groups the parts of one trial that are also used outside of bench. Its packages import neither the parser
+// of scenarios nor a study.
 //
-//	faultstate       which faults are in force, when several overlap
-//	tcp, clientconn  simulated connections between servers, and to clients
-//	ballot           the votes of one election round
-//	limit            the limits on a simulated trial's work and memory
-//	reuse            memory that passes from one simulated trial to the next
-//	safety           linearizability and lost writes of live systems; bench/check has the invariants of simulated ones
-//	evidence         the files of a failed live trial
-//	disturbance      whether other work on the machine has spoiled a live trial
+//	faultstate   which faults are in force, when several overlap
+//	tcp          simulated connections between servers
+//	latency      the histogram of a trial's requests
+//	limit        the limits on a simulated trial's work and memory
+//	reuse        memory that passes from one simulated trial to the next
+//	safety       linearizability and lost writes of live systems; bench/check has the invariants of simulated ones
+//	evidence     the files of a failed live trial
+//	schedstat    how long processes have waited for a core
+//	disturbance  whether other work on the machine has spoiled a live trial
 package trial

@@ -8,7 +8,6 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -49,7 +48,7 @@ func (r *Replica) Members() (committed, latest protocols.Configuration) {
 // pendingChange returns the last configuration among the entries that are not applied, or 0.
 func (r *Replica) pendingChange() protocols.Configuration {
 	for _, e := range slices.Backward(r.undelivered(r.log.Last().Index)) {
-		if c, ok := logentry.Change(&e.Command); ok {
+		if c, ok := protocols.LoggedChange(&e.Command); ok {
 			return c.To
 		}
 	}
@@ -88,7 +87,7 @@ func (r *Replica) recordCommit(es []protocols.Entry) {
 }
 
 func isChange(e protocols.Entry) bool {
-	_, ok := logentry.Change(&e.Command)
+	_, ok := protocols.LoggedChange(&e.Command)
 	return ok
 }
 

@@ -4,7 +4,6 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -174,9 +173,9 @@ func (r *Replica) sendNow(m *pb.Message, answersData bool, out *Output) {
 // apply delivers the committed entries of a MsgStorageApply.
 func (r *Replica) apply(now Time, m *pb.Message, out *Output) {
 	last := m.Entries[len(m.Entries)-1].GetIndex()
-	out.Committed = logentry.AppendDelivered(out.Committed, r.undelivered(last))
+	out.Committed = protocols.AppendDelivered(out.Committed, r.undelivered(last))
 	for _, e := range r.undelivered(last) {
-		if c, ok := logentry.Change(&e.Command); ok {
+		if c, ok := protocols.LoggedChange(&e.Command); ok {
 			r.applyChange(now, c.To, out)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"raftzab/internal/system/logentry"
 	"raftzab/protocols"
 )
 
@@ -167,7 +166,7 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 
 // Propose appends the commands as one proposal. A server that is not the leader refuses or forwards them.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	commands = logentry.Escape(commands)
+	commands = protocols.EscapeCommands(commands)
 	leads := r.lib.BasicStatus().RaftState == raft.StateLeader // r.role may be out of date during a long fsync
 	refused := !leads && !r.cfg.Forward
 	if !refused {

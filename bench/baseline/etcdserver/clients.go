@@ -15,9 +15,9 @@ import (
 	"go.uber.org/zap"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/stock"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
-	"raftzab/internal/system/stock"
 	"raftzab/protocols"
 )
 

@@ -10,10 +10,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/clientconn"
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/clientconn"
 	"raftzab/internal/trial/tcp"
 	"raftzab/protocols"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/internal/znode"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 

@@ -18,10 +18,10 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/znode"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 

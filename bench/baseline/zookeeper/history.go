@@ -17,7 +17,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/system/znode"
+	"raftzab/bench/internal/znode"
 	"raftzab/protocols"
 )
 

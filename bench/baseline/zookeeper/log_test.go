@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/system/znode"
+	"raftzab/bench/internal/znode"
 	"raftzab/protocols"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/znode"
 	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/znode"
 	"raftzab/bench/kv"
-	"raftzab/internal/system/znode"
 	"raftzab/protocols"
 )
 

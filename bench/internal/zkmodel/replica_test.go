@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"raftzab/bench/conversation"
+	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/protocoltest"
-	"raftzab/internal/system/zkmodel"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

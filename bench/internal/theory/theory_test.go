@@ -7,9 +7,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"raftzab/bench/internal/theory"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/theory"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/znode"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/znode"
 )
 
 const zookeeperPort = 2181

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/system/theory"
+	"raftzab/bench/internal/theory"
 )
 
 func TestThePageHasTheResultsOfItsExample(t *testing.T) {

@@ -1,0 +1,21 @@
+// Package internal groups the parts that only the packages of bench use. They import neither the parser of scenarios nor
+// a study.
+//
+// Parts of each trial:
+//
+//	ballot  the votes of one election round
+//
+// Models:
+//
+//	clientconn  connections to clients
+//	cpu         the processor of a server
+//	zkmodel     ZooKeeper
+//	theory      formulas for the failover time, the rounds and the stale time
+//
+// Live runs:
+//
+//	admission  how many clusters may run side by side
+//	adapter    the clients of declared programs, one file for each protocol
+//	stock      clients that use the usual Go library of ZooKeeper or etcd
+//	znode      how keys are stored in ZooKeeper, and a snapshot with many keys
+package internal
