@@ -3,7 +3,9 @@
 //
 // Parts of each trial:
 //
-//	ballot  the votes of one election round
+//	schedule  when the faults occur, and which servers they hit
+//	meter     the columns of the trial, from its events and replies
+//	ballot    the votes of one election round
 //
 // Models:
 //
@@ -14,6 +16,7 @@
 //
 // Live runs:
 //
+//	pool       when clusters start, and which trials run on them
 //	admission  how many clusters may run side by side
 //	adapter    the clients of declared programs, one file for each protocol
 //	stock      clients that use the usual Go library of ZooKeeper or etcd

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/bench/fault"
 	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/trial/safety"
@@ -83,9 +82,6 @@ type Cell struct {
 	// Basic selects the simulator's simplest model of streams, sizes, clients and pauses. The default page of
 	// the lab uses this model, so that its addresses always play in the same way.
 	Basic bool `json:",omitzero"`
-
-	// The field chaos describes the faults that a chaos source may draw. It is set before the first trial.
-	chaos fault.Options
 
 	// These fields pass the Options of the same names to a live worker.
 	recorded   func(*safety.Record)

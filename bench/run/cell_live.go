@@ -1,12 +1,14 @@
 package run
 
 import (
+	"reflect"
 	"slices"
 	"sync"
 	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/admission"
+	"raftzab/bench/internal/pool"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/limit"
 	"raftzab/internal/trial/schedstat"
@@ -26,9 +28,6 @@ func (c *Cell) bootCount() int {
 }
 
 func (c *Cell) bootsForEachTrial() bool { return c.bootCount() >= c.Trials }
-
-// bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers.
-func (c *Cell) bootIndex(trial int) int { return trial * c.bootCount() / c.Trials }
 
 // needsWarmupTrial reports whether an unmeasured trial follows each boot. A JVM must compile its code, and a measurement of
 // throughput needs grown heaps and buffers. If servers have several trials, the first one then has a predecessor too.
@@ -83,40 +82,37 @@ func newController(c *Cell) *admission.Controller {
 	return admission.New(fixed, machineCores(), limit.AvailableMemory())
 }
 
-// A company is a kind of clusters that may run side by side.
-type company int
-
-const (
-	lightClusters company = iota
-	jvmClusters           // they keep to admission.Phases
-	noCompany
-)
-
 // longWait is the least timeout with which a trial of ZooKeeper sleeps for longer than its JVMs need to restart.
 const longWait = Duration(10 * time.Second)
 
-// company returns the clusters beside which the cell's clusters may run. Without a number in LiveJobs, these are only the kinds of cell
+// class returns the clusters beside which the cell's clusters may run. Without a number in LiveJobs, these are only the kinds of cell
 // whose results were shown to stay the same; see docs/live.md.
-func (c *Cell) company() company {
+func (c *Cell) class() pool.Class {
 	s := &c.Settings
-	isAsked, isJVM := c.LiveJobs > 1, c.runtime() == catalog.JVM
+	isAsked := c.LiveJobs > 1
+	isJVM := c.runtime() == catalog.JVM
 	switch {
-	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, s.CPU.Quota > 0, s.hasClosedLoop(), c.demand().Cores > machineCores()/2:
-		return noCompany
-	case c.firstState().keys > 0: // loading fills the cores and the memory
-		return noCompany
+	case !isAsked && c.LiveJobs != AutoJobs, c.Turns, c.Loopback, c.needsWholeMachine():
+		return pool.Exclusive
 	case isAsked && isJVM:
-		return jvmClusters
+		return pool.JVM
 	case isAsked:
-		return lightClusters
+		return pool.Light
 	case c.System == "hashicorp" && len(s.Faults) > 0 && s.Workload.Clients > 0:
-		return noCompany
+		return pool.Exclusive
 	case c.runtime() == catalog.OwnProgram && s.Declared == nil:
-		return lightClusters
+		return pool.Light
 	case c.System == "zookeeper" && s.waitsForZabTimeout():
-		return jvmClusters
+		return pool.JVM
 	}
-	return noCompany
+	return pool.Exclusive
+}
+
+// needsWholeMachine reports whether a cluster of the cell fills the cores, or measures how much work they can do.
+func (c *Cell) needsWholeMachine() bool {
+	measuresCapacity := c.Settings.CPU.Quota > 0 || c.Settings.hasClosedLoop()
+	loadsState := c.firstState().keys > 0
+	return measuresCapacity || loadsState || c.demand().Cores > machineCores()/2
 }
 
 // waitsForZabTimeout reports whether a trial mostly waits for a long timeout, and starts no server.
@@ -179,4 +175,22 @@ func (c *Cell) firstState() firstState {
 		return firstState{keys, 8}
 	}
 	return firstState{}
+}
+
+// canShareServers reports whether two cells differ only in their clients' requests.
+func (c *Cell) canShareServers(o *Cell) bool {
+	return c.System == o.System && c.Loopback == o.Loopback && !c.Settings.hasFreshServers() &&
+		reflect.DeepEqual(c.Settings.serverSettings(), o.Settings.serverSettings())
+}
+
+// serverSettings returns a copy of s without the settings that affect only clients. The copy keeps the
+// numbers of clients and keys, because they determine the request IDs and ZooKeeper's znodes.
+func (s *Settings) serverSettings() Settings {
+	x := *s
+	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}
+	if s.Workload.Preload {
+		x.Workload.Preload, x.Workload.ValueSize = true, s.Workload.ValueSize
+	}
+	x.Writers.Attach, x.Readers.Attach = "", ""
+	return x
 }

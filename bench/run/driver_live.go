@@ -10,6 +10,8 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/admission"
+	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
@@ -30,51 +32,34 @@ type liveCluster interface {
 // A liveWorker runs trials in real time, on one boot of real processes. Several cells may share one worker; see Turns. After each
 // trial the worker repairs the remaining faults.
 type liveWorker struct {
-	placement
-	ctx          context.Context
-	cell         *Cell
-	system       *System
-	protocol     string
-	handler      trialHandler
-	network      lan.Network
-	snapshot     string        // the file with which the servers start, or ""
-	library      stock.Clients // nil outside of a trial with stock clients
-	processes    schedstat.Group
-	servers      liveCluster
-	dir          string          // has the servers' data and logs
-	warm         map[*Cell]bool  // the cells that have had their unmeasured trial
-	leavePhase   func()          // nil outside of a phase
-	seesMessages bool            // whether the servers report the messages that they send
-	serverNotes  func() []string // returns the servers' notes for run.json; may be nil
-	onTrialEnd   func()          // is called when a trial's measurements are complete; may be nil
-	violation    *Violation      // a violation that clients saw, not yet reported
+	placement   pool.Placement
+	ctx         context.Context
+	cell        *Cell
+	system      *System
+	protocol    string
+	handler     trialHandler
+	network     lan.Network
+	snapshot    string        // the file with which the servers start, or ""
+	library     stock.Clients // nil outside of a trial with stock clients
+	processes   schedstat.Group
+	servers     liveCluster
+	dir         string          // has the servers' data and logs
+	warm        map[*Cell]bool  // the cells that have had their unmeasured trial
+	leavePhase  func()          // nil outside of a phase
+	serverNotes func() []string // returns the servers' notes for run.json; may be nil
+	onTrialEnd  func()          // is called when a trial's measurements are complete; may be nil
+	violation   *Violation      // a violation that clients saw, not yet reported
 
 	// The function wantSettings returns the settings that the servers of a product must report. It is nil for
 	// this project's nodes.
 	wantSettings func(*Settings) map[string]string
 }
 
-// A placement describes one boot among the others of a run.
-type placement struct {
-	boot       int               // number of its first trial, which chooses its random streams
-	neighbours neighbours        // nil if there are none
-	phases     *admission.Phases // nil if the servers may start at any time
-}
-
-type neighbours interface {
-	// countClusters returns a function that returns the most clusters that have run at once since this call.
-	countClusters() (most func() int)
-}
-
 // switchCell makes the worker run another cell on the same servers. Both cells must have the same server
 // settings. The new cell's clients continue the request numbers of the previous cell's clients.
 func (w *liveWorker) switchCell(cell *Cell) {
-	h := &w.handler
-	w.cell, h.cell = cell, cell
-	if before := h.load; before != nil {
-		h.load = newLoadMeter(h)
-		h.load.clients.Follow(before.clients)
-	}
+	w.cell = cell
+	w.handler.configure(cell, w.handler.config.System)
 }
 
 // A starter starts the servers of a cell. It returns the cluster and the folder that holds the servers' data.
@@ -103,7 +88,7 @@ func newLiveNetwork(cell *Cell, boot int) (n lan.Network, err error) {
 }
 
 // boot creates a network, and starts the servers of a cell on it. If boot fails, it leaves no server or network running.
-func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at placement, start starter) (err error) {
+func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at pool.Placement, start starter) (err error) {
 	w.ctx, w.cell, w.protocol, w.wantSettings = ctx, cell, system.electionProtocol(), system.wantSettings
 	w.system, w.placement = system, at
 	w.warm = map[*Cell]bool{}
@@ -112,14 +97,14 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at pl
 			err = errors.Join(err, w.close())
 		}
 	}()
-	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: w.protocol, isElectionMessage: func(uint8) bool { return false }}}
-	w.handler.safety = newSafetyMeter(cell)
+	w.handler.configure(cell, meter.System{Protocol: w.protocol})
+	w.handler.safety = cell.newSafetyMeter()
 	w.enter(admission.Preparing)
 	w.snapshot, err = w.statePath()
 	if err != nil {
 		return err
 	}
-	network, err := newLiveNetwork(cell, at.boot)
+	network, err := newLiveNetwork(cell, at.FirstTrial)
 	if err != nil {
 		return err
 	}
@@ -144,8 +129,8 @@ func (w *liveWorker) startServers(start starter) (err error) {
 // enter waits until the worker may begin a phase.
 func (w *liveWorker) enter(phase admission.Phase) {
 	w.leave()
-	if w.phases != nil {
-		w.leavePhase = w.phases.Enter(w.ctx, phase)
+	if w.placement.Phases != nil {
+		w.leavePhase = w.placement.Phases.Enter(w.ctx, phase)
 	}
 }
 
@@ -295,7 +280,6 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	}
 	h := &w.handler
 	stopWatching := w.watchMachine()
-	h.hidesMessages = !w.seesMessages
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	h.record = &safety.Record{Trial: trial, Begin: h.base}
 	defer func() { w.reportRecord(err) }()
@@ -314,7 +298,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	w.enter(admission.Preparing)
-	if err := w.inject(h.scheduler.state.Repairs()); err != nil {
+	if err := w.inject(h.schedule.State.Repairs()); err != nil {
 		return row, err
 	}
 	row = h.resultRow()

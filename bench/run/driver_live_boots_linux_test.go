@@ -77,27 +77,6 @@ func TestCellsInTurnsBootTogether(t *testing.T) {
 	}
 }
 
-func TestTurnsAreOrderedByBoot(t *testing.T) {
-	for turns, want := range map[bool][]string{
-		true:  {"0 0", "1 0", "2 1", "0 1", "0 2", "1 1", "2 3", "0 3"},
-		false: {"0 0", "0 1", "1 0", "2 1", "0 2", "0 3", "1 1", "2 3"},
-	} {
-		cell := func(trials int, kept map[int]*TrialResult) *pooledCell {
-			return &pooledCell{runner: newRunner(t.Context(), &Cell{Trials: trials, Boots: 2, Turns: turns}, Options{Kept: kept})}
-		}
-		all := []*pooledCell{cell(4, nil), cell(2, nil), cell(4, map[int]*TrialResult{0: {}, 2: {}})}
-		var got []string
-		for _, s := range planShifts(all) {
-			for _, x := range s.turns {
-				got = append(got, fmt.Sprint(slices.Index(all, x.pooledCell), x.trial()))
-			}
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("turns %v: cells and trials in the order %q, want %q", turns, got, want)
-		}
-	}
-}
-
 func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 	need.Slow(t)
 	newPIDs := watchChildren(t)

@@ -3,49 +3,138 @@
 package run
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
+	"time"
 
-	"raftzab/internal/trial/safety"
+	"raftzab/bench/internal/pool"
+	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/trial/schedstat"
+	"raftzab/results"
 )
 
-// A pooledCell is a runner whose trials run in shifts.
+// Turns measures the live cells of one scenario in alternation, so that other load on the machine affects all
+// cells alike. The slices options and sums have one element per cell. The callbacks of all options are called one at a time.
+//
+// If Cell.Turns is set, every cell runs its first trial, then every cell runs its second trial, and so on.
+// The servers of all cells run at the same time, and they all reboot in the same round. Cells that differ
+// only in their clients' requests share servers.
+//
+// Otherwise every cell first runs the trials of its first boot. Then every cell runs the trials of its second boot, and so on.
+// Cell.LiveJobs says how many of these boots run side by side. With Options.Budget, the first boots have fewer trials, so a cell
+// can have more boots than Cell.Boots.
+func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
+	r := newLiveRun(ctx, cells, options)
+	before := schedstat.ReadMachine()
+	if budget := options[0].Budget; budget >= 0 {
+		err = r.run(ctx, budget)
+	}
+	stolen := schedstat.ReadMachine().StolenSince(before)
+	for _, c := range r.cells {
+		c.finishProvisional()
+		c.reportVisibility()
+		c.report(stolen)
+		err = errors.Join(err, c.cell.stats.state.remove())
+		sums = append(sums, c.sum)
+	}
+	if ctx.Err() != nil {
+		err = errors.Join(err, ErrInterrupted)
+	}
+	return sums, err
+}
+
+// runLive implements Run for a live cell.
+func runLive(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
+	sums, err := Turns(ctx, []*Cell{cell}, []Options{o})
+	return sums[0], err
+}
+
+// A liveRun connects some live cells to a pool.
+type liveRun struct {
+	cells []*pooledCell
+	mu    sync.Mutex // guards the results of the cells, and the calls of their options
+}
+
+// A pooledCell is a runner whose trials run in a pool.
 type pooledCell struct {
 	*runner
-	failures int  // number of its clusters that have failed
-	ended    bool // whether it starts no further trial because of them
-
 	provisional map[int]*TrialResult // the trials that wait for a further attempt, by index
 }
 
-func (p *livePool) newPooledCell(cell *Cell, o Options) *pooledCell {
-	if receive := o.Recorded; receive != nil {
-		o.Recorded = func(r *safety.Record) {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			receive(r)
+func newLiveRun(ctx context.Context, cells []*Cell, options []Options) *liveRun {
+	r := &liveRun{}
+	for i, cell := range cells {
+		o := options[i]
+		o.Recorded = locked(&r.mu, o.Recorded)
+		o.Preparing = locked(&r.mu, o.Preparing)
+		cell.stats = &liveStats{}
+		c := &pooledCell{runner: newRunner(ctx, cell, o), provisional: map[int]*TrialResult{}}
+		for index, result := range o.Kept {
+			if result != nil && result.Provisional {
+				c.provisional[index] = result
+			}
 		}
+		r.cells = append(r.cells, c)
 	}
-	if report := o.Preparing; report != nil {
-		o.Preparing = func(step string) {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			report(step)
-		}
-	}
-	cell.stats = &liveStats{}
-	c := &pooledCell{runner: newRunner(p.ctx, cell, o), provisional: map[int]*TrialResult{}}
-	for i, result := range o.Kept {
-		if result != nil && result.Provisional {
-			c.provisional[i] = result
-		}
-	}
-	return c
+	return r
 }
 
-// boot starts the servers of the cell.
-func (c *pooledCell) boot(at placement) (sharedWorker, error) {
+// locked returns a function that calls f while it holds a lock. It returns nil if f is nil.
+func locked[T any](mu *sync.Mutex, f func(T)) func(T) {
+	if f == nil {
+		return nil
+	}
+	return func(x T) {
+		mu.Lock()
+		defer mu.Unlock()
+		f(x)
+	}
+}
+
+func (r *liveRun) run(ctx context.Context, budget time.Duration) error {
+	fsync, err := r.measureMachine()
+	if err != nil {
+		return err
+	}
+	first := r.cells[0].cell
+	o := pool.Options{Interleave: first.Turns, Budget: budget, Control: newController(first)}
+	if first.LiveJobs == AutoJobs {
+		o.IsDiskSlow = (&diskWatch{idle: fsync}).isSlow
+	}
+	var cells []*pool.Cell
+	for _, c := range r.cells {
+		cells = append(cells, r.describe(c))
+	}
+	err = pool.Run(ctx, cells, o)
+	for i, c := range r.cells {
+		c.sum.Wall = cells[i].Wall
+	}
+	return err
+}
+
+// describe returns what the pool needs to know of a cell.
+func (r *liveRun) describe(c *pooledCell) *pool.Cell {
+	p := &pool.Cell{
+		Trials:    c.cell.Trials,
+		Boots:     c.cell.bootCount(),
+		HasResult: c.sum.Rows > 0 || len(c.provisional) > 0,
+		Class:     c.cell.class(),
+		Demand:    c.cell.demand(),
+		Boot:      func(at pool.Placement) (pool.Cluster, error) { return r.boot(c, at) },
+	}
+	p.Group = slices.IndexFunc(r.cells, func(o *pooledCell) bool { return o == c || c.cell.canShareServers(o.cell) })
+	for _, i := range c.todo {
+		p.Todo = append(p.Todo, pool.Trial{Index: i, Number: c.options.trialNumber(i)})
+	}
+	return p
+}
+
+// boot starts the servers of a cell.
+func (r *liveRun) boot(c *pooledCell, at pool.Placement) (pool.Cluster, error) {
 	system, err := SystemOf(c.cell)
 	if err != nil {
 		return nil, err
@@ -54,11 +143,77 @@ func (c *pooledCell) boot(at placement) (sharedWorker, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.cell, err)
 	}
-	return w.(sharedWorker), nil
+	return &pooledCluster{run: r, worker: w.(sharedWorker), owner: c, firstTrials: map[*pooledCell]int{}}, nil
 }
 
-// isActive reports whether the cell starts further trials.
-func (c *pooledCell) isActive() bool { return !c.ended && c.ctx.Err() == nil }
+// A sharedWorker is a worker whose servers can serve several cells.
+type sharedWorker interface {
+	worker
+	switchCell(cell *Cell)
+	stop() error // adds the servers' notes to the statistics of the cell, and closes the worker
+}
+
+// A pooledCluster is a worker as a pool.Cluster.
+type pooledCluster struct {
+	run         *liveRun
+	worker      sharedWorker
+	owner       *pooledCell         // the cell that has started the servers, and gets their notes
+	firstTrials map[*pooledCell]int // for each cell, its first trial on these servers
+}
+
+func (p *pooledCluster) Attempt(cell int, t pool.Trial) (pool.Outcome, error) {
+	c := p.run.cells[cell]
+	if _, known := p.firstTrials[c]; !known {
+		p.firstTrials[c] = t.Number
+		if c != p.owner {
+			c.cell.stats.addBoot(c.cell, nil)
+		}
+	}
+	p.worker.switchCell(c.cell)
+	result, err := c.measure(p.worker, t.Number)
+	if result == nil {
+		return pool.Unrated, err
+	}
+	result.Rows[0].Boot = results.Number(p.firstTrials[c])
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	return c.store(t.Index, result), err
+}
+
+func (p *pooledCluster) Stop() error {
+	p.worker.switchCell(p.owner.cell)
+	return p.worker.stop()
+}
+
+// maxTries is how often a disturbed trial is attempted. The last attempt is always accepted.
+var maxTries = 3 // this package's tests set maxTries to 1, because they do not check timing
+
+// store keeps the result of an attempt, as final or as provisional.
+func (c *pooledCell) store(i int, result *TrialResult) pool.Outcome {
+	s := &c.cell.Settings
+	rule := disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
+	if earlier := c.provisional[i]; earlier != nil {
+		result.Replaced = slices.Concat(earlier.Replaced, earlier.Rows)
+		c.cell.stats.countDisturbed(rule.Reason(&earlier.Rows[0]), true)
+		delete(c.provisional, i)
+	}
+	row := &result.Rows[0]
+	switch reason := rule.Reason(row); {
+	case row.Outcome == results.Failed || c.cell.unmeasured:
+		c.finish(i, result)
+		return pool.Unrated
+	case reason == "":
+		c.finish(i, result)
+		return pool.Undisturbed
+	case len(result.Replaced)+1 < maxTries && result.Breaches == nil:
+		c.keepProvisional(i, result)
+		return pool.Repeat
+	default:
+		c.cell.stats.countDisturbed(reason, false)
+		c.finish(i, result)
+		return pool.Disturbed
+	}
+}
 
 // keepProvisional stores a disturbed attempt until the next attempt of its trial ends.
 func (c *pooledCell) keepProvisional(i int, result *TrialResult) {

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/adapter"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
@@ -51,7 +52,7 @@ type declaredWorker struct {
 // timeouts.
 const minStartTimeout = 30 * time.Second
 
-func bootDeclared(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
+func bootDeclared(ctx context.Context, system *System, cell *Cell, at pool.Placement) (worker, error) {
 	w := &declaredWorker{program: system.declared}
 	if !w.program.Allowed() {
 		return nil, declared.ErrNotAllowed

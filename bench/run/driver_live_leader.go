@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
@@ -54,8 +55,8 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 	}
 	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
 	write := func(now Time) {
-		id := h.probes.nextID(leader)
-		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: s.fenceKey(), Size: 8, Value: valueOf(id)}})
+		id := h.meters.Probes.NextID(leader)
+		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: s.fenceKey(), Size: 8, Value: meter.ValueOf(id)}})
 	}
 	serves := func(id NodeID) bool {
 		status, ok := w.servers.Status(id)

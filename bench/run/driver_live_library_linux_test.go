@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
 	"raftzab/internal/tests/need"
@@ -100,7 +101,7 @@ func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
 			c.stats = &liveStats{}
 			system, _ := Lookup(name)
 			system.Complete(&c.Settings)
-			booted, err := system.boot(t.Context(), system, c, placement{})
+			booted, err := system.boot(t.Context(), system, c, pool.Placement{})
 			defer c.stats.state.remove()
 			if err != nil {
 				t.Fatal(err)
@@ -114,7 +115,7 @@ func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
 				w = &booted.(*zookeeperWorker).liveWorker
 			}
 			r := &reader{action: func(Time) {
-				w.servers.Submit(4, bench.Request{Command: protocols.Command{ID: w.handler.probes.nextID(1), Op: kv.Get, Key: 2 * fewZnodes}})
+				w.servers.Submit(4, bench.Request{Command: protocols.Command{ID: w.handler.meters.Probes.NextID(1), Op: kv.Get, Key: 2 * fewZnodes}})
 			}}
 			for try := 0; try < 50 && r.reply.Node == 0 && err == nil; try++ {
 				err = w.servers.Run(r, w.servers.Now()+(100*ms).Time())

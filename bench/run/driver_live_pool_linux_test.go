@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/random"
 	"raftzab/internal/system/declared"
 	"raftzab/internal/tests/need"
@@ -85,7 +86,7 @@ func TestAnInterruptionStopsAllClusters(t *testing.T) {
 
 // A scriptedWorker has no servers. The first attempt of trial 0 is disturbed.
 type scriptedWorker struct {
-	sharedWorker
+	worker
 	attempts []int
 }
 
@@ -101,20 +102,42 @@ func (w *scriptedWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Vio
 
 func (*scriptedWorker) clientRows(*results.Trial) TrialResult { return TrialResult{} }
 
+func (*scriptedWorker) switchCell(*Cell) {}
+func (*scriptedWorker) stop() error      { return nil }
+
+// run measures a cell of raft with this worker.
+func (w *scriptedWorker) run(t *testing.T, cell *Cell, o Options) {
+	t.Helper()
+	defer func(s liveSupport) { raftSystem.liveSupport = s }(raftSystem.liveSupport)
+	raftSystem.boot = func(context.Context, *System, *Cell, pool.Placement) (worker, error) { return w, nil }
+	if _, err := Run(t.Context(), cell, o); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestADisturbedAttemptSurvivesTheEndOfARun(t *testing.T) {
+	defer func(n int) { maxTries = n }(maxTries)
+	maxTries = 3
+	cell, w := liveCell("raft", 300*ms), &scriptedWorker{}
+	var stored, ended *TrialResult
+	end := func(_ int, r *TrialResult) { ended = r }
+	w.run(t, cell, Options{Budget: time.Nanosecond, Disturbed: func(_ int, r *TrialResult) { stored = r }, Ended: end})
+	if stored == nil || ended != stored || !ended.Provisional {
+		t.Fatalf("the run has stored %v and ended with %v, want the same provisional result", stored, ended)
+	}
+	w.run(t, cell, Options{Kept: map[int]*TrialResult{0: stored}, Ended: end})
+	if ended.Provisional || len(ended.Replaced) != 1 {
+		t.Errorf("the next run ends with %+v, want a final result with one replaced attempt", ended)
+	}
+}
+
 func TestADisturbedTrialIsRepeatedLaterAndKeepsItsFirstAttempt(t *testing.T) {
 	defer func(n int) { maxTries = n }(maxTries)
 	maxTries = 3
 	cell, ended := liveCell("raft", 300*ms), map[int]*TrialResult{}
 	cell.Trials, cell.Boots = 3, 3
-	p, w := &livePool{ctx: t.Context(), control: newController(cell)}, &scriptedWorker{}
-	p.queue = planShifts([]*pooledCell{p.newPooledCell(cell, Options{Ended: func(i int, r *TrialResult) { ended[i] = r }})})
-	for len(p.queue) > 0 {
-		s := p.queue[0]
-		s.pool, p.queue = p, p.queue[1:]
-		if err := s.attempt(s.turns[0], &sharedServers{sharedWorker: w, boots: map[*pooledCell]results.Number{}}); err != nil {
-			t.Fatal(err)
-		}
-	}
+	w := &scriptedWorker{}
+	w.run(t, cell, Options{Ended: func(i int, r *TrialResult) { ended[i] = r }})
 	if want := []int{0, 1, 2, 0}; !slices.Equal(w.attempts, want) {
 		t.Fatalf("the attempts were those of trials %v, want %v", w.attempts, want)
 	}
@@ -126,7 +149,7 @@ func TestADisturbedTrialIsRepeatedLaterAndKeepsItsFirstAttempt(t *testing.T) {
 func TestSomeKindsOfCellRunAlone(t *testing.T) {
 	for name, c := range map[string]struct {
 		change      func(*Cell)
-		auto, asked bool // whether it has company by default, and with a number of jobs
+		auto, asked bool // whether it runs beside others by default, and with a number of jobs
 	}{
 		"light":       {func(*Cell) {}, true, true},
 		"loopback":    {func(c *Cell) { c.Loopback = true }, false, false},
@@ -145,7 +168,7 @@ func TestSomeKindsOfCellRunAlone(t *testing.T) {
 			cell := liveCell("raft", 300*ms)
 			cell.LiveJobs = jobs
 			c.change(cell)
-			if got := cell.company() != noCompany; got != want {
+			if got := cell.class() != pool.Exclusive; got != want {
 				t.Errorf("%s with LiveJobs %d: other clusters may run beside it: %t, want %t", name, jobs, got, want)
 			}
 		}

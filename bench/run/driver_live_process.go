@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"raftzab/bench/internal/adapter"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
@@ -51,13 +52,11 @@ const (
 
 // bootNodes starts the servers of a cell and returns their worker. Each server runs this program or the
 // program of a product.
-func bootNodes(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
+func bootNodes(ctx context.Context, system *System, cell *Cell, at pool.Placement) (worker, error) {
 	w := &liveWorker{}
 	err := w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
-		w.handler.hidesApplied = system.product != nil
-		if system.isElectionMessage != nil {
-			w.seesMessages, w.handler.failover.isElectionMessage = true, system.isElectionMessage
-		}
+		w.handler.config.HidesApplied = system.product != nil
+		w.handler.config.IsElectionMessage = system.isElectionMessage
 		cfg, err := liveConfig(system, cell, w)
 		if err != nil {
 			return nil, "", err
@@ -89,11 +88,8 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	if system.Protocol == "raft" { // a spare of Zab follows
 		cfg.Spares = cell.Settings.spareIDs()
 	}
-	if w.seesMessages {
-		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
-			w.handler.onSent(from, to, kind, size)
-			w.handler.failover.countRetry(from, to, kind, w.servers)
-		}
+	if system.isElectionMessage != nil {
+		cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.meters.OnSent(from, to, kind, size) }
 	}
 	p := newProcess(system.Name, cell, w.network)
 	p.Snapshot = w.snapshot
@@ -101,7 +97,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	cfg.Program = func(id NodeID, incarnation uint64, dir string) *exec.Cmd {
 		p := p
 		p.ID, p.Dir, p.Scenario.Raft = id, dir, cell.Settings.forNode(id).Raft
-		_, p.Seed = random.Key(cell.Seed, w.placement.boot, random.Replica, uint64(id)<<32|incarnation)
+		_, p.Seed = random.Key(cell.Seed, w.placement.FirstTrial, random.Replica, uint64(id)<<32|incarnation)
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {

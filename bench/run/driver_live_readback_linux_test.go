@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/random"
 	"raftzab/internal/tests/need"
 )
@@ -24,7 +25,7 @@ func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	NeedSystem(t, c)
 	system.Complete(&c.Settings)
 	c.stats = &liveStats{}
-	w, err := system.boot(t.Context(), system, c, placement{})
+	w, err := system.boot(t.Context(), system, c, pool.Placement{})
 	if err != nil {
 		t.Fatal(err)
 	}

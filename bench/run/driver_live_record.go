@@ -40,7 +40,7 @@ func (w *liveWorker) reportRecord(err error) {
 	if r.Failure != "" {
 		r.Names = w.names()
 		if r.Ops == nil {
-			r.Ops = h.safety.operations()
+			r.Ops = h.safety.Operations()
 		}
 		for id := 1; id <= w.cell.Settings.serverCount(); id++ {
 			r.Output = append(r.Output, w.outputOf(id))

@@ -75,16 +75,16 @@ func (t *liveStats) addBoot(cell *Cell, notes []string) {
 }
 
 // measureMachine measures the fsync latency, and for cells on loopback the network delay, while no cluster runs.
-func (p *livePool) measureMachine() error {
-	cells := slices.DeleteFunc(slices.Clone(p.cells), func(c *pooledCell) bool { return len(c.todo) == 0 || c.cell.unmeasured })
+// It returns the median of the fsyncs.
+func (r *liveRun) measureMachine() (time.Duration, error) {
+	cells := slices.DeleteFunc(slices.Clone(r.cells), func(c *pooledCell) bool { return len(c.todo) == 0 || c.cell.unmeasured })
 	if len(cells) == 0 {
-		return nil
+		return 0, nil
 	}
 	fsync, err := FsyncLatency(os.TempDir())
 	if err != nil {
-		return fmt.Errorf("measuring the disk: %w", err)
+		return 0, fmt.Errorf("measuring the disk: %w", err)
 	}
-	p.fsync = fsync.Median
 	loopback := sync.OnceValues(LoopbackDelay)
 	for _, c := range cells {
 		c.cell.stats.addNote(fmt.Sprintf("%s: fsync of the servers' disk took %v", c.cell, fsync))
@@ -94,12 +94,12 @@ func (p *livePool) measureMachine() error {
 		if c.cell.Loopback {
 			delay, err := loopback()
 			if err != nil {
-				return err
+				return 0, err
 			}
 			c.cell.stats.addNote(fmt.Sprintf("%s: one way over loopback took %v", c.cell, delay))
 		}
 	}
-	return nil
+	return fsync.Median, nil
 }
 
 // report completes the summary of a cell whose clusters have all stopped. The argument is the share of the cores' time that the

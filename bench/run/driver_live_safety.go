@@ -9,6 +9,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/safety"
@@ -27,7 +28,7 @@ func (w *liveWorker) checkSafety(row *results.Trial) error {
 	result := w.checkHistory() // also after an error, because a violation can be its cause
 	row.CheckedOps = results.Number(result.Ops)
 	switch {
-	case h.safety.history.Full():
+	case h.safety.History.Full():
 		row.Safety = results.TooLarge
 	case !complete:
 		row.Safety = results.Unanswered
@@ -44,8 +45,8 @@ func (w *liveWorker) checkSafety(row *results.Trial) error {
 // checkHistory checks the operations of the trial. It stores a violation in w.violation, and in the trial's record.
 func (w *liveWorker) checkHistory() safety.Result {
 	h := &w.handler
-	h.record.Ops = h.safety.history.Ops()
-	result := h.safety.history.Check()
+	h.record.Ops = h.safety.History.Ops()
+	result := h.safety.History.Check()
 	h.record.Checked = result.Ops
 	if result.Violation == nil {
 		return result
@@ -89,11 +90,11 @@ var minPatience = 30 * time.Second
 // readLast reads the keys that the history needs. It reports whether all reads were answered.
 func (w *liveWorker) readLast() (complete bool, err error) {
 	h := &w.handler
-	if h.safety.history.Full() {
+	if h.safety.History.Full() {
 		return false, nil
 	}
-	h.safety.retireKeys()
-	r := &lastReader{trial: h, todo: h.safety.history.KeysToRead(), reading: map[protocols.RequestID]uint32{}, answeredAt: w.servers.Now(), timeout: firstTimeout}
+	h.safety.RetireKeys()
+	r := &lastReader{trial: h, todo: h.safety.History.KeysToRead(), reading: map[protocols.RequestID]uint32{}, answeredAt: w.servers.Now(), timeout: firstTimeout}
 	// ZooKeeper's library needs a round trip for each sync, one after the other. After the fence, local reads are as strong.
 	if i := slices.IndexFunc(strongestReads, w.servers.SupportsRead); i >= 0 && w.cell.runtime() != catalog.JVM {
 		r.mode = strongestReads[i]
@@ -161,9 +162,9 @@ func (r *lastReader) Wake(now Time) Time {
 		r.node = NodeID(r.tries/2%voters + 1)
 	}
 	r.tries++
-	r.fence, r.deadline = h.probes.nextID(r.node), now+r.timeout
-	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: h.cell.Settings.fenceKey(), Size: 8, Value: valueOf(r.fence)}})
-	r.fenceAt = h.safety.history.Now()
+	r.fence, r.deadline = h.meters.Probes.NextID(r.node), now+r.timeout
+	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: h.cell.Settings.fenceKey(), Size: 8, Value: meter.ValueOf(r.fence)}})
+	r.fenceAt = h.safety.History.Now()
 	return 0
 }
 
@@ -178,7 +179,7 @@ func (r *lastReader) endTry(now Time) {
 
 func (r *lastReader) Reply(now Time, reply bench.Reply) {
 	h := r.trial
-	h.safety.onReply(now, reply)
+	h.safety.OnReply(now, reply)
 	switch _, isRead := r.reading[reply.ID]; {
 	case !isRead && reply.ID != r.fence: // a late reply to a client or to an earlier try
 		return
@@ -191,9 +192,9 @@ func (r *lastReader) Reply(now Time, reply bench.Reply) {
 	}
 	r.fenced, r.deadline = true, now+r.timeout
 	for ; len(r.todo) > 0 && len(r.reading) < maxReading; r.todo = r.todo[1:] {
-		read := bench.Request{Command: protocols.Command{ID: h.probes.nextID(r.node), Op: kv.Get, Key: r.todo[0]}, Mode: r.mode}
+		read := bench.Request{Command: protocols.Command{ID: h.meters.Probes.NextID(r.node), Op: kv.Get, Key: r.todo[0]}, Mode: r.mode}
 		r.reading[read.ID] = read.Key
-		h.safety.history.RequestLast(r.fenceAt, r.node, &read)
+		h.safety.History.RequestLast(r.fenceAt, r.node, &read)
 		h.sys.Submit(r.node, read)
 	}
 }

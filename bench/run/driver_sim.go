@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/baseline/etcdraft"
 	"raftzab/bench/check"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
@@ -43,10 +44,13 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		if emit == nil { // a traced trial cannot be repeated, so its checks forget nothing
 			w.checks.Margins = s.checkMargins()
 		}
-		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, isElectionMessage: isElectionMessage}}
-		w.handler.timers.supported = leaderTerm != nil
+		w.handler.checks = w.checks
+		// Timers cannot be measured with PreVote, which adds a round before the candidacy.
+		showsTimers := leaderTerm != nil && !isTrue(s.Raft.PreVote) && s.hasColumn(meter.TimerColumns...)
+		w.handler.configure(cell, meter.System{Protocol: protocol, IsElectionMessage: isElectionMessage,
+			ShowsTimers: showsTimers, ShowsAnnouncements: s.Staged()})
 		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.serverCount())
-		if w.handler.timers.reset(&w.handler) {
+		if showsTimers {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
 		if s.Staged() {
@@ -118,17 +122,18 @@ type simWorker[M protocols.Message] struct {
 
 // withFigure16 wraps each new replica in a figure16Replica.
 func (w *simWorker[M]) withFigure16(newReplica factory[M], s *Settings, isElectionMessage func(uint8) bool) factory[M] {
-	setup := &figure16Setup{lagging: s.Cluster.Behind, failover: &w.handler.failover, clock: func() Time { return w.cluster.Now() }}
+	setup := &figure16Setup{lagging: s.Cluster.Behind, trial: &w.handler, clock: func() Time { return w.cluster.Now() }}
 	w.handler.figure16 = setup
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
 		return &figure16Replica[M]{Replica: newReplica(id, r, rng), id: id, setup: setup, isElectionMessage: isElectionMessage}
 	}
 }
 
-// withTimerObserver wraps each new replica in a timerObserver.
+// withTimerObserver wraps each new replica in a meter.TimerObserver.
 func (w *simWorker[M]) withTimerObserver(newReplica factory[M], leaderTerm func(M) (uint64, bool)) factory[M] {
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
-		return &timerObserver[M]{Replica: newReplica(id, r, rng), leaderTerm: leaderTerm, onLeaderMessage: func() { w.handler.timers.start(w.cluster.Now(), id) }}
+		return &meter.TimerObserver[M]{Replica: newReplica(id, r, rng), LeaderTerm: leaderTerm,
+			OnLeaderMessage: func() { w.handler.meters.Timers.Start(w.cluster.Now(), id) }}
 	}
 }
 
@@ -150,7 +155,7 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	if v := w.checks.Violation(); v != nil { // a later panic is only a consequence
 		what = v.Error()
 	} else if what == "" {
-		what = h.describeReadViolation()
+		what = h.meters.Load.Violation()
 	}
 	if what != "" {
 		row.Outcome = results.Violated
@@ -223,12 +228,11 @@ func (w *simWorker[M]) checksum() uint64 {
 // runFurther continues the simulation for the duration d after a trial has ended. The trial's result does not
 // change.
 func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) {
-	m := &w.handler.failover
-	protocol, marks = m.protocol, m.traceMarks()
+	marks = w.handler.meters.Election().Marks()
 	if w.checks.Violation() == nil {
 		catchPanic(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
 	}
-	return protocol, marks
+	return w.handler.config.Protocol, marks
 }
 
 // catchPanic calls f and returns its error. If f panics, catchPanic returns the panic's message and stack

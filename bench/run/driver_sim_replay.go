@@ -58,7 +58,6 @@ func openRecorder(cell *Cell, emit func(*trace.Event)) (recorder, error) {
 	if cell.Mode != Sim || !system.Reproducible {
 		return nil, fmt.Errorf("%s: only simulated trials of raft, zab and etcd are reproducible", cell)
 	}
-	cell.chaos = system.chaosOptions(cell)
 	w, err := system.open(context.Background(), cell, emit)
 	if err != nil {
 		return nil, err

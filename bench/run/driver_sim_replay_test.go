@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/trace"
 	"raftzab/results"
 )
@@ -31,7 +32,7 @@ func TestARecordedTraceMatchesTheTrial(t *testing.T) {
 				t.Fatalf("%s, trial %d: marks %v", system, trial, x.Marks)
 			}
 			for i, phase := range []string{"detect", "vote", "activate"} {
-				if m := x.Marks[i+1]; m.Name != phase || milliseconds(m.At-x.Marks[i].At) != want[i] {
+				if m := x.Marks[i+1]; m.Name != phase || meter.Milliseconds(m.At-x.Marks[i].At) != want[i] {
 					t.Errorf("%s, trial %d: marks %v; the row has %s %v ms", system, trial, x.Marks, phase, want[i])
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/pool"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
@@ -92,7 +93,7 @@ func estimateLive(cell *Cell) time.Duration {
 		return all
 	}
 	all += time.Duration(boots) * (election + 2*restart + time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup))
-	if cell.company() == noCompany {
+	if cell.class() == pool.Exclusive {
 		return all
 	}
 	clusters := newController(cell).Expected(cell.demand(), all/time.Duration(boots))

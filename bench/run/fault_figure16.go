@@ -20,9 +20,9 @@ import (
 //
 // The entry is committed, so the followers that lack it cannot win the election.
 type figure16Setup struct {
-	lagging  int
-	clock    func() Time
-	failover *failoverMeter
+	lagging int
+	clock   func() Time
+	trial   *trialHandler
 
 	first     NodeID // the only server that may campaign at the start
 	withheld  []bool // for each node, whether client entries are withheld from it
@@ -106,7 +106,7 @@ func (f *figure16Setup) onSent(now Time, from NodeID) {
 		f.sender, f.sendingAt, f.receivers = from, now, 0
 	}
 	f.receivers++
-	if f.receivers == len(f.failover.members.Voters)-1 {
+	if f.receivers == len(f.trial.members().Voters)-1 {
 		f.broadcastAt, f.broadcaster = now, from
 	}
 }
@@ -154,7 +154,7 @@ func (r *figure16Replica[M]) Receive(now Time, from NodeID, m M, out *protocols.
 	if !r.mayCampaign || r.setup.ended {
 		if s := r.Replica.Status(); s.Leader == from && from != r.id {
 			r.mayCampaign = true
-			r.setup.failover.onLeaderMessage(r.setup.clock(), r.id, from, s.Epoch)
+			r.setup.trial.meters.OnLeaderMessage(r.setup.clock(), r.id, from, s.Epoch)
 		}
 	}
 }

@@ -113,7 +113,7 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 	for trial := range trials {
 		s := beginSteppedTrial[raft.Message](t, cell, trial)
 		at := cell.Settings.Faults[0].At.A
-		for until := at; !s.handler.failover.begun; until += runStep {
+		for until := at; !s.handler.meters.Election().Begun; until += runStep {
 			if until > 2*at {
 				t.Fatal("nothing strikes")
 			}
@@ -122,10 +122,10 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 			}
 		}
 		sent := s.handler.figure16.broadcastAt
-		if sent < at || s.handler.figure16.broadcaster != s.handler.failover.oldLeader {
+		if sent < at || s.handler.figure16.broadcaster != s.handler.meters.Election().OldLeader {
 			t.Fatalf("trial %d: %d sent at %v, and the fault was due from %v on", trial, s.handler.figure16.broadcaster, sent, at)
 		}
-		shares = append(shares, float64(s.handler.failover.t0-sent)/float64(cell.Settings.Raft.Heartbeat))
+		shares = append(shares, float64(s.handler.meters.Election().BeganAt-sent)/float64(cell.Settings.Raft.Heartbeat))
 	}
 	slices.Sort(shares)
 	far := 0.0
@@ -153,7 +153,7 @@ func TestPaperMSEndsWhenAllVotersHaveHeardFromTheNewLeader(t *testing.T) {
 		}
 		row := st.handler.resultRow()
 		want := row.DetectMS + row.VoteMS + 30
-		if row.Leader == 5 || st.handler.failover.oldLeader == 5 {
+		if row.Leader == 5 || st.handler.meters.Election().OldLeader == 5 {
 			want -= 20
 			near++
 		} else {

@@ -2,20 +2,18 @@ package run
 
 import (
 	"cmp"
-	"slices"
-	"strings"
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/schedule"
 	"raftzab/internal/system/catalog"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
-// An operator asks the leader for the changes of the members, one at a time, and measures them. It repeats a request until
+// An operator asks the leader for the changes of the members, one at a time. It repeats a request until
 // the change is committed or finally refused. Only then do targets, clients and meters use the new members.
 type operator struct {
-	baseMeter
+	trial    *trialHandler
 	steps    []protocols.Change // what is left of the current fault
 	server   NodeID             // its target
 	mustHave protocols.EntryID  // see mayAsk
@@ -25,21 +23,14 @@ type operator struct {
 	asked   NodeID
 	epoch   uint64
 	retryAt Time
-
-	firstAt, committedAt Time
-	refused              int
-	reasons              []string // of the refusals, without repetitions
 }
-
-// changeColumns are the columns that the operator fills.
-var changeColumns = []string{"change_ms", "changes_refused", "members"}
 
 const operatorPause = Time(10_000_000) // between a refusal and the next request
 
 func (o *operator) reset(h *trialHandler) bool {
 	s := &h.cell.Settings
-	*o = operator{last: protocols.RequestID{Session: uint32(s.possibleVoters()) + 1}}
-	return s.ChangesMembers() || s.hasColumn(changeColumns...)
+	*o = operator{trial: h, last: protocols.RequestID{Session: uint32(s.possibleVoters()) + 1}}
+	return h.config.ChangesMembers
 }
 
 // begin starts the change of a fault. It reports false if the server already has the wanted role.
@@ -52,7 +43,7 @@ func (o *operator) begin(now Time, f *FaultSpec, id NodeID) bool {
 		o.steps = []protocols.Change{{To: from.Without(id)}}
 	case f.Role == "observer":
 		o.steps = []protocols.Change{{To: from.WithObserver(id)}}
-	case f.Ready && !from.IsMember(id) && h.failover.protocol == "raft": // a spare of Zab already follows
+	case f.Ready && !from.IsMember(id) && h.config.Protocol == "raft": // a spare of Zab already follows
 		o.steps = []protocols.Change{{To: from.WithObserver(id)}, {To: from.WithVoter(id), WhenReady: true}}
 	default:
 		o.steps = []protocols.Change{{To: from.WithVoter(id), WhenReady: f.Ready}}
@@ -61,7 +52,8 @@ func (o *operator) begin(now Time, f *FaultSpec, id NodeID) bool {
 		o.steps = nil
 		return false
 	}
-	o.firstAt, h.scheduler.plans.changing = cmp.Or(o.firstAt, now), true
+	h.meters.Changes.OnBegin(now)
+	h.schedule.SetChanging(true)
 	return true
 }
 
@@ -72,14 +64,14 @@ func (o *operator) wake(now Time) Time {
 	h := o.trial
 	leader := fault.Leading(h.cell.Settings.serverCount(), h.sys) // the newcomer may lead
 	if now < o.retryAt || !h.members().IsVoter(leader) && !o.steps[0].To.IsVoter(leader) {
-		return now + retryInterval
+		return now + schedule.RetryInterval
 	}
 	if status, _ := h.sys.Status(leader); (o.asked == protocols.None || status.Epoch > o.epoch) && o.mayAsk(&status) {
 		o.last.Seq++
 		o.steps[0].ID, o.asked, o.epoch = o.last, leader, status.Epoch
 		h.submit(now, leader, bench.Request{Command: o.steps[0].Command()})
 	}
-	return now + retryInterval
+	return now + schedule.RetryInterval
 }
 
 // mayAsk waits for the newcomer of a change with WhenReady, for the two products whose leaders cannot do that. The newcomer
@@ -93,7 +85,7 @@ func (o *operator) mayAsk(leader *protocols.Status) bool {
 	return up && status.Active && !status.Committed.Less(o.mustHave)
 }
 
-func (o *operator) onReply(now Time, r *bench.Reply) {
+func (o *operator) onReply(now Time, r bench.Reply) {
 	if r.ID != o.last || len(o.steps) == 0 {
 		return
 	}
@@ -101,34 +93,17 @@ func (o *operator) onReply(now Time, r *bench.Reply) {
 	o.asked = protocols.None
 	switch {
 	case r.Outcome == bench.OK:
-		h.scheduler.setMembers(o.steps[0].To)
-		if h.load != nil {
-			h.load.clients.SetMembers(*h.members())
+		h.schedule.SetMembers(o.steps[0].To)
+		if h.clients != nil {
+			h.clients.SetMembers(*h.members())
 		}
-		o.steps, o.committedAt = o.steps[1:], now
+		o.steps = o.steps[1:]
+		h.meters.Changes.OnCommit(now)
 	case r.Outcome == bench.Refused && protocols.Admission(r.Value).IsFinal():
 		o.steps = nil
-		o.refused++
-		if reason := catalog.RefusalReason(protocols.Admission(r.Value), r.Version); !slices.Contains(o.reasons, reason) {
-			o.reasons = append(o.reasons, reason)
-		}
+		h.meters.Changes.OnRefusal(catalog.RefusalReason(protocols.Admission(r.Value), r.Version))
 	default:
 		o.retryAt = now + operatorPause
 	}
-	h.scheduler.plans.changing = len(o.steps) > 0
-}
-
-func (o *operator) isDone(bool) bool {
-	return len(o.steps) == 0 && !slices.ContainsFunc(o.trial.scheduler.plans.plans, pendingPlan.isChange)
-}
-
-func (o *operator) report(row *results.Trial) {
-	row.ChangesRefused, row.Members = results.Number(o.refused), results.Number(len(o.trial.members().Voters))
-	row.Refusals = strings.Join(o.reasons, "; ")
-	switch {
-	case len(o.steps) > 0:
-		row.Outcome = results.Censored
-	case o.committedAt != 0:
-		row.ChangeMS = milliseconds(o.committedAt - o.firstAt)
-	}
+	h.schedule.SetChanging(len(o.steps) > 0)
 }

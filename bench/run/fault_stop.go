@@ -4,15 +4,15 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // A stopper simulates SIGTERM. Most servers simply exit. A leader of etcd first transfers its leadership to the voter that
 // has been connected longest. It then looks once per heartbeat whether that has worked (EtcdServer.Stop, MoveLeader).
 type stopper struct {
-	baseMeter
+	trial *trialHandler
 	peers *peerTable // nil unless the system is simulated etcd
 
 	leaving, successor NodeID // None unless the exit of a leader is delayed
@@ -23,11 +23,11 @@ type stopper struct {
 const jvmExit = Time(300 * time.Millisecond)
 
 func (m *stopper) reset(h *trialHandler) bool {
-	*m = stopper{}
+	*m = stopper{trial: h}
 	for i := range h.cell.Settings.Faults {
 		if k := h.cell.Settings.Faults[i].Kind; k == fault.Stop || k == fault.Rolling {
 			if h.cell.System == "etcd" {
-				m.peers = newPeerTable(&h.cell.Settings, &h.scheduler.state)
+				m.peers = newPeerTable(&h.cell.Settings, &h.schedule.State)
 			}
 			return true
 		}
@@ -65,7 +65,7 @@ func (m *stopper) beforeFault(now Time, f *fault.Fault) {
 		m.exit()
 	}
 	if m.peers != nil {
-		m.peers.update(now, f, &m.trial.scheduler.state)
+		m.peers.update(now, f, &m.trial.schedule.State)
 	}
 }
 
@@ -86,11 +86,4 @@ func (m *stopper) exit() {
 	}
 }
 
-// report censors a trial that has ended during a rolling restart, because its sums would be too small.
-func (m *stopper) report(row *results.Trial) {
-	for _, s := range m.trial.scheduler.repeating {
-		if _, rolls := s.faultSource.(*rollingSource); rolls && s.Next() != 0 {
-			row.Outcome, row.DownMS, row.Up, row.LeaderChanges, row.Terms = results.Censored, results.None, results.None, results.None, results.None
-		}
-	}
-}
+func (*stopper) onReply(Time, bench.Reply) {}

@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
 	"raftzab/bench/workload"
@@ -154,12 +155,13 @@ func TestLeaseReadsAreStrictOnlyWithinTheDriftBound(t *testing.T) {
 func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
 		cell := workloadCell(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
-		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft"}}
 		cell.Settings.Warmup = 0
-		c.prepare(&epochSystem{}, 0, false, 0)
+		var c trialHandler
+		c.configure(cell, meter.System{Protocol: "raft"})
+		c.prepare(nil, 0, false, 0)
 		key := uint32(10)
-		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
-		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
+		c.meters.Load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
+		c.meters.Load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
 		if row := c.resultRow(); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
 			t.Errorf("%s: a stale read gives outcome %v and violation %v, want violated: %t",
 				system, row.Outcome, c.newReadViolation(0, false), violated)
@@ -238,17 +240,5 @@ func TestHistogramsCoverAllTrials(t *testing.T) {
 				t.Errorf("%s: other rows with %d jobs", system, jobs)
 			}
 		}
-	}
-}
-
-// Two clients resume after 10 and 30 ms. A third never does.
-func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {
-	l := loadMeter{t0: second, resumed: []Time{second + 10*Time(ms), second + 30*Time(ms)}}
-	if median, last := l.resumeTimes(); median != 20 || last != 30 {
-		t.Errorf("median %v ms, last %v ms", median, last)
-	}
-	l.resumed = append(l.resumed, 0)
-	if median, last := l.resumeTimes(); median != 30 || isNumber(last) {
-		t.Errorf("with a client that never goes on: median %v ms, last %v ms", median, last)
 	}
 }

@@ -68,3 +68,5 @@ func TestFollowingLastsUntilObserversFollow(t *testing.T) {
 		}
 	}
 }
+
+var recoveryColumns = []string{"follow_ms", "recover_ms", "follow_votes", "follow_messages"}

@@ -3,10 +3,8 @@ package run
 import (
 	"testing"
 
-	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/protocols"
 	"raftzab/results"
 )
 
@@ -67,46 +65,6 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 
 func isNumber(x results.Number) bool { return x == x }
 
-// The key's version reveals a write that took effect without an acknowledgement.
-func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
-	for _, through := range []uint64{0, 1} {
-		s := &Settings{Columns: splitBrainColumns}
-		s.Cluster.Voters, s.Probe.Interval = 3, 20*ms
-		var r splitBrainMeter
-		p := &useMeter(&r, s, nil).probes
-		id := func(server, seq uint32) protocols.RequestID {
-			return protocols.RequestID{Session: 3 + server, Seq: seq}
-		}
-		read := func(now Time, seq uint32, value, version uint64) {
-			for server := uint32(1); server <= 3; server++ {
-				r.pendingRead[server] = seq
-				r.onReply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
-			}
-		}
-		read(50, 1, 0, 4) // versions from earlier trials
-		p.seq = []uint32{0, 7, 8, 9}
-		r.onFault(100, &faultReport{Fault: fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, leader: 1, hitsLeader: true})
-		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before the split
-		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
-		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the majority's side
-		r.minority.id, r.minority.sentAt = id(1, 2), 120
-		r.majority.id, r.majority.sentAt = id(2, 2), 130
-		r.onReply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
-		p.seq[1] = 9
-		r.onFault(200, &faultReport{Fault: fault.Fault{Kind: fault.Heal}, leader: 2, hitsLeader: true})
-		r.onReply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
-		read(300, 3, valueOf(r.majority.id), 5+through)
-		row := results.NewTrial()
-		r.report(&row)
-		if row.MinorityKept != results.Number(through) || row.LevelMS != milliseconds(100) || row.MinorityWrite != results.Unanswered {
-			t.Errorf("kept %v of %d, level after %v ms, %q", row.MinorityKept, through, row.LevelMS, row.MinorityWrite)
-		}
-		if row.MinorityAcks != 0 || row.MinorityRefuse != 1 || row.MinorityOpen != 0 || row.MinorityMute != 1 {
-			t.Errorf("%v acknowledged, %v refused, %v unknown, %v unanswered", row.MinorityAcks, row.MinorityRefuse, row.MinorityOpen, row.MinorityMute)
-		}
-	}
-}
-
 // If the leader keeps its majority, the meter sends no minority write.
 func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
 	cell := splitCell("raft", 2, "minority_write")
@@ -119,3 +77,6 @@ func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
 		}
 	}
 }
+
+// One of these columns is enough to fill all of them.
+var splitBrainColumns = []string{"minority_write", "level_ms"}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/random"
 	"raftzab/internal/trial/limit"
 	"raftzab/internal/trial/safety"
@@ -134,7 +135,7 @@ type runner struct {
 	mu      sync.Mutex
 	sum     *Summary
 	err     error
-	visible visibilitySums
+	visible meter.VisibilitySums
 
 	// The field tooLong is the error of the lowest trial with too much work, and tooLongTrial is the number
 	// of that trial. So the error does not depend on the number of workers.
@@ -143,10 +144,7 @@ type runner struct {
 }
 
 func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
-	if system, err := SystemOf(cell); err == nil {
-		cell.chaos = system.chaosOptions(cell)
-	}
-	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
+	r := &runner{cell: cell, options: o, ctx: ctx, visible: meter.VisibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
 	if cell.Mode == Live {
 		cell.recorded, cell.preparing = o.Recorded, o.Preparing
 		cell.unmeasured = o.Unmeasured
@@ -247,7 +245,7 @@ func (r *runner) count(t *TrialResult) {
 			r.sum.Breaches = append(r.sum.Breaches, b)
 		}
 	}
-	r.visible.add(t.Visible)
+	r.visible.Add(t.Visible)
 	for _, row := range t.Rows {
 		r.sum.Rows++
 		r.sum.Counts[row.Outcome]++
@@ -266,7 +264,7 @@ func (r *runner) finish(i int, t *TrialResult) {
 // reportVisibility passes the summed histograms to Options.Visible. It is called after the last trial.
 func (r *runner) reportVisibility() {
 	if r.options.Visible != nil {
-		r.options.Visible(r.visible.rows())
+		r.options.Visible(r.visible.Rows())
 	}
 }
 

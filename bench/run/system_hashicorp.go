@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench/baseline/hashicorpnode"
 	"raftzab/bench/check"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/trace"
 	"raftzab/internal/trial/limit"
 	"raftzab/results"
@@ -125,8 +126,9 @@ func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (
 	w := &hashicorpWorker{guard: guard{ctx: ctx, cell: cell}, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
 	checks := check.New(cell.Settings.Cluster.Voters, check.Other)
 	w.cfg.Witness = checks
-	w.handler = trialHandler{cell: cell, checks: checks, failover: failoverMeter{protocol: "raft", isElectionMessage: hashicorp.ElectionKind}}
-	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.onSent(from, to, kind, size) }
+	w.handler.checks = checks
+	w.handler.configure(cell, meter.System{Protocol: "raft", IsElectionMessage: hashicorp.ElectionKind})
+	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.meters.OnSent(from, to, kind, size) }
 	w.cfg.Check = func(now Time, steps uint64) error { return w.guard.check(now, steps*limit.EventsPerLibraryStep) }
 	return w, w.cfg.Validate()
 }

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/internal/znode"
 	"raftzab/bench/metric"
@@ -147,7 +149,7 @@ type zookeeperWorker struct {
 	hindrances zookeeper.Hindrances // what the servers had logged at the end of the last trial
 }
 
-func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at placement) (worker, error) {
+func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Placement) (worker, error) {
 	inst, err := findZooKeeper()
 	if err != nil {
 		return nil, err
@@ -155,7 +157,9 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at placement
 	w, cfg := &zookeeperWorker{}, zookeeperConfig(&cell.Settings)
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
-		cfg.Network, w.handler.hidesApplied, w.handler.hidesCommits = w.network, true, true
+		cfg.Network = w.network
+		w.handler.config.HidesApplied = true
+		w.handler.config.HidesCommits = true
 		if w.snapshot != "" {
 			cfg.Snapshot, cfg.Boot = w.snapshot, readyTimeout
 		}
@@ -195,15 +199,22 @@ var stepNames = [...]string{"from the kill to a server reading the end of its co
 
 // recordSteps records the duration of each election step that appears in the server logs.
 func (w *zookeeperWorker) recordSteps() {
-	m, logged := &w.handler.failover, w.hindrances
-	if m.winner == 0 {
+	e := w.handler.meters.Election()
+	if e.Winner == 0 {
 		return
 	}
-	won := m.nodes[m.winner].electedAt
-	for i, x := range [...][2]Time{{m.t0, logged.Noticed}, {logged.Noticed, m.detectedAt}, {won, logged.Listening}, {won, logged.Connected}, {logged.Connected, logged.Quorum}, {logged.Quorum, m.activeAt}} {
+	logged := w.hindrances
+	for i, x := range [...][2]Time{
+		{e.BeganAt, logged.Noticed},
+		{logged.Noticed, e.DetectedAt},
+		{e.WonAt, logged.Listening},
+		{e.WonAt, logged.Connected},
+		{logged.Connected, logged.Quorum},
+		{logged.Quorum, e.ActiveAt},
+	} {
 		if x[0] != 0 && x[1] >= x[0] {
 			steps := &w.cell.stats.zookeeper.steps[i]
-			w.cell.stats.update(func() { *steps = append(*steps, float64(milliseconds(x[1]-x[0]))) })
+			w.cell.stats.update(func() { *steps = append(*steps, float64(meter.Milliseconds(x[1]-x[0]))) })
 		}
 	}
 }

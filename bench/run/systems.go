@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/schedule"
 	"raftzab/bench/trace"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
@@ -155,11 +157,11 @@ func Lookup(name string) (*System, error) {
 func (s *System) Complete(x *Settings) {
 	for i := range x.Faults {
 		if f := &x.Faults[i]; f.Kind == fault.Chaotic && f.Every == nil {
-			f.Every = new(defaultChaosGap)
+			f.Every = new(schedule.DefaultChaosGap)
 		}
 	}
 	if x.ChangesMembers() {
-		x.addColumns(changeColumns)
+		x.addColumns(meter.ChangeColumns)
 	}
 	s.completeLibrary(x)
 	x.Workload.complete(s.Protocol)

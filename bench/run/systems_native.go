@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/system/catalog"
@@ -16,7 +17,7 @@ import (
 // liveSupport describes how a system runs as real processes.
 type liveSupport struct {
 	whyMissing func() string // returns why the system's programs are unavailable, or ""
-	boot       func(ctx context.Context, s *System, cell *Cell, at placement) (worker, error)
+	boot       func(ctx context.Context, s *System, cell *Cell, at pool.Placement) (worker, error)
 	serve      func(p *Process) error // runs one node in this process; nil if the nodes are external
 	product    *product               // program that the nodes run; nil means this program
 

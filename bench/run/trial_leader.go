@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/schedule"
 	"raftzab/bench/random"
 	"raftzab/protocols"
 )
@@ -32,7 +33,7 @@ func (c *Cell) drawLeader(t fault.Target, trial int) NodeID {
 		return protocols.None
 	}
 	ids := c.Settings.Cluster.PossibleLeaders(t)
-	return ids[random.Stream(c.Seed, trial, random.Schedule, firstLeaderStream).IntN(len(ids))]
+	return ids[random.Stream(c.Seed, trial, random.Schedule, schedule.FirstLeaderStream).IntN(len(ids))]
 }
 
 // PossibleLeaders returns the voters that run from the start, and that a target names. The target "random" names all of them.
@@ -51,9 +52,9 @@ type leaderPlacer struct {
 
 // step does what is due. The argument leader is the server that all others follow, or None.
 func (p *leaderPlacer) step(now Time, leader NodeID, h *trialHandler) {
-	switch isZab := h.failover.protocol == "zab"; {
+	switch isZab := h.config.Protocol == "zab"; {
 	case !isZab && leader != protocols.None && leader != p.want && now >= p.retryAt:
-		p.retryAt = now + 2*h.cause.timeout
+		p.retryAt = now + 2*h.config.Timeout
 		f := fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{p.want}}
 		h.apply(f)
 		h.recordFault(now, f)
@@ -75,5 +76,5 @@ func (s *Settings) instantLinks(id NodeID) []fault.Fault {
 	}
 	f := fault.Fault{Kind: fault.Link, From: []NodeID{id}, To: others, Delay: random.Always(Time(time.Microsecond)),
 		Keeps: fault.KeepsDuplicate | fault.KeepsReorder | fault.KeepsBandwidth}
-	return []fault.Fault{f, reversed(f)}
+	return []fault.Fault{f, schedule.Reversed(f)}
 }

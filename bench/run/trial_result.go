@@ -80,22 +80,15 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 
 // resultRow returns the row of the finished trial.
 func (h *trialHandler) resultRow() results.Trial {
-	row := &h.row
-	*row = h.cause.row()
+	row := h.meters.FailoverRow()
 	h.gate.report(row, &h.cell.Settings)
 	h.cell.identify(row, h.trial, h.probed)
-	row.IdleFaults = h.scheduler.idleFaults()
-	if h.cell.Settings.hasColumn("roles") {
-		row.Roles = h.scheduler.describeRoles()
-	}
-	for _, m := range h.inUse {
-		m.report(row)
-	}
+	h.meters.Report(row)
 	if !h.isDone() {
 		row.Outcome = results.Censored
 		h.reportWaitingFault(row)
 	}
-	if h.describeReadViolation() != "" {
+	if h.meters.Load.Violation() != "" {
 		row.Outcome = results.Violated
 	}
 	return *row
@@ -103,47 +96,38 @@ func (h *trialHandler) resultRow() results.Trial {
 
 // reportWaitingFault marks a trial that has reached its limit because a fault still waits for its target.
 func (h *trialHandler) reportWaitingFault(row *results.Trial) {
-	waiting, next := h.scheduler.plans.plans, h.scheduler.Next()
+	next := h.schedule.Next()
 	switch {
-	case h.failover.begun || h.gate.closed || next == 0 || next > h.now-h.base+pollInterval:
+	case h.meters.Election().Begun || h.gate.closed || next == 0 || next > h.now-h.base+pollInterval:
 	case h.currentLeader() == protocols.None:
 		row.Leader = 0
-	case len(waiting) > 0 && !h.cause.hasBackgroundRow && !h.recovery.inProgress():
-		row.Cause = results.Number(waiting[0].owner) // see results.Trial.LacksFault
+	case h.schedule.FirstLeft() >= 0 && !h.meters.HasOtherResult():
+		row.Cause = results.Number(h.schedule.FirstLeft()) // see results.Trial.LacksFault
 	}
 }
 
 // clientRows returns the trial's rows on reads, latencies, time series and visibility. The given row identifies the
 // trial.
 func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
-	result.Moments = h.timeline.rows(row)
-	if h.load == nil || row.LacksFault() {
+	result.Moments = h.meters.Moments(row)
+	if h.clients == nil || row.LacksFault() {
 		return result
 	}
-	w := &h.cell.Settings.Workload
-	result.Reads, result.Regions, result.Windows = h.load.readRows(row, w.mode()), h.load.regions.rows(row), h.load.windowRows(row)
-	result.Latencies = h.load.latencyRows(row)
-	if w.Batches > 0 {
-		result.Visible = h.load.visibilityRows(row, w.mode(), row.Trial*w.Batches/h.cell.Trials)
+	load := &h.meters.Load
+	result.Reads = load.ReadRows(row)
+	result.Regions = load.RegionRows(row)
+	result.Windows = load.WindowRows(row)
+	result.Latencies = load.LatencyRows(row)
+	if batches := h.cell.Settings.Workload.Batches; batches > 0 {
+		result.Visible = load.VisibilityRows(row, row.Trial*batches/h.cell.Trials)
 	}
 	return result
-}
-
-// describeReadViolation describes a read that violated the guarantee of its read mode. It returns "" if no
-// read did so.
-func (h *trialHandler) describeReadViolation() string {
-	if h.load != nil {
-		if v := h.load.stale.Violation(); v != nil {
-			return v.Error()
-		}
-	}
-	return ""
 }
 
 // newReadViolation returns a Violation if a read violated the guarantee of its read mode. Otherwise it
 // returns nil.
 func (h *trialHandler) newReadViolation(trial int, probed bool) *Violation {
-	if what := h.describeReadViolation(); what != "" {
+	if what := h.meters.Load.Violation(); what != "" {
 		return &Violation{h.cell, trial, probed, what}
 	}
 	return nil

@@ -58,12 +58,12 @@ func (g *startGate) reset(h *trialHandler) {
 // probes before the first fault, unless a timeline shows them.
 func (h *trialHandler) firstUse() Time {
 	s := &h.cell.Settings
-	at := h.base + max(s.Warmup.Time(), h.scheduler.Next())
+	at := h.base + max(s.Warmup.Time(), h.schedule.Next())
 	if h.probed && s.Probe.Timeline > 0 {
-		at = min(at, h.probes.start)
+		at = min(at, h.meters.Probes.Next())
 	}
-	if h.load != nil {
-		at = min(at, h.load.clientsStart)
+	if h.clients != nil {
+		at = min(at, h.clients.start)
 	}
 	for i := range s.Requests {
 		if r := &s.Requests[i]; r.At >= s.Warmup {
@@ -102,7 +102,7 @@ func (g *startGate) wake(now Time, h *trialHandler) Time {
 
 // leaveTimeToSettle postpones the schedule if the first fault would come too soon after the first election.
 func (g *startGate) leaveTimeToSettle(now Time, h *trialHandler) {
-	if missing := now + g.settle - h.base - h.scheduler.Next(); missing > 0 {
+	if missing := now + g.settle - h.base - h.schedule.Next(); missing > 0 {
 		delay := (missing/startStep + 1) * startStep
 		g.at, g.giveUpAt = g.at+delay, g.giveUpAt+delay
 		h.postpone(delay)
@@ -135,13 +135,8 @@ func (h *trialHandler) commonLeader() NodeID {
 // postpone delays all that a trial has planned. Only the probes may have begun.
 func (h *trialHandler) postpone(d Time) {
 	h.base += d
-	if p := &h.probes; p.sent == 0 {
-		p.reset(p.servers, p.interval, p.start+d)
-	}
-	if h.load != nil {
-		h.load.schedule(h)
-	}
-	h.timeline.reset(h)
+	h.meters.Probes.Postpone(d)
+	h.planWarmup()
 }
 
 // limit returns the time at which the trial ends at the latest.

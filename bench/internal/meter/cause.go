@@ -1,0 +1,322 @@
+package meter
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/trial/reuse"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A causeTracker decides from which fault a failover is measured. The rule is the function countsInstead.
+//
+// When a fault begins, it is unknown whether the leader will survive it. So the fault becomes the suspect,
+// and the failoverMeter starts. Then one of three things happens:
+//
+//  1. A new leader becomes active. The suspect was the cause.
+//  2. A later fault finds the leader healthy, and replaces the suspect. The meter starts again.
+//  3. The leader stays healthy for two timeouts after the suspect has ended. The meter stops.
+type causeTracker struct {
+	*cluster
+	cfg      *Config
+	failover *failoverMeter
+
+	suspect suspect
+	open    bool // whether there is a suspect
+
+	leader     NodeID // the newest known leader
+	epoch      uint64 // the epoch of that leader
+	firstEpoch uint64 // epoch of the leader at the first fault that found one; 0 before that fault
+
+	beforePause []protocols.Status // for each voter, its status before its last pause
+
+	// These fields hold the failover that a background fault has caused. The trial reports it if no other fault
+	// causes one.
+	backgroundRow    results.Trial
+	hasBackgroundRow bool
+	backgroundSince  Time // when that suspect began
+
+	outage outageMeter // counts from the suspect
+
+	// These fields measure the outages after the faults that hit the leader, in case the leader stays.
+	foregroundHits, backgroundHits longestOutage
+
+	// The field leads is true if there was no suspect at the last poll, and a leader reached a majority. Some
+	// systems are closed before the trial's row is made, so they cannot be asked then.
+	leads bool
+
+	lacksMajority bool // whether no majority of the voters has run yet
+
+	hitAt      Time // when the last suspect began that did not spare the leader, or 0
+	hitForGood bool // see Set.LeaderWasHit
+
+	atLimit bool // whether the trial has reached its time limit, or has ended
+}
+
+func (c *causeTracker) reset(cfg *Config, cluster *cluster, failover *failoverMeter) {
+	*c = causeTracker{
+		cluster:        cluster,
+		cfg:            cfg,
+		failover:       failover,
+		lacksMajority:  cfg.LacksMajority,
+		beforePause:    reuse.Zeroed(c.beforePause, cfg.Servers+1),
+		outage:         outageMeter{firstSeq: c.outage.firstSeq},
+		foregroundHits: c.foregroundHits,
+		backgroundHits: c.backgroundHits,
+	}
+	c.foregroundHits.reset()
+	c.backgroundHits.reset()
+}
+
+// beforeFault returns the situation just before an event of the given fault.
+func (c *causeTracker) beforeFault(owner int) situation {
+	s := situation{leader: c.leaderInOffice(), timeout: c.cfg.Timeout, endedInBackground: c.hasBackgroundRow}
+	s.reachesMajority = s.leader != protocols.None && c.faults.State.ReachesMajority(s.leader, c.faultsBeside(owner))
+	switch {
+	case !c.open:
+	case c.failover.winner == 0:
+		s.leaderHealthy, s.inForce = c.leaderIsHealthy(), c.suspectInForce()
+	case c.suspect.background:
+		s.endedInBackground = true
+	default:
+		s.ended = true
+	}
+	return s
+}
+
+// onFault handles a fault or repair, just before it is injected.
+func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, before situation) {
+	chosen := c.faults.Chosen()
+	firstMajority := c.lacksMajority && c.failover.members.HasMajority(func(id NodeID) bool { return !c.faults.State.IsDown(id) })
+	c.lacksMajority = c.lacksMajority && !firstMajority
+	if before.leader == protocols.None && !firstMajority || chosen >= 0 && chosen != e.Owner {
+		return
+	}
+	s := suspect{owner: e.Owner, kind: e.Kind, isRepair: e.IsRepair(), effect: effect, since: now, quietSince: now,
+		background: e.Owner != chosen && (effect == spares || c.faults.InBackground(e.Owner))}
+	if firstMajority { // the first election counts from this start
+		c.openSuspect(s, e.Fault)
+		c.failover.termsDiffer = true
+		return
+	}
+	c.firstEpoch = cmp.Or(c.firstEpoch, c.epoch)
+	switch {
+	case !c.cfg.Probed || effect == spares:
+	case s.background:
+		c.backgroundHits.begin(now)
+	default:
+		c.foregroundHits.begin(now)
+	}
+	earlier := &c.suspect
+	if !c.open {
+		earlier = nil
+	}
+	if countsInstead(earlier, &s, before) {
+		c.openSuspect(s, e.Fault)
+	}
+}
+
+func (c *causeTracker) onProbeReply(now Time, r *bench.Reply) {
+	c.outage.onReply(now, r)
+	if !c.cfg.Probed || c.firstEpoch == 0 || r.Outcome != bench.OK {
+		return
+	}
+	due := c.probes.dueAt(r.ID)
+	c.foregroundHits.onWrite(now, due)
+	c.backgroundHits.onWrite(now, due)
+	if c.hasBackgroundRow && due >= c.backgroundSince && math.IsNaN(float64(c.backgroundRow.OutageMS)) {
+		c.backgroundRow.OutageMS = Milliseconds(now - c.backgroundSince)
+	}
+}
+
+// hits returns the outages that count if the leader stays.
+func (c *causeTracker) hits() *longestOutage {
+	if c.foregroundHits.begun {
+		return &c.foregroundHits
+	}
+	return &c.backgroundHits
+}
+
+// awaitsWrite reports whether the outage is still unknown that counts if there is no further failover.
+func (c *causeTracker) awaitsWrite() bool {
+	if c.hasBackgroundRow {
+		return math.IsNaN(float64(c.backgroundRow.OutageMS))
+	}
+	return len(c.hits().open) > 0
+}
+
+// observe remembers the newest leader.
+func (c *causeTracker) observe(node NodeID, e *protocols.Event) {
+	if e.Kind == protocols.Activated && e.Epoch >= c.epoch {
+		c.leader, c.epoch = node, e.Epoch
+	}
+}
+
+// faultsBeside returns the faults that count when the leader's state is judged for one owner. For a fault
+// in the foreground, a short pause in the background must not make the leader look disabled.
+func (c *causeTracker) faultsBeside(owner int) faultstate.Filter {
+	if c.faults.InBackground(owner) {
+		return nil
+	}
+	return c.faults.Foreground()
+}
+
+// effectOf judges an event that the fault state has just recorded.
+func (c *causeTracker) effectOf(e *faultstate.Event, before situation) effect {
+	leader := before.leader
+	hit, onlySlows := slices.Contains(e.Nodes, leader), e.Kind == fault.Clock || e.Kind == fault.Disk && !e.Fail
+	switch {
+	case leader == protocols.None, e.IsRepair():
+		return spares
+	case e.Kind == fault.Transfer:
+		hit = !hit
+	case (before.reachesMajority || hit && !onlySlows) && !c.faults.State.ReachesMajority(leader, c.faultsBeside(e.Owner)):
+		return disables
+	case e.Kind == fault.Partition:
+		hit = !keepsMajority(e.Fault, leader, c.failover.members)
+	case e.Kind == fault.Clock: // a follower with a fast clock starts an election
+		hit = slices.ContainsFunc(e.Nodes, c.failover.members.IsVoter)
+	}
+	if hit || slices.Contains(e.From, leader) || slices.Contains(e.To, leader) {
+		return disturbs
+	}
+	return spares
+}
+
+// suspectInForce reports whether the suspect still disturbs or disables the leader.
+func (c *causeTracker) suspectInForce() bool {
+	s, state := &c.suspect, &c.faults.State
+	if s.effect == disables {
+		return !state.ReachesMajority(c.failover.oldLeader, c.faultsBeside(s.owner))
+	}
+	return s.effect == disturbs && state.InForce(s.owner)
+}
+
+// openSuspect starts the measurement of a failover.
+func (c *causeTracker) openSuspect(s suspect, f fault.Fault) {
+	c.closeSuspect()
+	c.suspect, c.open = s, true
+	c.failover.oldLeader, c.failover.oldEpoch = c.leader, c.epoch
+	c.failover.begin(s.since, f, c.view)
+	c.outage.begin(s.since, c.probes)
+	if s.effect == spares {
+		return
+	}
+	c.hitAt = s.since
+	if !s.background || !c.faults.HasForegroundLeft() {
+		c.hitForGood = true
+	}
+}
+
+// closeSuspect stops the measurement, and keeps what the trial may still have to report.
+func (c *causeTracker) closeSuspect() {
+	if !c.open {
+		return
+	}
+	if c.failover.winner != 0 {
+		c.backgroundRow, c.hasBackgroundRow, c.backgroundSince = results.NewTrial(), true, c.suspect.since
+		c.reportFailover(&c.backgroundRow)
+	}
+	c.open = false
+	c.failover.stop()
+	c.outage.stop()
+}
+
+// poll updates the causeTracker after the system has run up to the given time.
+func (c *causeTracker) poll(now Time) {
+	c.pollSuspect(now)
+	if c.cfg.ShowsAnnouncements {
+		c.failover.checkAllHeard() // a fault may have hit the last voter
+	}
+	c.leads = !c.failover.begun && c.leaderHasMajority()
+}
+
+// pollSuspect closes the suspect if the leader has survived it.
+func (c *causeTracker) pollSuspect(now Time) {
+	s := &c.suspect
+	if !c.open || c.failover.winner != 0 {
+		return
+	}
+	inForce := c.suspectInForce()
+	if inForce {
+		s.quietSince = now
+	}
+	ofFollower := s.effect == spares && (s.kind.Has(fault.Stops) || s.kind == fault.Restart) // it is harmless as soon as all servers follow
+	settled := (ofFollower || now-s.quietSince >= 2*c.cfg.Timeout) && c.allFollowOldLeader()
+	if c.atLimit { // a lasting fault needs some time to show its effect
+		settled = !inForce || now-s.since >= 2*c.cfg.Timeout
+	}
+	if settled && c.leaderIsHealthy() {
+		c.closeSuspect()
+	}
+}
+
+// isDone reports whether the trial has measured its failover, or will have none.
+func (c *causeTracker) isDone() bool {
+	m := c.failover
+	switch {
+	case m.begun:
+		measured := m.winner != 0 && (!c.cfg.ShowsAnnouncements || m.allHeard) &&
+			(!c.cfg.Probed || c.outage.ended) && (!c.cfg.hasColumn("overlap_ms") || m.steppedDownAt != 0)
+		return measured && !c.awaitsForeground()
+	case c.cfg.Probed && c.awaitsWrite():
+		return false
+	case c.atLimit:
+		return c.hasBackgroundRow || !c.faults.WaitsForReady() && c.leads
+	case c.hasBackgroundRow:
+		return !c.faults.HasForegroundLeft()
+	}
+	return c.faults.Next() == 0 && c.leads
+}
+
+// leaderHasSurvived reports whether the faults that could end the leadership are over, and have not ended it.
+func (c *causeTracker) leaderHasSurvived() bool {
+	if c.faults.HasForegroundLeft() || c.cfg.Probed && c.awaitsWrite() {
+		return false
+	}
+	return c.leads || c.failover.inProgress() && !c.suspectInForce() && c.leaderIsHealthy()
+}
+
+// awaitsForeground reports whether a later fault may replace the failover that was measured.
+func (c *causeTracker) awaitsForeground() bool {
+	return c.open && c.suspect.background && !c.atLimit && c.faults.HasForegroundLeft()
+}
+
+// reportFailover fills the columns of the running measurement.
+func (c *causeTracker) reportFailover(row *results.Trial) {
+	c.failover.report(row, c.cfg.showsMessages())
+	if c.cfg.Probed && c.outage.ended {
+		row.OutageMS = Milliseconds(c.outage.length)
+	}
+	if c.open && c.failover.winner != 0 {
+		row.Cause = results.Number(c.suspect.owner)
+	}
+}
+
+// row returns a row with the columns of the failover that counts, and no others.
+func (c *causeTracker) row() results.Trial {
+	m := c.failover
+	if c.hasBackgroundRow && !m.begun {
+		c.backgroundRow.LeaderStayed = 0
+		return c.backgroundRow
+	}
+	row := results.NewTrial()
+	if m.begun {
+		c.reportFailover(&row)
+	} else {
+		row.OutageMS = c.hits().longest(c.now)
+	}
+	switch {
+	case c.firstEpoch == 0:
+	case c.epoch > c.firstEpoch:
+		row.LeaderStayed = 0
+	case !m.begun && c.leads:
+		row.LeaderStayed = 1
+	}
+	return row
+}

@@ -1,0 +1,70 @@
+package meter
+
+import "raftzab/protocols"
+
+// This file judges the state of the leader for the causeTracker.
+
+func (c *causeTracker) rememberStatuses(ids []NodeID) {
+	for _, id := range ids {
+		if s, ok := c.view.Status(id); ok {
+			c.beforePause[id] = s
+		}
+	}
+}
+
+// statusOf returns the status of a voter, even if it is paused. The status is zero if the voter is down.
+func (c *causeTracker) statusOf(id NodeID) protocols.Status {
+	if s, ok := c.view.Status(id); ok {
+		return s
+	}
+	if c.faults.State.IsPaused(id) {
+		return c.beforePause[id]
+	}
+	return protocols.Status{}
+}
+
+// leaderInOffice returns the newest leader, or None if it has stopped or stepped down. A paused leader counts.
+func (c *causeTracker) leaderInOffice() NodeID {
+	if answering := c.currentLeader(); answering != protocols.None {
+		if s := c.statusOf(answering); s.Epoch >= c.epoch {
+			c.leader, c.epoch = answering, s.Epoch
+		}
+	}
+	if c.leader == protocols.None {
+		return protocols.None
+	}
+	if s := c.statusOf(c.leader); s.Role != protocols.Leader || !s.Active {
+		return protocols.None
+	}
+	return c.leader
+}
+
+// leaderIsHealthy reports whether the leader of the running measurement reaches a majority that follows it.
+func (c *causeTracker) leaderIsHealthy() bool {
+	follows := func(id NodeID) bool {
+		s := c.statusOf(id)
+		return c.followsOldLeader(&s) && c.faults.State.Connected(c.failover.oldLeader, id, c.faultsBeside(c.suspect.owner))
+	}
+	return follows(c.failover.oldLeader) && c.failover.members.HasMajority(follows)
+}
+
+func (c *causeTracker) followsOldLeader(s *protocols.Status) bool {
+	return s.Active && s.Leader == c.failover.oldLeader && s.Epoch == c.failover.oldEpoch
+}
+
+// allFollowOldLeader reports whether all voters that the leader can reach follow it. A voter that returns
+// late can still depose the leader.
+func (c *causeTracker) allFollowOldLeader() bool {
+	for _, id := range c.failover.members.Voters {
+		if s, ok := c.view.Status(id); !(ok && c.followsOldLeader(&s)) && c.faults.State.Connected(c.failover.oldLeader, id, nil) {
+			return false
+		}
+	}
+	return true
+}
+
+// leaderHasMajority reports whether there is a leader that reaches a majority, apart from background faults.
+func (c *causeTracker) leaderHasMajority() bool {
+	leader := c.leaderInOffice()
+	return leader != protocols.None && c.faults.State.ReachesMajority(leader, c.faults.Foreground())
+}

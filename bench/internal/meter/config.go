@@ -1,0 +1,46 @@
+package meter
+
+import "slices"
+
+// A Config holds the settings that the meters of a trial need.
+type Config struct {
+	System
+	Servers, Voters int
+	Columns         []string // the optional columns that the scenario asks for
+
+	Observe Time // length of the observed window; 0 if the trial ends with its measurements
+	Timeout Time // the longest timeout of any server
+
+	Probed        bool // whether probes write in this pass
+	ProbeInterval Time
+	Timeline      Time // length of a window of the timeline; 0 if the trial has none
+
+	HasFaults      bool
+	ChangesMembers bool
+	Snapshots      bool   // whether the servers take snapshots
+	LacksMajority  bool   // whether no majority of the voters runs at the start
+	FirstTerm      uint64 // the highest term on any disk at the start
+
+	Load *LoadConfig // nil without a workload
+}
+
+// A System says how a system elects its leader, and what its driver reports.
+type System struct {
+	// Protocol determines how rounds are counted and which server is the most up to date. Rounds are counted only for
+	// "raft" and "zab".
+	Protocol string
+
+	IsElectionMessage func(kind uint8) bool // nil if the driver cannot report messages and internal waits
+
+	HidesApplied       bool // the servers do not report applied entries
+	HidesCommits       bool // their status has no commit index
+	ShowsTimers        bool // the driver calls Timers.Start
+	ShowsAnnouncements bool // the driver calls Set.OnLeaderMessage
+}
+
+func (s *System) showsMessages() bool { return s.IsElectionMessage != nil }
+
+// hasColumn reports whether the scenario asks for any of the columns.
+func (c *Config) hasColumn(names ...string) bool {
+	return slices.ContainsFunc(c.Columns, func(name string) bool { return slices.Contains(names, name) })
+}

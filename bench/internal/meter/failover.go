@@ -1,0 +1,357 @@
+package meter
+
+import (
+	"math/bits"
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/internal/ballot"
+	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/trial/reuse"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A failoverMeter uses the nodes' events to measure how a leader is replaced. The measurement starts at t0,
+// the time of the fault that the causeTracker suspects. [results.Trial] defines the reported values.
+type failoverMeter struct {
+	system  *System
+	members *protocols.Members
+	faults  *faultstate.State
+	begun   bool
+
+	// The field termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
+	// term minus 1. It is also true if servers have campaigned without a running majority.
+	termsDiffer bool
+
+	t0            Time
+	oldLeader     NodeID // leader at t0
+	oldCrashed    bool   // whether the old leader crashed or lost power
+	oldEpoch      uint64
+	detectedAt    Time // time when the first server became a candidate
+	activeAt      Time
+	steppedDownAt Time         // when the old leader stepped down or went down
+	heard         announcement // the last time that a voter first heard from the newest leader
+	allHeard      bool         // see checkAllHeard
+	winner        NodeID
+	newEpoch      uint64
+	votes         int
+	refused       int // number of refused votes
+	messages      int
+	bytes         int
+	waitRestarts  int
+	retries       electionRetries
+	rounds        []round     // election rounds since t0
+	nodes         []nodeState // indexed by NodeID
+}
+
+// An announcement is the first message that a voter gets from a leader.
+type announcement struct {
+	at     Time
+	leader NodeID
+	epoch  uint64
+}
+
+// A round is a term in Raft, or an election round in Zab (ZooKeeper's logicalclock).
+type round struct {
+	number       uint64
+	hadCandidate bool
+	voters       uint32 // bit set of the servers that voted
+	votes        ballot.Box
+	won          bool
+}
+
+// A nodeState is what the failoverMeter knows about one node.
+type nodeState struct {
+	roundsEntered    int              // number of rounds that the node began since t0
+	electedAt        Time             // when the node last won an election since t0
+	wonRound         uint64           // round that the node won at electedAt
+	status           protocols.Status // the node's status when it last campaigned or voted
+	known            bool
+	separated        bool   // whether the fault keeps the node out of the election
+	term             uint64 // Raft: last term in which the node received a vote
+	votes            int    // Raft: number of votes that the node received in that term
+	votesWhenElected int    // Raft: number of votes that the node had at its last victory
+	heardEpoch       uint64 // epoch of the last new leader that sent the node a message
+}
+
+// electionEvents are the events that a failoverMeter needs.
+var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused,
+	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
+
+func (m *failoverMeter) reset(system *System, members *protocols.Members, faults *faultstate.State, servers int) {
+	m.system = system
+	m.members = members
+	m.faults = faults
+	m.nodes = reuse.Zeroed(m.nodes, servers+1)
+	m.stop()
+}
+
+// stop discards the measurement. It keeps the counts of votes, because an election can span two measurements.
+func (m *failoverMeter) stop() {
+	nodes := m.nodes
+	for i, n := range nodes {
+		nodes[i] = nodeState{term: n.term, votes: n.votes}
+	}
+	m.retries.reset(len(nodes) - 1)
+	*m = failoverMeter{system: m.system, members: m.members, faults: m.faults,
+		retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
+}
+
+// begin starts the measurement and records t0. It is called just before the fault f is injected.
+func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
+	m.begun, m.t0 = true, now
+	for _, id := range m.members.Voters {
+		s, ok := v.Status(id)
+		m.nodes[id].status, m.nodes[id].known = s, ok
+		if ok && s.Role == protocols.Leader && s.Active && (m.oldLeader == 0 || s.Epoch > m.oldEpoch) {
+			m.oldLeader, m.oldEpoch = id, s.Epoch
+		}
+		if ok && s.Role == protocols.Candidate {
+			m.detectedAt = now // the server was already a candidate before the fault
+		}
+	}
+	m.oldCrashed = (f.Kind.Has(fault.Stops) || f.Fail) && slices.Contains(f.Nodes, m.oldLeader)
+	for _, id := range separatedServers(f, m.oldLeader) {
+		m.nodes[id].separated = true
+	}
+	m.retries.begin(v)
+}
+
+// beginFirstElection starts the measurement of a trial without faults. A first leader counts only if its term is at least
+// the highest initial term, because any other leader will be deposed.
+func (m *failoverMeter) beginFirstElection(start Time, firstTerm uint64) {
+	m.begun = true
+	m.t0 = start
+	if firstTerm > 0 {
+		m.termsDiffer = true
+		m.oldEpoch = firstTerm - 1
+	}
+}
+
+// inProgress reports whether t0 has passed and no new leader is active yet.
+func (m *failoverMeter) inProgress() bool { return m.begun && m.winner == 0 }
+
+// onFault handles a repair that happens before a new leader is active. The repaired servers then count as
+// participants in the election.
+func (m *failoverMeter) onFault(f *fault.Fault) {
+	for id := range m.nodes {
+		back := f.Kind == fault.Heal || (f.Kind == fault.Restart || f.Kind == fault.Resume) && slices.Contains(f.Nodes, NodeID(id))
+		if back && m.winner == 0 {
+			m.nodes[id].separated = false
+		}
+	}
+}
+
+func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fault.View) {
+	s := &m.nodes[node]
+	now = max(now, m.t0) // live events can arrive late, so an event may be older than t0
+	if ev.Kind == protocols.RoleChanged && node == m.oldLeader && ev.Role != protocols.Leader {
+		m.onStepDown(now)
+	}
+	m.countVotes(node, ev)
+	if !m.inProgress() {
+		return
+	}
+	switch ev.Kind {
+	case protocols.RoleChanged:
+		observes := m.system.Protocol == "zab" && !m.members.IsVoter(node) // it looks for a leader too, but a learner of Raft does not
+		if ev.Role == protocols.Candidate && node != m.oldLeader && !observes && m.detectedAt == 0 {
+			m.detectedAt = now
+		}
+	case protocols.RoundBegan:
+		s.roundsEntered++
+		m.findOrAddRound(ev.Epoch).hadCandidate = true
+		s.status, s.known = v.Status(node)
+	case protocols.VoteCast:
+		m.votes++
+		r := m.findOrAddRound(ev.Epoch)
+		r.voters |= 1 << node
+		if m.members.IsVoter(node) {
+			r.votes.Cast(node, ev.Peer)
+		}
+		s.status, s.known = v.Status(node)
+	case protocols.VoteRefused:
+		m.refused++
+		s.status, s.known = v.Status(node)
+	case protocols.Elected:
+		s.electedAt, s.wonRound = now, ev.Epoch
+		m.findOrAddRound(ev.Epoch).won = true
+	case protocols.WaitRestarted:
+		m.waitRestarts++
+	case protocols.Activated:
+		if m.oldLeader == 0 && !m.termsDiffer || ev.Epoch > m.oldEpoch {
+			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
+			m.retries.finish(v)
+		}
+	}
+}
+
+// countVotes counts Raft's votes for each candidate. It includes votes before t0, because the winner may have
+// become a candidate before the fault.
+func (m *failoverMeter) countVotes(node NodeID, ev *protocols.Event) {
+	switch ev.Kind {
+	case protocols.VoteCast:
+		s := &m.nodes[ev.Peer]
+		if s.term < ev.Epoch {
+			s.term, s.votes = ev.Epoch, 0
+		}
+		s.votes++
+	case protocols.Elected:
+		m.nodes[node].votesWhenElected = m.nodes[node].votes
+	}
+}
+
+// onStepDown records that the old leader has stepped down or is down.
+func (m *failoverMeter) onStepDown(now Time) {
+	if m.begun && m.steppedDownAt == 0 {
+		m.steppedDownAt = now
+	}
+}
+
+// onLeaderMessage records that a node received a message from the leader of an epoch.
+func (m *failoverMeter) onLeaderMessage(now Time, node, leader NodeID, epoch uint64) {
+	if !m.begun || m.allHeard || !m.members.IsVoter(node) || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
+		return
+	}
+	m.nodes[node].heardEpoch = epoch
+	if epoch >= m.heard.epoch {
+		m.heard = announcement{now, leader, epoch}
+		m.checkAllHeard()
+	}
+}
+
+// checkAllHeard notices when all voters that the newest leader can reach have heard from it, apart from the old leader. The
+// column paper_ms ends with the last of these messages.
+func (m *failoverMeter) checkAllHeard() {
+	leader, epoch := m.heard.leader, m.heard.epoch
+	if leader == protocols.None {
+		leader, epoch = m.winner, m.newEpoch
+	}
+	if leader == protocols.None || m.allHeard {
+		return
+	}
+	m.allHeard = !slices.ContainsFunc(m.members.Voters, func(id NodeID) bool {
+		return id != leader && id != m.oldLeader && m.nodes[id].heardEpoch < epoch && m.faults.Connected(leader, id, nil)
+	}) && m.faults.ReachesMajority(leader, nil)
+}
+
+// onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
+// down, onSent also ignores messages to it. A real server would have no connection for these messages.
+func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int) {
+	if m.inProgress() && m.system.IsElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && m.faults.IsDown(to)) {
+		m.messages++
+		m.bytes += size
+	}
+}
+
+// findOrAddRound returns the round with the given number. It adds the round to m.rounds if necessary.
+func (m *failoverMeter) findOrAddRound(number uint64) *round {
+	i := slices.IndexFunc(m.rounds, func(r round) bool { return r.number == number })
+	if i < 0 {
+		i, m.rounds = len(m.rounds), append(m.rounds, round{number: number})
+	}
+	return &m.rounds[i]
+}
+
+// countRounds fills the columns that count election rounds. The argument last is the round that the new
+// leader won. In Zab a round counts only if a majority voted in it. Rounds with fewer votes come from servers
+// that have just started.
+func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
+	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
+	for i := range m.rounds {
+		r := &m.rounds[i]
+		if r.number >= last || !r.hadCandidate || m.system.Protocol == "zab" && bits.OnesCount32(r.voters) < m.members.Majority() {
+			continue
+		}
+		row.Rounds++
+		switch {
+		case r.won:
+		case r.votes.Split():
+			row.SplitVotes++
+		default:
+			row.RefusedRounds++
+		}
+	}
+	row.SplitRounds = row.SplitVotes + row.RefusedRounds
+}
+
+// report fills the meter's columns. It omits phases that did not end. If seesMessages is false, it also omits
+// the counts of messages and internal waits.
+func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
+	if m.detectedAt != 0 {
+		row.DetectMS = Milliseconds(m.detectedAt - m.t0)
+	}
+	if m.allHeard && m.heard.at != 0 {
+		row.PaperMS = Milliseconds(m.heard.at - m.t0)
+	}
+	if m.winner == 0 {
+		return
+	}
+	w := &m.nodes[m.winner]
+	row.ElectMS = Milliseconds(m.activeAt - m.t0)
+	if m.steppedDownAt != 0 && !m.oldCrashed {
+		row.OverlapMS = Milliseconds(m.steppedDownAt - m.activeAt)
+	}
+	if m.detectedAt != 0 && w.electedAt >= m.detectedAt {
+		row.VoteMS = Milliseconds(w.electedAt - m.detectedAt)
+		row.ActivateMS = Milliseconds(m.activeAt - w.electedAt)
+	}
+	row.Leader = results.Number(m.winner)
+	row.BestLeader = m.bestWon()
+	if m.votes > 0 {
+		row.Votes = results.Number(m.votes)
+	}
+	if seesMessages {
+		row.Messages, row.Bytes = results.Number(m.messages), results.Number(m.bytes)
+	}
+	switch m.system.Protocol {
+	case "raft":
+		row.WinnerVotes, row.Refused = results.Number(w.votesWhenElected), results.Number(m.refused)
+		m.countRounds(row, m.newEpoch)
+		if !m.termsDiffer {
+			row.Rounds = results.Number(m.newEpoch - m.oldEpoch)
+		}
+	case "zab":
+		if w.electedAt != 0 {
+			m.countRounds(row, w.wonRound)
+		}
+		if m.votes == 0 && m.oldLeader != protocols.None && !m.members.IsVoter(m.oldLeader) {
+			row.Rounds = 0 // the removed leader has designated the new one
+		}
+		if seesMessages {
+			row.WaitRestarts = results.Number(m.waitRestarts)
+		}
+		m.retries.report(row, m.winner, seesMessages)
+	}
+}
+
+// bestWon returns 1 if the winner was the most up-to-date of the remaining voters, and 0 otherwise. It
+// returns None if the winner's status is unknown. For each server it uses the status from when the server
+// last campaigned or voted.
+func (m *failoverMeter) bestWon() results.Number {
+	w := &m.nodes[m.winner]
+	if !w.known {
+		return results.None
+	}
+	for _, id := range m.members.Voters {
+		s := &m.nodes[id]
+		if id != m.winner && id != m.oldLeader && !s.separated && s.known && m.better(s.status, id, w.status) {
+			return 0
+		}
+	}
+	return 1
+}
+
+func (m *failoverMeter) better(s protocols.Status, id NodeID, w protocols.Status) bool {
+	if m.system.Protocol == "zab" {
+		if s.Epoch != w.Epoch {
+			return s.Epoch > w.Epoch
+		}
+		if s.Last != w.Last {
+			return w.Last.Less(s.Last)
+		}
+		return id > m.winner
+	}
+	return w.Last.Less(s.Last)
+}

@@ -1,0 +1,290 @@
+package meter
+
+import (
+	"math"
+	"time"
+
+	"raftzab/bench"
+	"raftzab/bench/check"
+	"raftzab/bench/fault"
+	"raftzab/bench/kv"
+	"raftzab/bench/metric"
+	"raftzab/bench/workload"
+	"raftzab/internal/trial/latency"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A LoadConfig describes the clients of a workload.
+type LoadConfig struct {
+	Clients  int
+	Mode     protocols.ReadMode
+	ModeName string
+	Window   Time     // length of one window; 0 disables the time series
+	Regions  []string // of the servers, or nil
+	Lags     bool     // whether to measure when the servers apply each write
+
+	// These fields are passed to a check.Staleness.
+	Strict      check.Modes
+	Sparse      bool
+	OldestStart func() Time
+	CanBeRead   func(key uint32, first, last uint64) bool
+}
+
+// Load measures the operations of a workload, from the end of the warm-up. It is a workload.Recorder.
+type Load struct {
+	baseMeter
+	cfg         *LoadConfig
+	stale       *check.Staleness
+	staleTime   *staleTimeMeter   // nil unless the scenario asks for its column
+	regions     *regionMeter      // nil if the servers have no regions
+	visible     *check.Visibility // nil if the servers do not report applied entries
+	to          Time              // end of the measured period; 0 until it is known
+	byKind      [2]operationStats
+	latencies   [2]latency.Histogram
+	readsByRole [protocols.Observer + 1]operationStats // reads, indexed by the role of the answering server
+	acked       int                                    // number of successful operations in the measured period
+	windows     []windowCounts                         // the time series, which starts with the measured period
+	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
+	t0          Time                                   // time of the fault that hit the leader, or 0
+
+	// The field resumed holds a time for each client. It is the end of the client's first successful
+	// operation that began after t0.
+	resumed []Time
+}
+
+// These constants index the arrays that have one element per kind of operation.
+const (
+	reading = iota
+	writing
+)
+
+// windowCounts holds the finished operations and the injected faults of one window of the time series.
+type windowCounts struct {
+	reads, writes, failed int
+	faults                []fault.Kind
+}
+
+// configure creates the parts that all trials of a cell share.
+func (m *Load) configure(c *Config) {
+	w := c.Load
+	*m = Load{cfg: w, stale: check.NewStaleness(), resumed: make([]Time, w.Clients)}
+	m.stale.Strict = w.Strict
+	m.stale.Sparse = w.Sparse
+	m.stale.OldestStart = w.OldestStart
+	m.stale.CanBeRead = w.CanBeRead
+	if w.Lags {
+		m.visible = check.NewVisibility(c.Voters, c.Servers-c.Voters)
+	}
+	if c.hasColumn("stale_time_ms") {
+		m.staleTime = &staleTimeMeter{keys: map[uint32]keyUse{}, sparse: w.Sparse}
+	}
+	if w.Regions != nil {
+		m.regions = newRegionMeter(w.Regions)
+		m.stale.Group = func(id NodeID) *check.Reads { return &m.regions.of[id].staleness }
+	}
+}
+
+func (m *Load) reset(c *Config) bool {
+	if c.Load == nil {
+		return false
+	}
+	if m.cfg != c.Load {
+		m.configure(c)
+	}
+	m.to, m.acked = 0, 0
+	m.windows = m.windows[:0]
+	m.ended, m.t0 = [2]int{}, 0
+	clear(m.resumed)
+	for _, list := range [][]operationStats{m.byKind[:], m.readsByRole[:]} {
+		for i := range list {
+			list[i].reset()
+		}
+	}
+	m.latencies[reading].Reset()
+	m.latencies[writing].Reset()
+	m.stale.Reset()
+	m.staleTime.reset()
+	m.regions.reset()
+	if m.visible != nil {
+		m.visible.Reset()
+	}
+	return true
+}
+
+func (m *Load) listen() protocols.EventSet {
+	if m.visible == nil {
+		return 0
+	}
+	return m.visible.Listen()
+}
+
+func (m *Load) observe(now Time, node NodeID, e *protocols.Event) {
+	if m.visible != nil {
+		m.visible.Observe(now, node, *e)
+	}
+}
+
+// EndAt sets the end of the measured period.
+func (m *Load) EndAt(at Time) { m.to = at }
+
+// Violation describes a read that violated the guarantee of its read mode. It returns "" if no read did so.
+func (m *Load) Violation() string {
+	if m.stale == nil || m.stale.Violation() == nil {
+		return ""
+	}
+	return m.stale.Violation().Error()
+}
+
+// Record counts a finished operation.
+func (m *Load) Record(o *workload.Operation) {
+	if o.Op == kv.Put || o.Due >= m.from {
+		m.stale.Record(o)
+	}
+	if m.staleTime != nil && o.Due >= m.from {
+		m.staleTime.record(o)
+	}
+	if m.visible != nil && o.Due >= m.from {
+		m.visible.Record(o)
+	}
+	ok := o.Outcome == bench.OK
+	if ok && m.t0 > 0 && o.Start >= m.t0 && m.resumed[o.Client-1] == 0 {
+		m.resumed[o.Client-1] = o.End
+	}
+	if o.End >= m.from && (m.to == 0 || o.End < m.to) {
+		if ok {
+			m.acked++
+		}
+		switch w := m.windowAt(o.End); {
+		case w == nil:
+		case !ok:
+			w.failed++
+		case o.Op == kv.Get:
+			w.reads++
+		default:
+			w.writes++
+		}
+	}
+	kind := writing
+	if o.Op == kv.Get {
+		kind = reading
+	}
+	m.ended[kind]++
+	if o.Due < m.from {
+		return
+	}
+	m.byKind[kind].add(o)
+	if ok {
+		m.latencies[kind].Add(time.Duration(o.End - o.Due))
+	}
+	if kind == reading {
+		m.readsByRole[o.Role].add(o)
+		m.regions.add(o)
+	}
+}
+
+// windowAt returns the window of the time series that contains the given time. It returns nil if the time
+// series is disabled or begins after that time.
+func (m *Load) windowAt(at Time) *windowCounts {
+	if m.cfg.Window == 0 || at < m.from {
+		return nil
+	}
+	i := int((at - m.from) / m.cfg.Window)
+	for i >= len(m.windows) {
+		m.windows = append(m.windows, windowCounts{})
+	}
+	return &m.windows[i]
+}
+
+// A messageCounter is a system that counts the messages between its nodes. Caused returns how many of the
+// messages were caused by reads, and how many by writes.
+type messageCounter interface {
+	Caused() (reads, writes uint64)
+}
+
+// onFault records a fault in the time series.
+func (m *Load) onFault(now Time, f *faultReport) {
+	if w := m.windowAt(now); w != nil {
+		w.faults = append(w.faults, f.Kind)
+	}
+}
+
+// report fills the meter's columns at the end of a trial.
+func (m *Load) report(row *results.Trial) {
+	if m.visible != nil {
+		m.visible.End(m.now)
+	}
+	if m.to <= m.from {
+		return
+	}
+	w := &m.byKind[writing]
+	row.Writes, row.WritesFailed = results.Number(w.answered()), results.Number(w.failed())
+	row.CommitP50, row.CommitP99 = w.quantile(0.5), w.quantile(0.99)
+	m.reportPaths(row)
+	row.ResumeP50, row.ResumeMost = m.resumeTimes()
+	row.Throughput = results.Number(float64(m.acked) / (float64(m.to-m.from) / 1e9))
+	var all check.Reads
+	for role := range protocols.Observer + 1 {
+		all.Add(m.stale.Reads(role, m.cfg.Mode))
+	}
+	reportReads(row, &m.byKind[reading], &all)
+	row.StaleTime = m.staleTime.mean(m.stale, m.cfg.Mode, m.to-m.from)
+	if m.visible != nil {
+		curve := m.visible.Lags(protocols.Follower).Curve()
+		row.LagMean = meanOf(curve)
+		row.LagP5, row.LagP50 = results.Number(curve.Quantile(0.05)), results.Number(curve.Quantile(0.5))
+		row.LagP95, row.LagMost = results.Number(curve.Quantile(0.95)), results.Number(curve.Quantile(1))
+	}
+}
+
+// reportReads fills the columns on the number, latency and staleness of reads.
+func reportReads(row *results.Trial, r *operationStats, all *check.Reads) {
+	row.Reads, row.ReadsFailed = results.Number(r.answered()), results.Number(r.failed())
+	row.ReadP50, row.ReadP99 = r.quantile(0.5), r.quantile(0.99)
+	row.Stale, row.VersionsMost, row.TimeP99, row.TimeMost = results.None, results.None, results.None, results.None
+	if n := results.Number(all.Completed); n > 0 {
+		row.Stale, row.VersionsMost, row.TimeMost = results.Number(all.Stale)/n, results.Number(all.MostBehind), Milliseconds(all.MostLate)
+	}
+	if all.Completed >= minForP99 {
+		row.TimeP99 = results.Number(all.Late(0.99))
+	}
+}
+
+// reportPaths fills the mean number of hops and of messages per read and per write.
+func (m *Load) reportPaths(row *results.Trial) {
+	s, ok := m.view.(messageCounter)
+	if !ok || row.Probed { // the counts would include the messages that probes cause
+		return
+	}
+	var caused [2]uint64
+	caused[reading], caused[writing] = s.Caused()
+	for kind, to := range [2][2]*results.Number{reading: {&row.ReadHops, &row.ReadMessages}, writing: {&row.WriteHops, &row.WriteMessages}} {
+		if x := &m.byKind[kind]; x.counted > 0 {
+			*to[0] = results.Number(float64(x.hops) / float64(x.counted))
+			*to[1] = results.Number(float64(caused[kind]) / float64(m.ended[kind]))
+		}
+	}
+}
+
+// resumeTimes returns the median and the maximum of the clients' resume times. A resume time lasts from t0
+// until one of the client's new operations succeeds.
+func (m *Load) resumeTimes() (median, most results.Number) {
+	if m.t0 == 0 {
+		return results.None, results.None
+	}
+	took := make([]float64, len(m.resumed))
+	for i, at := range m.resumed {
+		took[i] = math.Inf(1)
+		if at > 0 {
+			took[i] = float64(Milliseconds(at - m.t0))
+		}
+	}
+	s := metric.NewSample(took)
+	reached := func(x float64) results.Number {
+		if math.IsInf(x, 1) {
+			return results.None
+		}
+		return results.Number(x)
+	}
+	return reached(s.Median()), reached(s[len(s)-1])
+}

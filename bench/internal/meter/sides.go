@@ -1,0 +1,46 @@
+package meter
+
+import (
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// This file says which servers a fault separates from the others.
+
+// keepsMajority reports whether the leader's group in a partition has a majority of the voters. It always
+// returns false if a server of the leader's group is also in another group.
+func keepsMajority(f fault.Fault, leader NodeID, members *protocols.Members) bool {
+	own := leaderSide(f, leader)
+	isOwn := func(id NodeID) bool { return slices.Contains(own, id) }
+	overlaps := func(g []NodeID) bool { return slices.ContainsFunc(g, isOwn) && !slices.Equal(g, own) }
+	return members.HasMajority(isOwn) && !slices.ContainsFunc(f.Groups, overlaps)
+}
+
+// separatedServers returns the servers that the fault f stops or cuts off. For a partition it returns the
+// servers on the leader's side.
+func separatedServers(f fault.Fault, leader NodeID) []NodeID {
+	switch f.Kind {
+	case fault.Crash, fault.PowerOff, fault.Stop, fault.Pause, fault.Isolate:
+		return f.Nodes
+	case fault.Disk:
+		if f.Fail {
+			return f.Nodes
+		}
+	case fault.Partition:
+		return leaderSide(f, leader)
+	}
+	return nil
+}
+
+// leaderSide returns the first group of the partition f that contains the leader. If no group contains the
+// leader, the result is the leader alone.
+func leaderSide(f fault.Fault, leader NodeID) []NodeID {
+	for _, g := range f.Groups {
+		if slices.Contains(g, leader) {
+			return g
+		}
+	}
+	return []NodeID{leader}
+}

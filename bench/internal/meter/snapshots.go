@@ -1,0 +1,27 @@
+package meter
+
+import (
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A snapshotMeter counts the snapshots that servers receive from a leader and load.
+type snapshotMeter struct {
+	baseMeter
+	installed int
+}
+
+func (m *snapshotMeter) listen() protocols.EventSet { return protocols.Events(protocols.Restored) }
+
+func (m *snapshotMeter) reset(c *Config) bool {
+	m.installed = 0
+	return c.Snapshots && c.hasColumn("snapshots_installed")
+}
+
+func (m *snapshotMeter) observe(_ Time, _ NodeID, e *protocols.Event) {
+	if e.Kind == protocols.Restored {
+		m.installed++
+	}
+}
+
+func (m *snapshotMeter) report(row *results.Trial) { row.Installed = results.Number(m.installed) }

@@ -1,0 +1,95 @@
+package meter
+
+import (
+	"cmp"
+
+	"raftzab/bench"
+	"raftzab/bench/check"
+	"raftzab/bench/kv"
+	"raftzab/bench/metric"
+	"raftzab/bench/workload"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A staleTimeMeter estimates how long after an acknowledgement the other servers still return an older value. It
+// uses only the replies to clients.
+//
+// The estimate follows from Little's law. If a key gets w writes per second, and each write stays invisible for
+// t seconds on average, then a read at a random time misses w*t writes on average.
+type staleTimeMeter struct {
+	keys   map[uint32]keyUse
+	sparse bool // see check.Staleness.Sparse
+}
+
+// A keyUse describes the operations on one key.
+type keyUse struct {
+	reads       int    // reads that another server than the leader answered
+	first, last uint64 // lowest and highest acknowledged version
+	increases   uint64 // acknowledgements that have raised the highest version
+}
+
+// writes returns the number of writes that a read of the key can miss.
+func (m *staleTimeMeter) writes(k keyUse) uint64 {
+	if m.sparse || k.first == 0 {
+		return k.increases
+	}
+	return k.last - k.first + 1 // the writes in between have all taken effect
+}
+
+func (m *staleTimeMeter) reset() {
+	if m != nil {
+		clear(m.keys)
+	}
+}
+
+// record counts an operation of the measured period.
+func (m *staleTimeMeter) record(o *workload.Operation) {
+	k := m.keys[o.Key]
+	switch {
+	case o.Outcome != bench.OK:
+	case o.Op == kv.Get:
+		if o.Role != protocols.Leader {
+			k.reads++
+		}
+	case o.Version > k.last:
+		k.first, k.last = cmp.Or(k.first, o.Version), o.Version
+		k.increases++
+	case o.Version > 0:
+		k.first = min(k.first, o.Version)
+	}
+	m.keys[o.Key] = k
+}
+
+// mean returns the estimate in milliseconds. It returns None if no key was both written and read.
+func (m *staleTimeMeter) mean(stale *check.Staleness, mode protocols.ReadMode, period Time) results.Number {
+	if m == nil {
+		return results.None
+	}
+	var missed, pairs uint64 // pairs of a read and a write of the same key
+	for role := range protocols.Observer + 1 {
+		if role != protocols.Leader {
+			missed += stale.Reads(role, mode).Missed
+		}
+	}
+	for _, k := range m.keys {
+		pairs += uint64(k.reads) * m.writes(k)
+	}
+	if pairs == 0 {
+		return results.None
+	}
+	return Milliseconds(period) * results.Number(missed) / results.Number(pairs)
+}
+
+// meanOf returns the mean of a distribution. It returns None if the end of the distribution was not observed.
+func meanOf(c metric.Curve) results.Number {
+	mean, below := 0.0, 0.0
+	for _, p := range c {
+		mean += float64(p.At * (p.Share - below)) // the conversion prevents a fused operation, which only some processors have
+		below = p.Share
+	}
+	if below < 1 {
+		return results.None
+	}
+	return results.Number(mean)
+}

@@ -1,0 +1,135 @@
+package pool
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"raftzab/results"
+)
+
+// batchesPerRound is the least number of batches that run side by side between two batches of another class. At the end of such
+// a round, the last clusters leave the machine idle.
+const batchesPerRound = 24
+
+// plan divides the trials of all cells into batches, in the order in which they start.
+func plan(cells []*Cell, o Options) []*batch {
+	if o.Interleave {
+		return planRounds(cells)
+	}
+	if o.Budget > 0 {
+		return planForBudget(cells)
+	}
+	var batches []*batch
+	count := map[Class]int{}
+	for _, c := range cells {
+		for _, attempts := range c.attemptsByBoot() {
+			batches = append(batches, newBatch(attempts...))
+			count[c.Class]++
+		}
+	}
+	// The classes alternate, so that a change of the machine's speed affects all cells.
+	round := func(b *batch) float64 {
+		rounds := results.LeastForInterval
+		if b.class != Exclusive {
+			rounds = min(rounds, max(1, count[b.class]/batchesPerRound))
+		}
+		return (float64(int(b.progress()*float64(rounds))) + 0.5) / float64(rounds)
+	}
+	slices.SortStableFunc(batches, func(a, b *batch) int {
+		return cmp.Or(cmp.Compare(round(a), round(b)), cmp.Compare(a.class, b.class), cmp.Compare(a.progress(), b.progress()))
+	})
+	return batches
+}
+
+// progress returns the share of its cell's boots that come before a batch.
+func (b *batch) progress() float64 {
+	a := b.attempts[0]
+	return float64(a.cell.bootOf(a.Trial)) / float64(a.cell.Boots)
+}
+
+// maxLead is the most trials that a cell gets within a budget for each trial of the smallest cell.
+const maxLead = 10
+
+// planForBudget returns batches in an order that treats the cells alike, wherever the run stops. Each cell first gets one trial.
+// The cells then advance in proportion to their numbers of trials, in rounds that grow longer.
+func planForBudget(cells []*Cell) (batches []*batch) {
+	fewest := math.MaxInt
+	for _, c := range cells {
+		fewest = min(fewest, c.Trials)
+		for _, attempts := range c.growingBoots() {
+			batches = append(batches, newBatch(attempts...))
+		}
+	}
+	advance := func(b *batch) float64 {
+		a := b.attempts[0]
+		return float64(a.Index) / min(maxLead, float64(a.cell.Trials)/float64(fewest))
+	}
+	round := func(b *batch) int {
+		if b.attempts[0].isFirst() {
+			return 0
+		}
+		return max(1, int(math.Sqrt(2*advance(b))))
+	}
+	slices.SortStableFunc(batches, func(a, b *batch) int {
+		return cmp.Or(cmp.Compare(round(a), round(b)), cmp.Compare(a.class, b.class), cmp.Compare(advance(a), advance(b)))
+	})
+	return batches
+}
+
+// growingBoots is like attemptsByBoot, but a boot has at most one trial more than all earlier boots together. So no boot uses up the
+// budget of the other cells.
+func (c *Cell) growingBoots() (boots [][]attempt) {
+	most := (c.Trials + c.Boots - 1) / c.Boots
+	leastBoots, room := len(c.attemptsByBoot()), 0
+	for n, trial := range c.Todo {
+		if room == 0 {
+			boots = append(boots, nil)
+			forLaterBoots := leastBoots - len(boots)
+			room = min(most, trial.Index+1, len(c.Todo)-n-forLaterBoots)
+		}
+		boots[len(boots)-1] = append(boots[len(boots)-1], attempt{c, trial})
+		room--
+	}
+	return boots
+}
+
+// planRounds returns one batch for each boot of cells that alternate after each trial.
+func planRounds(cells []*Cell) (batches []*batch) {
+	type entry struct {
+		attempt
+		boot, position int
+	}
+	var all []entry
+	for _, c := range cells {
+		for _, attempts := range c.attemptsByBoot() {
+			for position, a := range attempts {
+				all = append(all, entry{a, c.bootOf(a.Trial), position})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Or(cmp.Compare(a.boot, b.boot), cmp.Compare(a.position, b.position)) })
+	for i, e := range all {
+		if i == 0 || e.boot != all[i-1].boot {
+			batches = append(batches, newBatch(e.attempt))
+		} else {
+			last := batches[len(batches)-1]
+			last.attempts = append(last.attempts, e.attempt)
+		}
+	}
+	return batches
+}
+
+// attemptsByBoot returns the cell's trials that have yet to run, with one list for each boot.
+func (c *Cell) attemptsByBoot() (boots [][]attempt) {
+	previous := -1
+	for _, trial := range c.Todo {
+		a := attempt{c, trial}
+		if boot := c.bootOf(a.Trial); boot != previous {
+			boots = append(boots, nil)
+			previous = boot
+		}
+		boots[len(boots)-1] = append(boots[len(boots)-1], a)
+	}
+	return boots
+}

@@ -1,0 +1,122 @@
+package run
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"raftzab/bench/check"
+	"raftzab/bench/internal/meter"
+	"raftzab/bench/workload"
+	"raftzab/internal/system/declared"
+	"raftzab/protocols"
+)
+
+// meterConfig returns what the meters need to know of the cell. The handler adds what differs between trials.
+func (c *Cell) meterConfig(system meter.System) meter.Config {
+	s := &c.Settings
+	cfg := meter.Config{
+		System:         system,
+		Servers:        s.serverCount(),
+		Voters:         s.Cluster.Voters,
+		Columns:        s.Columns,
+		Observe:        s.Observe.Time(),
+		Timeout:        s.longestTimeout(system.Protocol),
+		ProbeInterval:  s.Probe.Interval.Time(),
+		HasFaults:      len(s.Faults) > 0,
+		ChangesMembers: s.ChangesMembers(),
+		Snapshots:      s.Cluster.SnapshotEntries > 0,
+		LacksMajority:  !s.Cluster.StartsWithMajority(),
+	}
+	for _, r := range s.initialRegisters() {
+		cfg.FirstTerm = max(cfg.FirstTerm, r[0])
+	}
+	return cfg
+}
+
+// longestTimeout returns the longest time for which any server waits for its leader.
+func (s *Settings) longestTimeout(protocol string) Time {
+	if protocol == "zab" {
+		return s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
+	}
+	timeout := s.Raft.ElectionTimeout.Max
+	for i := range s.Nodes {
+		timeout = max(timeout, s.Nodes[i].Timeout.Max)
+	}
+	return timeout.Time()
+}
+
+// loadConfig returns the settings for the meter of the cell's workload. The checks are nil in a live cell.
+func (c *Cell) loadConfig(clients *workload.Population, checks *check.Invariants) *meter.LoadConfig {
+	s := &c.Settings
+	cfg := &meter.LoadConfig{
+		Clients:  s.Workload.Clients,
+		Mode:     s.Workload.mode(),
+		ModeName: readModes[s.Workload.mode()],
+		Window:   s.Workload.Window.Time(),
+		Regions:  s.Cluster.Regions,
+		Sparse:   c.facts().SparseVersions,
+	}
+	if c.Mode == Live { // meter.Safety checks live reads
+		return cfg
+	}
+	cfg.Strict = c.strictReads()
+	cfg.OldestStart = clients.OldestStart
+	if checks != nil && !c.facts().Sim.Goroutines { // the lag is measured only in bench/sim
+		cfg.CanBeRead = checks.CanBeRead
+		cfg.Lags = !s.ChangesMembers() && s.Cluster.Spare == 0
+	}
+	return cfg
+}
+
+// newSafetyMeter returns a meter for new live servers. It returns nil if the cell has neither probes nor clients.
+func (c *Cell) newSafetyMeter() *meter.Safety {
+	s := &c.Settings
+	if s.Probe.Interval == 0 && s.Workload.Clients == 0 {
+		return nil
+	}
+	return meter.NewSafety(!c.facts().NoVersions, new(s.workloadConfig("")).Limit())
+}
+
+// lastUnreadKey returns the key up to which no client reads.
+func (s *Settings) lastUnreadKey() uint32 {
+	if s.Workload.Reads == 0 {
+		return math.MaxUint32
+	}
+	return s.fenceKey()
+}
+
+// strictReads returns the read modes whose reads must be linearizable in the cell.
+func (c *Cell) strictReads() check.Modes {
+	facts, p := c.facts(), c.Settings.Declared
+	switch {
+	case facts.StaleReadIndex, p != nil && p.Linearizable != nil && !*p.Linearizable:
+		return check.ModesOf()
+	case p != nil && p.Client == declared.Maelstrom: // all modes send the same read
+		return check.ModesOf(facts.Live.Reads...)
+	case p != nil: // the scenario's settings for leases and for sync do not reach the program
+		return check.ModesOf(protocols.ReadIndex)
+	}
+	return check.ModesOf(c.Settings.strictReadModes()...)
+}
+
+// ChecksReads reports whether the reads of the cell's workload promise linearizability, and are checked.
+func (c *Cell) ChecksReads() bool { return c.strictReads().Has(c.Settings.Workload.mode()) }
+
+// fenceKey returns the key of the write that precedes the last reads. No live client uses this key.
+func (s *Settings) fenceKey() uint32 { return uint32(s.possibleVoters()) + 1 }
+
+// clientName returns the name of the client that uses a session in a live trial.
+func (s *Settings) clientName(session uint32) string {
+	switch voters := uint32(s.possibleVoters()); {
+	case session <= voters:
+		return fmt.Sprint("probe ", session)
+	case s.Workload.Clients == 0: // one of the splitBrainClients
+		return fmt.Sprint("client ", session-voters)
+	default:
+		return fmt.Sprint("client ", (session-voters)/2)
+	}
+}
+
+// countsLostWrites reports whether the scenario measures lost writes. A loss is then a result, not an error.
+func (s *Settings) countsLostWrites() bool { return slices.Contains(s.Columns, "writes_lost") }

@@ -1,0 +1,197 @@
+package run
+
+import (
+	"cmp"
+	"slices"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
+	"raftzab/bench/kv"
+	"raftzab/bench/workload"
+	"raftzab/protocols"
+)
+
+// This file has the clients of a trial. They only send requests; package meter counts the results.
+
+// sendProbes submits the writes of the probes that are due. It returns the time of its next call.
+func (h *trialHandler) sendProbes(now Time) Time {
+	p := &h.meters.Probes
+	for p.Next() <= now {
+		if server := p.Advance(); h.members().IsVoter(server) {
+			h.sendProbe(now, server)
+		} else {
+			h.meters.SkipProbe(server)
+		}
+	}
+	return p.Next()
+}
+
+// sendProbe submits the next write of the probe of a server.
+func (h *trialHandler) sendProbe(now Time, server NodeID) {
+	h.request = bench.Request{}
+	r := &h.request
+	r.ID = h.meters.Probes.NextID(server)
+	r.Op = kv.Put
+	r.Key = uint32(server)
+	r.Size = 8
+	r.Value = meter.ValueOf(r.ID)
+	h.post(now, server)
+}
+
+// workloadClients are the clients of a scenario's [workload].
+type workloadClients struct {
+	*workload.Population
+	trial *trialHandler
+	start Time // a little before the end of the warm-up
+}
+
+// A clientAPI adapts a trialHandler to the interface that workload clients use.
+type clientAPI struct{ *trialHandler }
+
+func (s clientAPI) Submit(now Time, to NodeID, r bench.Request)     { s.submit(now, to, r) }
+func (s clientAPI) Disconnect(session uint32, node NodeID)          { s.sys.Disconnect(session, node) }
+func (s clientAPI) Status(id NodeID) (st protocols.Status, ok bool) { return s.sys.Status(id) }
+
+func newWorkloadClients(h *trialHandler) *workloadClients {
+	s := &h.cell.Settings
+	cfg := s.workloadConfig(h.config.Protocol)
+	cfg.Forwards = h.cell.facts().Forwards || (s.Raft.Forward && h.cell.System == "etcd")
+	if max(cfg.Attach, *cfg.Writers) >= workload.Nearest {
+		cfg.RoundTrips = &workload.RoundTrips{Readers: s.RoundTrips(s.Readers), Writers: s.RoundTrips(s.Writers)}
+	}
+	return &workloadClients{trial: h, Population: workload.New(cfg, clientAPI{h}, &h.meters.Load)}
+}
+
+func (c *workloadClients) reset(*trialHandler) bool { return c != nil }
+
+// wake sends the requests that are due. The workload ends with the observed window.
+func (c *workloadClients) wake(now Time) Time {
+	if end := c.trial.meters.WindowEnd(); end != 0 {
+		c.End(end)
+		c.trial.meters.Load.EndAt(end)
+	}
+	return c.Wake(now)
+}
+
+func (c *workloadClients) onReply(now Time, r bench.Reply) { c.Reply(now, r) }
+
+// splitBrainClients send the requests that meter.SplitBrain needs. There is one client for each voter. Their sessions are
+// numbered after the sessions of the probes.
+type splitBrainClients struct {
+	trial       *trialHandler
+	voters      int
+	seq         []uint32 // for each client, its last sequence number
+	pendingRead []uint32 // for each client, the sequence number of its read in flight, or 0
+	next        Time     // when to read again
+}
+
+func (c *splitBrainClients) reset(h *trialHandler) bool {
+	if !h.meters.SplitBrain.NeedsClients() {
+		return false
+	}
+	n := h.cell.Settings.Cluster.Voters
+	if len(c.seq) != n+1 {
+		c.seq = make([]uint32, n+1)
+	}
+	*c = splitBrainClients{trial: h, voters: n, seq: c.seq, pendingRead: make([]uint32, n+1)}
+	return true
+}
+
+func (c *splitBrainClients) wake(now Time) Time {
+	meters := &c.trial.meters
+	if !meters.SplitBrain.NeedsClients() {
+		return 0
+	}
+	if now < c.next {
+		return c.next
+	}
+	c.next = now + c.trial.config.ProbeInterval
+	for _, w := range meters.SplitBrain.DueWrites(now, meters.Election().Winner) {
+		w.OnSent(now, c.submit(now, w.Server, kv.Put))
+	}
+	for id := NodeID(1); int(id) <= c.voters; id++ {
+		if c.pendingRead[id] == 0 {
+			c.pendingRead[id] = c.submit(now, id, kv.Get).Seq
+		}
+	}
+	return c.next
+}
+
+func (c *splitBrainClients) submit(now Time, server NodeID, op uint8) protocols.RequestID {
+	c.seq[server]++
+	id := protocols.RequestID{Session: uint32(c.voters) + uint32(server), Seq: c.seq[server]}
+	command := protocols.Command{ID: id, Key: meter.SplitBrainKey, Op: op, Size: 8, Value: meter.ValueOf(id)}
+	c.trial.submit(now, server, bench.Request{Command: command})
+	return id
+}
+
+func (c *splitBrainClients) onReply(now Time, r bench.Reply) {
+	server := int(r.ID.Session) - c.voters
+	if server < 1 || c.pendingRead[server] != r.ID.Seq {
+		return
+	}
+	c.pendingRead[server] = 0
+	if r.Outcome == bench.OK {
+		c.trial.meters.SplitBrain.OnRead(now, NodeID(server), &r)
+	}
+}
+
+// A requestSender sends the single operations that a scenario lists as [[request]]. Each operation is sent
+// once and never retried. The sender uses one session for each server.
+type requestSender struct {
+	trial    *trialHandler
+	pending  []Request // requests not yet sent, sorted by time
+	reserved uint32    // upper bound of the sessions and keys that other clients use
+	seq      []uint32  // last sequence number that was sent to each server
+}
+
+func (q *requestSender) reset(h *trialHandler) bool {
+	s := &h.cell.Settings
+	*q = requestSender{trial: h, pending: slices.Clone(s.Requests)}
+	slices.SortStableFunc(q.pending, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
+	if len(q.pending) == 0 {
+		return false
+	}
+	q.seq = make([]uint32, s.serverCount()+1)
+	failsDisk := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
+	if h.probed || failsDisk || s.Staged() || s.ChangesMembers() || s.Workload.Clients > 0 {
+		all := s.workloadConfig(h.config.Protocol)
+		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
+	}
+	return true
+}
+
+// wake sends the requests that are due, and returns the time of its next call. A request for the leader waits
+// until there is a leader.
+func (q *requestSender) wake(now Time) (next Time) {
+	h := q.trial
+	for len(q.pending) > 0 {
+		r := &q.pending[0]
+		if at := h.base + r.At.Time(); at > now {
+			return at
+		}
+		to := r.To.Node
+		if r.To.Who == fault.Leader {
+			to = h.currentLeader()
+		}
+		if to == protocols.None {
+			return now + pollInterval
+		}
+		q.seq[to]++
+		command := protocols.Command{ID: protocols.RequestID{Session: q.reserved + uint32(to), Seq: q.seq[to]}, Key: q.reserved + uint32(cmp.Or(r.Key, 1)), Size: 8, Op: kv.Get}
+		if r.Write > 0 {
+			command.Op, command.Value = kv.Put, uint64(r.Write)
+		}
+		h.submit(now, to, bench.Request{Command: command, Mode: protocols.ReadMode(max(0, slices.Index(readModes[:], r.Read)))})
+		q.pending = q.pending[1:]
+	}
+	return 0
+}
+
+// owns reports whether the request with the given ID came from this sender.
+func (q *requestSender) owns(id protocols.RequestID) bool {
+	return q.seq != nil && id.Session > q.reserved
+}
+
+func (*requestSender) onReply(Time, bench.Reply) {}
