@@ -109,7 +109,8 @@ func systemFact(name string, worlds []run.World, missing func(run.World) string)
 
 // coresFact reports the usable cores. Under a CPU limit, they are fewer than the visible cores.
 func coresFact(usable float64, visible int) lan.Fact {
-	f := lan.Fact{Name: "cores", State: fmt.Sprintf("%.4g", usable), Meaning: "in a live run, servers, clients and network share them; simulated trials run in parallel on all of them"}
+	f := lan.Fact{Name: "cores", State: fmt.Sprintf("%.4g", usable),
+		Meaning: "in a live run, servers, clients and network share them; simulated trials run in parallel on all of them"}
 	switch {
 	case visible < 2:
 		f.Remedy = "for live runs use a machine with 2 or more, or leave ZooKeeper out: --systems raft,zab,hashicorp"

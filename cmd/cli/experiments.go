@@ -113,11 +113,14 @@ func runStages(ctx context.Context, out io.Writer, stages [3]stage, config runne
 	}
 	defer func() { err = errors.Join(err, done()) }()
 	summary := newLastScreen(out)
-	config.Listener, config.Prepared, config.Terse = summary, true, true
+	config.Listener = summary
+	config.Prepared = true
+	config.Terse = true
 	var failures error
 	for i, s := range stages {
 		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", i+1, len(stages), s.title)
-		config.Budget, summary.parts = s.budget, s.parts
+		config.Budget = s.budget
+		summary.parts = s.parts
 		dirs, err := runner.Run(ctx, s.scenarios, config)
 		maps.Copy(summary.dirs, dirs)
 		if errors.Is(err, runner.ErrNothingRuns) { // the last screen says why
@@ -125,7 +128,7 @@ func runStages(ctx context.Context, out io.Writer, stages [3]stage, config runne
 			continue
 		}
 		failures = errors.Join(failures, err)
-		if errors.Is(err, run.ErrInterrupted) || err != nil && len(dirs) == 0 {
+		if errors.Is(err, run.ErrInterrupted) || (err != nil && len(dirs) == 0) {
 			return failures
 		}
 		reportErr := exit.UntilInterrupted(ctx, func() error { return writeReport(config.Out, config.Out) })

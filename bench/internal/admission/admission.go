@@ -42,7 +42,8 @@ type Controller struct {
 // New returns a controller for a machine with some cores and bytes of free memory. If the argument fixed is positive, that many
 // clusters run whatever the load is.
 func New(fixed int, cores, memory float64) *Controller {
-	return &Controller{fixed: fixed, cores: cores, memory: memory, budget: busyShare * cores, tuner: newTuner(int(math.Ceil(clustersPerCore * cores)))}
+	return &Controller{fixed: fixed, cores: cores, memory: memory, budget: busyShare * cores,
+		tuner: newTuner(int(math.Ceil(clustersPerCore * cores)))}
 }
 
 // Admits reports whether a further cluster may start. The first one always may.

@@ -24,7 +24,8 @@ type flapSource struct {
 // argument cut is the fault that takes the links down.
 func (c *Config) newFlapSource(i, trial int, at Time, cut fault.Fault) *flapSource {
 	p := &c.Faults[i]
-	f := &flapSource{cuts: []fault.Fault{cut}, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: at, end: at + p.For}
+	f := &flapSource{cuts: []fault.Fault{cut}, down: *p.Down, up: *p.Up,
+		rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: at, end: at + p.For}
 	repair := fault.Fault{Kind: fault.Heal, From: cut.From, To: cut.To}
 	if cut.Kind == fault.Isolate {
 		repair.From = cut.Nodes

@@ -15,7 +15,8 @@ import (
 
 // Facts checks whether this machine has the features that live runs use. It takes about 200 ms.
 func Facts() []Fact {
-	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), sysctlFact(), backoffFact(), realtimeFact(), timerFact(), quotaFact()}
+	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), sysctlFact(),
+		backoffFact(), realtimeFact(), timerFact(), quotaFact()}
 }
 
 func kernelFact() Fact {
@@ -80,7 +81,8 @@ func congestionFact() Fact {
 
 // sysctlFact checks whether a machine can get its sysctls. Docker mounts them read-only, and its AppArmor profile forbids writing.
 func sysctlFact() Fact {
-	f := Fact{Name: "TCP settings", State: "no restriction found", Meaning: "the faulty network sets them, so results do not depend on the kernel's defaults"}
+	f := Fact{Name: "TCP settings", State: "no restriction found",
+		Meaning: "the faulty network sets them, so results do not depend on the kernel's defaults"}
 	err := onThread(func() error {
 		if unshareNetwork() != nil { // only a run can try it, in its user namespace
 			return nil

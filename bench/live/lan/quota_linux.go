@@ -94,7 +94,8 @@ func (h hierarchy) createCgroup(dir string, cores float64) error {
 func Limitable() error {
 	h, ok := findHierarchy()
 	if !ok {
-		return &unavailableError{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; a container needs the controller from its host"}
+		return &unavailableError{"there is no cgroup controller of cores",
+			"mount cgroup version 2, as current distributions do; a container needs the controller from its host"}
 	}
 	name := fmt.Sprintf("raftzab-live-try-%d", os.Getpid())
 	l := &limitedNetwork{hierarchy: h, dir: filepath.Join(h.root, name)}
