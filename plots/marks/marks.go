@@ -21,6 +21,7 @@ import (
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/typeset"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/canvas"
 	"raftzab/plots/summary"
 	"raftzab/results"
 )
@@ -215,7 +216,7 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 		return nil, err
 	}
 	if d := b.drawing; d.draw != nil {
-		for _, format := range imageFormats {
+		for _, format := range canvas.Formats {
 			encoded, err := d.render(format)
 			if err != nil {
 				return nil, err

@@ -150,18 +150,6 @@ func TestAnErrorBarSpansItsInterval(t *testing.T) {
 	}
 }
 
-// A figure with its own font size is drawn on such a canvas.
-func TestAMagnifiedCircleKeepsItsShape(t *testing.T) {
-	p := &picture{}
-	var circle vg.Path
-	circle.Arc(vg.Point{X: 10, Y: 20}, 4, 0, 2*math.Pi)
-	magnifyingCanvas{p, 1.5}.Fill(circle)
-	want := []vg.Rectangle{{Min: vg.Point{X: 9, Y: 24}, Max: vg.Point{X: 21, Y: 36}}}
-	if !slices.Equal(p.boxes, want) {
-		t.Errorf("box around a circle at 1.5 times its size = %v, want %v", p.boxes, want)
-	}
-}
-
 func TestATradeOffHasALabelledMarkerForEachSetting(t *testing.T) {
 	points := []TradeOffPoint{
 		{Label: "short", Elections: 100, MostElections: 100, Failover: 100},

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/scenario/stored"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/canvas"
 	"raftzab/results"
 )
 
@@ -195,7 +196,7 @@ func (p *chart) drawRate(c draw.Canvas, s *figure.Series, k int, bothModes bool,
 	}
 	if low != nil {
 		slices.Reverse(high)
-		c.FillPolygon(style.bandFill(), c.ClipPolygonXY(append(thinned(low), thinned(high)...)))
+		c.FillPolygon(style.bandFill(), c.ClipPolygonXY(append(canvas.Thinned(low), canvas.Thinned(high)...)))
 	}
 	if p.f.By == nil {
 		ink := style.line.Color

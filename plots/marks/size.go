@@ -1,18 +1,14 @@
 package marks
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
-	"image"
 	"math"
-	"regexp"
 
-	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/canvas"
 )
 
 // All marks lay out a figure with text of the size small. For another font_size, the figure is laid out
@@ -81,71 +77,8 @@ func (p *chart) sized(d drawing) drawing {
 	layout := d
 	d.width, d.height = k*d.width, k*d.height
 	d.draw = func(c draw.Canvas) {
-		layout.draw(draw.Canvas{Canvas: magnifyingCanvas{c.Canvas, k}, Rectangle: vg.Rectangle{Max: vg.Point{X: layout.width, Y: layout.height}}})
+		area := vg.Rectangle{Max: vg.Point{X: layout.width, Y: layout.height}}
+		layout.draw(draw.Canvas{Canvas: canvas.Magnified(c.Canvas, k), Rectangle: area})
 	}
 	return d
-}
-
-var pgfPoint = regexp.MustCompile(`\\pgfpoint\{([-+.e0-9]+)pt\}\{([-+.e0-9]+)pt\}`)
-
-// withExactSize gives a PGF picture the size that it has in the other formats. Coordinates are in bp, which is
-// slightly longer than LaTeX's pt. A fixed bounding box keeps text in a wider font from enlarging the picture.
-func withExactSize(pgf []byte, width, height vg.Length) []byte {
-	const begin = `\begin{pgfpicture}`
-	box := fmt.Sprintf(`\pgfpathrectangle{\pgfpointorigin}{\pgfpoint{%.3fbp}{%.3fbp}}\pgfusepath{use as bounding box}`, width, height)
-	return bytes.Replace(pgfPoint.ReplaceAll(pgf, []byte(`\pgfpoint{${1}bp}{${2}bp}`)), []byte(begin), []byte(begin+box), 1)
-}
-
-// A magnifyingCanvas multiplies all lengths by a factor. Unlike a transformation of the canvas, it gives the output
-// file the real sizes of text and lines.
-type magnifyingCanvas struct {
-	vg.Canvas
-	factor vg.Length
-}
-
-func (m magnifyingCanvas) SetLineWidth(w vg.Length) {
-	m.Canvas.SetLineWidth(roundedLength(m.factor * w))
-}
-func (m magnifyingCanvas) Translate(by vg.Point) { m.Canvas.Translate(by.Scale(m.factor)) }
-func (m magnifyingCanvas) Stroke(p vg.Path)      { m.Canvas.Stroke(m.path(p)) }
-func (m magnifyingCanvas) Fill(p vg.Path)        { m.Canvas.Fill(m.path(p)) }
-
-func (m magnifyingCanvas) SetLineDash(pattern []vg.Length, offset vg.Length) {
-	var dashes []vg.Length
-	for _, d := range pattern {
-		dashes = append(dashes, roundedLength(m.factor*d))
-	}
-	m.Canvas.SetLineDash(dashes, m.factor*offset)
-}
-
-func (m magnifyingCanvas) FillString(f font.Face, at vg.Point, text string) {
-	f.Font.Size = roundedLength(m.factor * f.Font.Size)
-	m.Canvas.FillString(f, at.Scale(m.factor), text)
-}
-
-func (m magnifyingCanvas) DrawImage(r vg.Rectangle, img image.Image) {
-	m.Canvas.DrawImage(vg.Rectangle{Min: r.Min.Scale(m.factor), Max: r.Max.Scale(m.factor)}, img)
-}
-
-// path magnifies a path of lines and arcs.
-func (m magnifyingCanvas) path(p vg.Path) vg.Path {
-	q := make(vg.Path, len(p))
-	for i, c := range p {
-		c.Pos, c.Radius = c.Pos.Scale(m.factor), roundedLength(m.factor*c.Radius)
-		q[i] = c
-	}
-	return q
-}
-
-// hasOwnFontSize reports whether c belongs to a figure with the key font_size. All text of such a figure has the
-// same size.
-func hasOwnFontSize(c vg.Canvas) bool {
-	switch c := c.(type) {
-	case *draw.Canvas:
-		return hasOwnFontSize(c.Canvas)
-	case draw.Canvas:
-		return hasOwnFontSize(c.Canvas)
-	}
-	_, is := c.(magnifyingCanvas)
-	return is
 }

@@ -8,7 +8,9 @@ import (
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 
+	"raftzab/internal/text/escape"
 	"raftzab/internal/text/typeset"
+	"raftzab/plots/internal/canvas"
 )
 
 // textHandler measures and draws all text in figures, with the fonts of package typeset.
@@ -23,15 +25,13 @@ func (t typesetter) Box(line string, f font.Font) (width, height, depth vg.Lengt
 	return typeset.Width(line, f.Size), e.Ascent, e.Descent
 }
 
-// Draw draws the lines of s, and passes their alignment to a pgfCanvas.
+// Draw draws the lines of s, and passes their alignment to the canvas.
 func (t typesetter) Draw(c vg.Canvas, s string, style text.Style, at vg.Point) {
 	if strings.TrimSpace(s) == "" {
 		return
 	}
-	if l := findPGFCanvas(c); l != nil {
-		l.align = style.XAlign
-	}
-	if hasOwnFontSize(c) {
+	canvas.AlignText(c, style.XAlign)
+	if canvas.IsMagnified(c) { // All text of a figure with the key font_size has the same size.
 		style.Font.Size = small
 	}
 	c.SetColor(style.Color)
@@ -76,3 +76,6 @@ func wrappedAtComma(style text.Style, s string, width vg.Length) string {
 
 // extraHeight returns how much higher s is than one line.
 func extraHeight(style text.Style, s string) vg.Length { return style.Height(s) - style.Height("") }
+
+// EscapeTeX escapes s so that LaTeX prints every character literally.
+func EscapeTeX(s string) string { return escape.TeX(s) }

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/internal/system/catalog"
+	"raftzab/plots/internal/canvas"
 )
 
 // A TradeOff is the figure of raftzab tune: failover time against unnecessary elections.
@@ -29,7 +30,7 @@ type TradeOffPoint struct {
 // Render returns the figure in all formats, by file name. Each name is the argument with an extension.
 func (t TradeOff) Render(name string) (files map[string][]byte, err error) {
 	d, files := t.drawing(), map[string][]byte{}
-	for _, format := range imageFormats {
+	for _, format := range canvas.Formats {
 		files[name+"."+format], err = d.render(format)
 		if err != nil {
 			return nil, err

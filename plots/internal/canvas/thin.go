@@ -1,4 +1,4 @@
-package marks
+package canvas
 
 import (
 	"math"
@@ -71,8 +71,8 @@ func simplifyPath(p vg.Path, tolerance vg.Length) vg.Path {
 	return short
 }
 
-// thinned returns a line without the points that barely change its shape.
-func thinned(line []vg.Point) (short []vg.Point) {
+// Thinned returns a line without the points that barely change its shape.
+func Thinned(line []vg.Point) (short []vg.Point) {
 	var path vg.Path
 	path.Move(line[0])
 	for _, at := range line[1:] {

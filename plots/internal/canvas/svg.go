@@ -1,4 +1,4 @@
-package marks
+package canvas
 
 import (
 	"bytes"
@@ -27,7 +27,7 @@ type svgCanvas struct {
 }
 
 func newSVGCanvas(width, height vg.Length) *svgCanvas {
-	return &svgCanvas{Canvas: vgsvg.New(width, height), color: black, used: map[rune]bool{}}
+	return &svgCanvas{Canvas: vgsvg.New(width, height), color: color.Black, used: map[rune]bool{}}
 }
 
 func (c *svgCanvas) SetColor(to color.Color) {

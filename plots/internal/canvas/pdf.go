@@ -1,4 +1,4 @@
-package marks
+package canvas
 
 import (
 	"bytes"
@@ -55,7 +55,7 @@ func (c *pdfCanvas) SetLineDash(dashes []vg.Length, offset vg.Length) {
 // SetColor ignores transparency, because figures have none.
 func (c *pdfCanvas) SetColor(to color.Color) {
 	if to == nil {
-		to = black
+		to = color.Black
 	}
 	r, g, b, _ := to.RGBA()
 	for _, operator := range []string{"rg", "RG"} {
@@ -122,7 +122,7 @@ func (c *pdfCanvas) outline(at vg.Point, size vg.Length, character string) {
 	c.doc.RawWriteStr("EMC Q")
 }
 
-func (c *pdfCanvas) DrawImage(vg.Rectangle, image.Image) { panic("marks: figures contain no images") }
+func (c *pdfCanvas) DrawImage(vg.Rectangle, image.Image) { panic("canvas: figures contain no images") }
 
 var dates = regexp.MustCompile(`/(CreationDate|ModDate) \(D:[0-9]+\)`)
 

@@ -1,6 +1,7 @@
-package marks
+package canvas
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"strings"
@@ -11,7 +12,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgtex"
 
-	"raftzab/internal/text/escape"
 	"raftzab/internal/text/formula"
 	"raftzab/internal/text/typeset"
 )
@@ -80,22 +80,28 @@ func withoutExponents(picture string) string {
 	return b.String()
 }
 
-// EscapeTeX escapes s so that LaTeX prints every character literally.
-func EscapeTeX(s string) string { return escape.TeX(s) }
+var pgfPoint = regexp.MustCompile(`\\pgfpoint\{([-+.e0-9]+)pt\}\{([-+.e0-9]+)pt\}`)
 
-// findPGFCanvas unwraps c and returns the underlying pgfCanvas, or nil.
-func findPGFCanvas(c vg.Canvas) *pgfCanvas {
+// withExactSize gives a PGF picture the size that it has in the other formats. Coordinates are in bp, which is
+// slightly longer than LaTeX's pt. A fixed bounding box keeps text in a wider font from enlarging the picture.
+func withExactSize(pgf []byte, width, height vg.Length) []byte {
+	const begin = `\begin{pgfpicture}`
+	box := fmt.Sprintf(`\pgfpathrectangle{\pgfpointorigin}{\pgfpoint{%.3fbp}{%.3fbp}}\pgfusepath{use as bounding box}`, width, height)
+	return bytes.Replace(pgfPoint.ReplaceAll(pgf, []byte(`\pgfpoint{${1}bp}{${2}bp}`)), []byte(begin), []byte(begin+box), 1)
+}
+
+// AlignText sets the alignment of the next texts on c. Only PGF needs it, because LaTeX's fonts have other widths.
+func AlignText(c vg.Canvas, align text.XAlignment) {
 	switch c := c.(type) {
 	case *draw.Canvas:
-		return findPGFCanvas(c.Canvas)
+		AlignText(c.Canvas, align)
 	case draw.Canvas:
-		return findPGFCanvas(c.Canvas)
+		AlignText(c.Canvas, align)
 	case magnifyingCanvas:
-		return findPGFCanvas(c.Canvas)
+		AlignText(c.Canvas, align)
 	case thinningCanvas:
-		return findPGFCanvas(c.CanvasSizer)
+		AlignText(c.CanvasSizer, align)
 	case *pgfCanvas:
-		return c
+		c.align = align
 	}
-	return nil
 }
