@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -110,7 +111,7 @@ func conditionsOf(s *scenario.Scenario) string {
 		return text + fmt.Sprintf(" Clients write to the leader %s times a second. "+
 			"Both Rafts here announce a commit with the next write, or when a timer ends. "+
 			"Zab announces it at once, and other Rafts can do so too.",
-			formatNumber(w.Rate*(1-w.Reads)))
+			number.ThreeDigits(w.Rate*(1-w.Reads)))
 	case slices.Contains(s.SweptKeys, "raft.election_timeout"):
 		return text + " Raft chooses its timeout between the minimum and twice the minimum. Zab's timeout is the mean of Raft's. " +
 			"After a crash, Zab and ZooKeeper notice the closed connections, and do not wait for their timeout."
@@ -128,7 +129,7 @@ func printPanel(out io.Writer, p *figure.Panel, heading string, between float64)
 	for i, x := range all {
 		if i == 0 || i == len(all)-1 || x == between {
 			positions = append(positions, x)
-			columns = append(columns, column{header: formatNumber(x) + " ms, simulated"})
+			columns = append(columns, column{header: number.ThreeDigits(x) + " ms, simulated"})
 		}
 	}
 	addRow := func(name string, text func(x float64) string) {
@@ -202,7 +203,7 @@ func formatPoint(p *figure.Panel, point *figure.Point) string {
 	if v.Interval != nil {
 		v.Interval = &metric.Interval{Low: scale * v.Interval.Low, High: scale * v.Interval.High}
 	}
-	return formatEstimate(scale*v.X, v.Interval) + marksOf(point)
+	return number.Estimate(scale*v.X, v.Interval) + marksOf(point)
 }
 
 // marksOf returns the signs for the censored and the disturbed trials of a point.
@@ -236,7 +237,7 @@ func compareProtocols(p *figure.Panel, positions []float64) string {
 		if values[finding] == nil {
 			findings = append(findings, finding)
 		}
-		values[finding] = append(values[finding], formatNumber(x))
+		values[finding] = append(values[finding], number.ThreeDigits(x))
 	}
 	if findings == nil {
 		return ""

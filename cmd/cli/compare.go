@@ -14,12 +14,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/bench/metric"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -159,26 +159,15 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 			name = ""
 		}
 		last = r[0]
-		ratio := strings.ReplaceAll(formatInterval(x.Ratio, x.Low, x.High), "censored]", "no bound]")
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, analysis.Label(r[1]), r[2], formatInterval(x.A.Median, x.A.Low, x.A.High),
-			r[6], formatInterval(x.B.Median, x.B.Low, x.B.High), ratio, r[13], orDash(r[14]), orDash(r[15]))
+		ratio := strings.ReplaceAll(number.StoredEstimate(x.Ratio, x.Low, x.High), "censored]", "no bound]")
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, analysis.Label(r[1]), r[2], number.StoredEstimate(x.A.Median, x.A.Low, x.A.High),
+			r[6], number.StoredEstimate(x.B.Median, x.B.Low, x.B.High), ratio, r[13], orDash(r[14]), orDash(r[15]))
 	}
 	if err := w.Flush(); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(out, "Censored trials reached the time limit; they count as longer than all others. Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
 	return err
-}
-
-// formatInterval formats a number and its interval. Each can be missing.
-func formatInterval(x, low, high results.Number) string {
-	switch {
-	case math.IsNaN(float64(x)):
-		return "-"
-	case math.IsNaN(float64(low + high)):
-		return formatNumber(float64(x))
-	}
-	return formatEstimate(float64(x), &metric.Interval{Low: float64(low), High: float64(high)})
 }
 
 func orDash(s string) string {
@@ -192,27 +181,16 @@ func orDash(s string) string {
 func ratioRow(r analysis.Ratio) []string {
 	row := []string{r.Cell.String(), r.A.Measure}
 	for _, s := range []results.Summary{r.A, r.B} {
-		row = append(row, fmt.Sprint(s.N), formatFiveDigits(float64(s.Median)), formatFiveDigits(float64(s.Low)), formatFiveDigits(float64(s.High)))
+		row = append(row, fmt.Sprint(s.N), number.FiveDigits(float64(s.Median)), number.FiveDigits(float64(s.Low)), number.FiveDigits(float64(s.High)))
 	}
 	paired, distance, p := "no", "", ""
 	if r.Paired {
 		paired = "yes"
 	}
 	if r.KS != nil {
-		distance, p = formatFiveDigits(r.KS.Distance), formatFiveDigits(r.KS.Adjusted)
+		distance, p = number.FiveDigits(r.KS.Distance), number.FiveDigits(r.KS.Adjusted)
 	}
-	return append(row, formatFiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
-}
-
-// formatFiveDigits formats a number with five significant digits.
-func formatFiveDigits(x float64) string {
-	switch {
-	case math.IsNaN(x):
-		return ""
-	case math.IsInf(x, 1):
-		return "censored"
-	}
-	return fmt.Sprintf("%.5g", x)
+	return append(row, number.FiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
 }
 
 // formatRatioBound formats one bound of a ratio's confidence interval.
@@ -220,5 +198,5 @@ func formatRatioBound(x float64) string {
 	if math.IsInf(x, 0) {
 		return "no bound"
 	}
-	return formatFiveDigits(x)
+	return number.FiveDigits(x)
 }

@@ -15,6 +15,7 @@ import (
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -140,7 +141,7 @@ func TestRunJSONMatchesText(t *testing.T) {
 	for _, c := range s.Cells {
 		if c.Measure == "elect_ms" {
 			elections++
-			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, strings.Fields(formatInterval(c.Median, c.Low, c.High))[0])
+			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, strings.Fields(number.StoredEstimate(c.Median, c.Low, c.High))[0])
 			if !strings.Contains(text, line) {
 				t.Errorf("no line %q in\n%s", line, text)
 			}
@@ -240,13 +241,13 @@ func TestCompareJSONMatchesText(t *testing.T) {
 	if len(document.Cells) != len(lines) {
 		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))
 	}
-	number := func(x results.Number) string { return formatFiveDigits(float64(x)) }
+	format := func(x results.Number) string { return number.FiveDigits(float64(x)) }
 	for i, c := range document.Cells {
 		fields := []string{c.A.System + " " + c.A.Mode + " " + c.A.Case, c.A.Measure}
 		for _, s := range []results.Summary{c.A, c.B} {
-			fields = append(fields, fmt.Sprint(s.N), number(s.Median), number(s.Low), number(s.High))
+			fields = append(fields, fmt.Sprint(s.N), format(s.Median), format(s.Low), format(s.High))
 		}
-		fields = append(fields, number(c.Ratio), number(c.Low), number(c.High), map[bool]string{true: "yes", false: "no"}[c.Paired], "", "")
+		fields = append(fields, format(c.Ratio), format(c.Low), format(c.High), map[bool]string{true: "yes", false: "no"}[c.Paired], "", "")
 		if got := strings.Join(fields, ","); got != lines[i] {
 			t.Errorf("JSON has\n%s, CSV\n%s", got, lines[i])
 		}

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -15,7 +16,7 @@ import (
 func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
 	columns := []column{{header: "measure"}, {header: "live ms"}, {header: "simulated ms"}, {header: "difference [95 %]"}, {header: "relative"}, {header: "KS distance (5 %)"}, {header: "n live"}, {header: "n simulated"}}
-	median := func(s results.Side) string { return withModesSign(formatNumber(float64(s.Median)), s.Warning) }
+	median := func(s results.Side) string { return withModesSign(number.ThreeDigits(float64(s.Median)), s.Warning) }
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -76,7 +77,7 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
 		n := float64(r.always + r.sometimes + r.never)
-		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), formatNumber(r.up / n), formatNumber(r.downMS / n)} {
+		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), number.ThreeDigits(r.up / n), number.ThreeDigits(r.downMS / n)} {
 			data[i].texts, data[i].required = append(data[i].texts, text), true
 		}
 	}

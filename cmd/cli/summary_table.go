@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/unequal"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -104,7 +105,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			c.texts[i] = withModesSign(formatEstimate(v.X, v.Interval), v.Warning)
+			c.texts[i] = withModesSign(number.Estimate(v.X, v.Interval), v.Warning)
 			n[i] = max(n[i], v.N+v.Unfinished)
 			if x.required || !latencyColumn.MatchString(text) { // the failures of requests would seem to concern the other columns
 				censored[i] = max(censored[i], v.Censored, v.Unfinished)

@@ -2,6 +2,7 @@
 //
 //	escape    users' text in each format, with one function per format
 //	formula   the formulas that labels may have in LaTeX
+//	number    estimates and counts as text
 //	spelling  the nearest known name
 //	typeset   fonts, glyphs and line breaks
 //	manual    the pages of the manual in a terminal

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -236,7 +237,7 @@ func (b *builder) timeline() (drawn bool, err error) {
 func (b *builder) visibility() (drawn bool, err error) {
 	var reads int
 	b.drawing, reads, drawn = drawVisibility(b.chart, b.source.Data, b.cells)
-	b.caption.addf("%s reads of followers; whiskers are 95 %% intervals", formatCount(reads))
+	b.caption.addf("%s reads of followers; whiskers are 95 %% intervals", number.Count(reads))
 	return drawn, nil
 }
 

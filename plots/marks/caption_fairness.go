@@ -5,6 +5,7 @@ import (
 
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/unequal"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -37,7 +38,7 @@ func (c *caption) addShortWarmups(d *results.Data, placed []figure.Placed) {
 		}
 	}
 	if n > 0 {
-		c.addf("In %s of the trials, clients or faults began before all servers followed a leader; a longer warmup prevents this", formatCount(n))
+		c.addf("In %s of the trials, clients or faults began before all servers followed a leader; a longer warmup prevents this", number.Count(n))
 	}
 }
 

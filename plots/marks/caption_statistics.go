@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -35,9 +36,9 @@ func (t trialCount) add(mode string, n int) {
 func (t trialCount) String() string {
 	text := func(mode string) string {
 		if n := t[mode]; n[0] < n[1] {
-			return formatCount(n[0]) + " to " + formatCount(n[1])
+			return number.Count(n[0]) + " to " + number.Count(n[1])
 		}
-		return formatCount(t[mode][1])
+		return number.Count(t[mode][1])
 	}
 	if len(t) == 2 && t["sim"] != t["live"] {
 		return text("sim") + " simulated, " + text("live") + " real"
@@ -147,7 +148,7 @@ func (t *tally) sizes() string {
 		text = strings.TrimSuffix(text, "s")
 	}
 	if t.requests > 0 {
-		text += fmt.Sprintf(", with at least %s requests for each value", formatCount(t.requests))
+		text += fmt.Sprintf(", with at least %s requests for each value", number.Count(t.requests))
 	}
 	return text
 }
@@ -206,8 +207,8 @@ func (c *caption) addStatistics(p *chart, t *tally, w wording) {
 		why += " or had too many failed requests"
 	}
 	addIf(t.censored > 0, which+" "+why+w.censored)
-	addIf(t.unfinished > 0, fmt.Sprintf("Trials that %s are left out, up to %s per value", why, formatCount(t.unfinished)))
-	addIf(t.withoutFault > 0, fmt.Sprintf("Trials whose fault found no target are left out, up to %s per value", formatCount(t.withoutFault)))
+	addIf(t.unfinished > 0, fmt.Sprintf("Trials that %s are left out, up to %s per value", why, number.Count(t.unfinished)))
+	addIf(t.withoutFault > 0, fmt.Sprintf("Trials whose fault found no target are left out, up to %s per value", number.Count(t.withoutFault)))
 	c.addFailures(p, t)
 	if p.f.Mark != figure.Box {
 		c.addModes(p)
@@ -227,7 +228,7 @@ func (c *caption) addFailures(p *chart, t *tally) {
 	if n := len(t.failedSeries); n <= 2 && n < t.series {
 		whose = " of " + strings.Join(t.failedSeries, " and ")
 	}
-	text := fmt.Sprintf("up to %s %% of the requests%s failed", formatNumber(share), whose)
+	text := fmt.Sprintf("up to %s %% of the requests%s failed", number.FourDigits(share), whose)
 	if hasMean {
 		text += "; means leave them out"
 	} else {

@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"
 	"raftzab/plots/figure"
 )
@@ -29,19 +30,19 @@ func (p *chart) longTable() []byte {
 		for i := range panel.Series {
 			s := &panel.Series[i]
 			add := func(x, measure string, v verdict.Value, more ...string) {
-				row := slices.Concat([]string{panel.Title, s.Label, s.Mode, x, measure, formatNumber(v.X)}, endsOf(v), []string{strconv.Itoa(v.N), strconv.Itoa(v.Censored)}, more)
+				row := slices.Concat([]string{panel.Title, s.Label, s.Mode, x, measure, number.FourDigits(v.X)}, endsOf(v), []string{strconv.Itoa(v.N), strconv.Itoa(v.Censored)}, more)
 				rows = append(rows, p.withVersion(s, row...))
 			}
 			for _, q := range tableQuantiles {
 				if s.Sample != nil {
-					add(panel.Axis, "p"+formatNumber(100*q), verdict.Value{X: s.Sample.Quantile(q), N: len(s.Sample), Censored: s.Sample.Censored()})
+					add(panel.Axis, "p"+number.FourDigits(100*q), verdict.Value{X: s.Sample.Quantile(q), N: len(s.Sample), Censored: s.Sample.Censored()})
 				}
 			}
 			for _, q := range slices.Sorted(maps.Keys(s.Quantiles)) {
-				add(panel.Axis, "p"+formatNumber(100*q), s.Quantiles[q])
+				add(panel.Axis, "p"+number.FourDigits(100*q), s.Quantiles[q])
 			}
 			for _, x := range s.Points {
-				at, more := formatNumber(x.X), []string(nil)
+				at, more := number.FourDigits(x.X), []string(nil)
 				if panel.Rows != nil {
 					at = panel.Rows[int(x.X)]
 				}
@@ -58,7 +59,7 @@ func (p *chart) longTable() []byte {
 					add(at, name, v, more...)
 				}
 				for j, y := range x.Band {
-					add(at, panel.Axis+", p"+formatNumber(p.f.Band[j]), verdict.Value{X: y, N: x.Values[0].N, Censored: x.Values[0].Censored}, more...)
+					add(at, panel.Axis+", p"+number.FourDigits(p.f.Band[j]), verdict.Value{X: y, N: x.Values[0].N, Censored: x.Values[0].Censored}, more...)
 				}
 			}
 		}
@@ -71,7 +72,7 @@ func endsOf(v verdict.Value) []string {
 	if v.Interval == nil {
 		return []string{"", ""}
 	}
-	return []string{formatNumber(v.Interval.Low), formatNumber(v.Interval.High)}
+	return []string{number.FourDigits(v.Interval.Low), number.FourDigits(v.Interval.High)}
 }
 
 // withVersion appends the product version of series s to a row. It appends nothing if the chart shows no live
@@ -85,19 +86,6 @@ func (p *chart) withVersion(s *figure.Series, row ...string) []string {
 	}
 	own := slices.DeleteFunc(slices.Clone(p.live), func(m figure.Measured) bool { return s.Mode != "live" || s.System != "" && m.System != s.System })
 	return append(row, strings.Join(figure.Products(own), ", "))
-}
-
-// formatNumber formats x with four significant digits and never rounds away digits of the integer part. It
-// returns "" for a missing or censored value.
-func formatNumber(x float64) string {
-	if math.IsNaN(x) || math.IsInf(x, 0) {
-		return ""
-	}
-	if math.Abs(x) >= 1000 {
-		return strconv.FormatFloat(math.Round(x), 'f', -1, 64)
-	}
-	text, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 4, 64), 64)
-	return strconv.FormatFloat(text, 'f', -1, 64)
 }
 
 // wideTable returns a table for human readers. The table has one column per measure, and its last columns have their
@@ -127,7 +115,7 @@ func (p *chart) wideTable() [][]string {
 			row := []string{p.panels[i].Title, cmp.Or(p.panels[i].Rows[int(l.x.X)], l.s.Label), l.s.Label}
 			several = several || row[1] != row[2] && len(p.panels[i].Series) > 1
 			for _, v := range l.x.Values {
-				if text := formatNumber(v.X); math.IsInf(v.X, 1) {
+				if text := number.FourDigits(v.X); math.IsInf(v.X, 1) {
 					row = append(row, tabular.BeyondLimit)
 				} else {
 					row = append(row, text)

@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -91,7 +92,7 @@ func TestRateFiguresNameTheTargetsOfFaults(t *testing.T) {
 	settings := map[string]string{"warmup": "1s"}
 	for i, fault := range []string{"2s follower", "2s follower", "9s leader"} {
 		at, target, _ := strings.Cut(fault, " ")
-		prefix := "fault[" + formatCount(i) + "]."
+		prefix := "fault[" + number.Count(i) + "]."
 		settings[prefix+"kind"], settings[prefix+"at"], settings[prefix+"target"], settings[prefix+"for"] = "crash", "constant("+at+")", target, "3s"
 	}
 	got := describeFaults([]faultMark{{At: 1.8, Label: "crash crash"}, {At: 4.8, Label: "restart restart"}, {At: 6, Label: "pause"}, {At: 9, Label: "crash"}}, settings, 0.6)

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )
 
@@ -69,8 +70,9 @@ func (p *chart) reportHidden(l figure.Limits, values []float64) {
 			}
 		}
 		if hidden > 0 {
-			p.hidden = append(p.hidden, formatCount(hidden)+" "+places[i])
-			p.warnf("%s = %g hides %s of %s values, %s to %s; the caption says so", l.Axis+side.key, *side.end, formatCount(hidden), formatCount(len(values)), side.toward, formatNumber(farthest))
+			p.hidden = append(p.hidden, number.Count(hidden)+" "+places[i])
+			p.warnf("%s = %g hides %s of %s values, %s to %s; the caption says so", l.Axis+side.key, *side.end,
+				number.Count(hidden), number.Count(len(values)), side.toward, number.FourDigits(farthest))
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
+
+	"raftzab/internal/text/number"
 )
 
 // A scale maps numbers to positions on an axis, linearly or logarithmically. The underlying plot.Axis is
@@ -136,7 +138,7 @@ func (s scale) tickMarks(parts float64) []plot.Tick {
 	hasComma := slices.ContainsFunc(ticks, func(t plot.Tick) bool { return strings.Contains(t.Label, ",") })
 	for i := range ticks {
 		if n, err := strconv.Atoi(ticks[i].Label); err == nil && hasComma && n > 0 {
-			ticks[i].Label = formatCount(n)
+			ticks[i].Label = number.Count(n)
 		}
 		ticks[i].Value = s.position(min(max(ticks[i].Value*unit, s.low), s.high))
 	}
@@ -239,7 +241,7 @@ func thinLabels(a *plot.Axis, length vg.Length) {
 // tickText formats the label of a tick.
 func tickText(v float64) string {
 	if v >= 10000 {
-		return formatCount(int(v))
+		return number.Count(int(v))
 	}
 	return strconv.FormatFloat(v, 'f', -1, 64)
 }

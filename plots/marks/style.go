@@ -5,7 +5,6 @@ import (
 	"image/color"
 	"math"
 	"slices"
-	"strconv"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
@@ -267,13 +266,4 @@ func gridLines(vertical, horizontal bool) *plotter.Grid {
 		g.Horizontal = line
 	}
 	return g
-}
-
-// formatCount formats n with commas as thousands separators.
-func formatCount(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }

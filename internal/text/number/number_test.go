@@ -1,4 +1,4 @@
-package cli
+package number
 
 import (
 	"math"
@@ -25,8 +25,29 @@ func TestANumberHasTheDigitsThatItsIntervalSupports(t *testing.T) {
 		"censored":                      {inf, inf, inf},
 		"0.000010 [0.000002, 0.000057]": {1e-5, 1.8e-6, 5.7e-5},
 	} {
-		if got := formatEstimate(c[0], &metric.Interval{Low: c[1], High: c[2]}); got != want {
+		if got := Estimate(c[0], &metric.Interval{Low: c[1], High: c[2]}); got != want {
 			t.Errorf("%v is %q, want %q", c, got, want)
+		}
+	}
+}
+
+func TestEachPrecisionHasItsDigits(t *testing.T) {
+	for x, want := range map[float64][3]string{
+		1.234567:    {"1.23", "1.235", "1.2346"},
+		12345.6:     {"12346", "12346", "12346"},
+		0.5:         {"0.5", "0.5", "0.5"},
+		math.Inf(1): {"censored", "", "censored"},
+	} {
+		if got := [3]string{ThreeDigits(x), FourDigits(x), FiveDigits(x)}; got != want {
+			t.Errorf("%v with three, four and five digits = %q, want %q", x, got, want)
+		}
+	}
+}
+
+func TestACountHasThousandsSeparators(t *testing.T) {
+	for n, want := range map[int]string{0: "0", 999: "999", 1000: "1,000", 1234567: "1,234,567"} {
+		if got := Count(n); got != want {
+			t.Errorf("Count(%d) = %q, want %q", n, got, want)
 		}
 	}
 }
