@@ -11,11 +11,8 @@ import (
 	"raftzab/plots/figure"
 )
 
-const solidOrPale = "Solid bars: real processes; pale: simulated"
-
 func (b *builder) bars([]cross) bool {
-	p, t := b.chart, tallyOf(b.chart, false)
-	b.caption.addStatistics(p, t, wording{statistics: t.withIntervals(), bothModes: solidOrPale, arrows: t.arrowsMean()})
+	p := b.chart
 	b.drawing = p.drawColumns(append(p.legend(onlyMark), p.keys(nil)...), p.drawBar)
 	return true
 }

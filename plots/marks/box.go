@@ -1,7 +1,6 @@
 package marks
 
 import (
-	"fmt"
 	"math"
 
 	"gonum.org/v1/plot/vg"
@@ -11,16 +10,7 @@ import (
 // The plotter of gonum/plot needs single values, but a box of requests has only a histogram, and can have failures.
 
 func (b *builder) boxes([]cross) bool {
-	p, t := b.chart, tallyOf(b.chart, false)
-	of, ends := "trials", p.panels[0].Parts
-	if t.requests > 0 {
-		of = "requests"
-	}
-	b.caption.addStatistics(p, t, wording{
-		statistics: fmt.Sprintf("Boxes: quartiles and median of all %s; whiskers: %s and %s; n = %s", of, ends[0], ends[len(ends)-1], t.sizes()),
-		bothModes:  filledOrHollow,
-		arrows:     "Arrows: the percentile falls on a failed request, or on a trial that reached the time limit",
-	})
+	p := b.chart
 	b.drawing = p.drawColumns(append(p.legend(onlyMark), p.keys(nil)...), p.drawBox)
 	return true
 }

@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/caption"
 )
 
 // A chart holds the panels of a figure before they are drawn.
@@ -26,8 +27,7 @@ type chart struct {
 	seriesEntries int           // number of legend entries before the keys
 	legendAt      placedLegend
 	spareHeight   vg.Length // how much lower the drawing can become
-	hidden        []string  // for each end of an axis, how many values lie beyond it
-	notes         []string  // sentences for the caption about how the data are drawn
+	remarks       caption.Remarks
 	warnings      []string
 }
 

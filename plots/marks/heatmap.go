@@ -15,26 +15,16 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/caption"
 )
 
 // A heat map has a row for each series, from the bottom upwards. Each cell shows its value, so the map can be read in grey.
 
 func (b *builder) heatmap([]cross) bool {
-	p, t := b.chart, tallyOf(b.chart, false)
-	b.caption.addStatistics(p, t, wording{statistics: t.plain(), arrows: "> limit: not reached within the time limit"})
-	if slices.ContainsFunc(p.panels, hasUndecided) {
-		b.caption.addf("Values in parentheses: the 95 %% interval contains %g, or there are too few trials for one", *p.firstNeutral())
-	}
+	p := b.chart
+	p.remarks.Undecided = slices.ContainsFunc(p.panels, hasUndecided)
 	b.drawing = p.drawHeatmap()
 	return true
-}
-
-// firstNeutral returns the neutral value of the first panel that has one.
-func (p *chart) firstNeutral() (neutral *float64) {
-	for _, panel := range p.panels {
-		neutral = cmp.Or(neutral, panel.Neutral)
-	}
-	return neutral
 }
 
 // isUndecided reports whether the trials do not show that a ratio differs from its neutral value.
@@ -152,7 +142,7 @@ func heatText(x figure.Point, neutral *float64) string {
 		label = "(" + label + ")"
 	}
 	if x.Disturbed > 0 {
-		label += disturbedSign
+		label += caption.DisturbedSign
 	}
 	return label
 }

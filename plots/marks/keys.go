@@ -9,7 +9,9 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/bench/verdict"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/caption"
 )
 
 // A key is a legend entry that explains a kind of mark, and not a series. Keys are grey.
@@ -75,7 +77,7 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	}
 	if p.isUpright() && slices.Contains(p.allValues(), math.Inf(1)) {
 		text := "beyond the time limit"
-		if tallyOf(p, false).failed > 0 {
+		if p.hasFailedRequests() {
 			text = "failed requests"
 		}
 		keys = append(keys, censoredKey(text, tintColor(black, 0.6)))
@@ -84,6 +86,17 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 		keys = append(keys, markKey("published", 6, cross{color: darkGrey}.draw))
 	}
 	return keys
+}
+
+// hasFailedRequests reports whether some of the requests behind a point have failed.
+func (p *chart) hasFailedRequests() (has bool) {
+	hasFailed := func(v verdict.Value) bool { return v.Requests > 0 && v.Failed > 0 }
+	p.forEachSeries(func(s *figure.Series) {
+		for _, x := range s.Points {
+			has = has || slices.ContainsFunc(x.Values, hasFailed)
+		}
+	})
+	return has
 }
 
 // censoredKey returns a legend entry whose picture is the arrow of a censored value.
@@ -97,13 +110,10 @@ func drawCensored(c draw.Canvas, ink color.Color, tip vg.Point) {
 	marker{ink, triangleUp, true}.draw(c, vg.Point{X: tip.X, Y: tip.Y - 2})
 }
 
-// disturbedSign marks the data of cells with disturbed trials. The terminal uses the same sign.
-const disturbedSign = "!"
-
 // withSign appends the sign of disturbed trials to the label of a series, if the series has such trials.
 func withSign(label string, s *figure.Series) string {
 	if s.Disturbed > 0 {
-		return label + " (" + disturbedSign + ")"
+		return label + " (" + caption.DisturbedSign + ")"
 	}
 	return label
 }
@@ -111,6 +121,6 @@ func withSign(label string, s *figure.Series) string {
 // markDisturbed draws the sign of disturbed trials beside a marker.
 func markDisturbed(c draw.Canvas, x figure.Point, at vg.Point) {
 	if x.Disturbed > 0 && isInside(c, at) {
-		c.FillText(rowStyle, at.Add(vg.Point{X: 3, Y: 3}), disturbedSign)
+		c.FillText(rowStyle, at.Add(vg.Point{X: 3, Y: 3}), caption.DisturbedSign)
 	}
 }

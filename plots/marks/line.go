@@ -78,9 +78,7 @@ func drawLines(p *chart, published []cross) drawing {
 	if !xs.log && !xs.cutLow && !measured && slices.Min(places) < xs.high {
 		xs.low = slices.Min(places)
 	}
-	if len(l.shifts) > 0 {
-		p.notes = append(p.notes, "Overlapping points are moved sideways by less than their radius")
-	}
+	p.remarks.Shifted = len(l.shifts) > 0
 	xs = xs.withPadding(0.04, 0.04)
 	if !xs.zero && !measured && xLimits.Min == nil && xLimits.Max == nil {
 		xs.ticks = commonPlaces(places, xs)

@@ -45,7 +45,7 @@ func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Dat
 	if err != nil {
 		t.Fatal(err)
 	}
-	return panels, b.drawing, b.caption.String()
+	return panels, b.drawing, b.caption.Text
 }
 
 // countDots counts the small dots of single trials.

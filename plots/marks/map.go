@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/caption"
 )
 
 // A map is a table with one column for each partition and one row for each series. The head of a column is
@@ -66,9 +67,8 @@ func classOf(p figure.Partition) int {
 	return 2
 }
 
-// buildMap returns the drawing and the CSV numbers of a map, and completes its caption. The numbers are nil
-// if there are no data.
-func buildMap(p *chart, s *figure.Source, c *caption) (d drawing, table []byte, err error) {
+// buildMap returns the drawing and the CSV numbers of a map. The numbers are nil if there are no data.
+func buildMap(p *chart, s *figure.Source) (d drawing, table []byte, err error) {
 	panels, err := s.MapPanels(p.f)
 	if err != nil || len(panels) == 0 {
 		return d, nil, err
@@ -77,9 +77,6 @@ func buildMap(p *chart, s *figure.Source, c *caption) (d drawing, table []byte, 
 	for _, panel := range panels {
 		plain = append(plain, panel.Panel)
 	}
-	all := newChart(p.f, plain)
-	t := tallyOf(all, false)
-	c.addStatistics(all, t, wording{statistics: t.plain()})
 	p.setPanels(plain)
 	return drawMap(p, panels), p.longTable(), nil
 }
@@ -290,7 +287,7 @@ func drawShare(c draw.Canvas, share float64, disturbed bool, centre vg.Point) {
 		ink = white
 	}
 	if disturbed {
-		number += disturbedSign
+		number += caption.DisturbedSign
 	}
 	c.FillText(textStyle(small, ink, text.XCenter, text.YCenter), vg.Point{X: centre.X, Y: centre.Y + 1}, number)
 }

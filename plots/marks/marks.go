@@ -1,5 +1,7 @@
 // Package marks draws figures from the data of a scenario. Package figure computes the numbers. Each mark
-// (type of figure) turns the numbers into an image with a caption. The table of marks is in build.go.
+// (type of figure) turns the numbers into an image. The table of marks is in build.go.
+//
+// Package plots/internal/caption describes the image, and package plots/internal/canvas encodes it.
 package marks
 
 import (
@@ -22,6 +24,7 @@ import (
 	"raftzab/internal/text/typeset"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/canvas"
+	"raftzab/plots/internal/caption"
 	"raftzab/plots/summary"
 	"raftzab/results"
 )
@@ -74,7 +77,7 @@ func Draw(r Request) (written []string, err error) {
 		r.Warn(fontWarnings(files))
 	}
 	if files != nil {
-		files = append(files, file{store.Notes, notesTable(notesOf(data))})
+		files = append(files, file{store.Notes, caption.Notes(data)})
 	}
 	if keep != nil {
 		files = append(files, file{store.Declared, keep})
@@ -230,7 +233,7 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 	if b.tex != "" {
 		files = append(files, file{store.Figures + f.Name + ".tex", []byte(typeset.TeXGroup(b.tex))})
 	}
-	text := b.caption.String()
+	text := b.caption.Text
 	tex := typeset.TeXGroup(escape.TeX(text))
 	return append(files, file{store.Figures + f.Name + store.TeXCaption, []byte(tex)}, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
 }

@@ -13,11 +13,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/internal/tests/need"
-	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
@@ -26,22 +23,6 @@ func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
 	for _, f := range everyFigure(t) {
 		if !n.MatchString(f.caption) {
 			t.Errorf("the caption of %s does not say how many trials there are: %s", f.name, f.caption)
-		}
-	}
-}
-
-// Three of ten elections are censored.
-func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
-	for mark, v := range map[string]verdict.Value{figure.Phases: {N: 7, Censored: 3}, figure.Dots: {N: 10, Censored: 3}} {
-		point := figure.Point{Values: []verdict.Value{v}}
-		p := newChart(&figure.Figure{Mark: mark}, []figure.Panel{{Series: []figure.Series{{System: "raft", Mode: "sim", Points: []figure.Point{point}}}}})
-		var c caption
-		counted := tallyOf(p, mark == figure.Phases)
-		c.addStatistics(p, counted, wording{statistics: counted.plain()})
-		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
-			if !strings.Contains(c.String(), want) {
-				t.Errorf("%s: %q is not in %s", mark, want, c.String())
-			}
 		}
 	}
 }
@@ -152,39 +133,6 @@ func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
 	}
 	if !r.Drawn() {
 		t.Error("a figure that is there does not count as drawn")
-	}
-}
-
-func TestNotesListMissingSystems(t *testing.T) {
-	d := summaryData()
-	d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
-	d.Manifest.Interrupted = true
-	d.Manifest.Cells[0].Notes = []string{"it does not look at connections"}
-	table := string(notesTable(notesOf(d)))
-	for _, want := range []string{"missing,zookeeper,no Java", "interrupted", "difference,raft,it does not look at connections"} {
-		if !strings.Contains(table, want) {
-			t.Errorf("the notes lack %q:\n%s", want, table)
-		}
-	}
-}
-
-func TestNotesListASharedSettingOnce(t *testing.T) {
-	cell := func(system, kind, settings string) results.Cell {
-		return results.Cell{Mode: "sim", Case: kind, System: system, Settings: []byte(settings)}
-	}
-	got := settingsNotes([]results.Cell{
-		cell("raft", "crash", `{"Cluster":{"Voters":5},"Network":{"Loss":0},"Raft":{"ElectionTimeout":"1s-2s"},"Faults":[{"Kind":"crash"}]}`),
-		cell("raft", "off", `{"Cluster":{"Voters":5},"Network":{"Loss":0},"Raft":{"ElectionTimeout":"1s-2s"},"Faults":[{"Kind":"power-off"}]}`),
-		cell("zab", "crash", `{"Cluster":{"Voters":5},"Network":{"Loss":0.1},"Raft":{"ElectionTimeout":"3s-4s"},"Faults":[{"Kind":"crash"}]}`),
-	})
-	want := []note{
-		{"setting", "all", "cluster.voters = 5"},
-		{"setting", "crash", "fault[0].kind = crash"}, {"setting", "off", "fault[0].kind = power-off"},
-		{"setting", "zab", "network.loss = 0.1"},
-		{"setting", "all", "raft.election_timeout = 1s-2s"}, // The key does not apply to Zab.
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("%q\nwant %q", got, want)
 	}
 }
 

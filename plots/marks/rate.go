@@ -22,10 +22,10 @@ import (
 // panel, which its live and simulated trials share.
 
 func (b *builder) rate() (drawn bool, err error) {
-	p, trials := b.chart, trialCount{}
+	p := b.chart
 	var panels []figure.Panel
 	var faults [][]faultMark
-	positions, hasIntervals, faultsDiffer := map[[3]string]int{}, false, false
+	positions := map[[3]string]int{}
 	for _, of := range b.cells {
 		r := rateOf(b.source.Data, of.Cell)
 		if r.points == nil {
@@ -44,23 +44,14 @@ func (b *builder) rate() (drawn bool, err error) {
 		panels[i].Series = append(panels[i].Series, of.Series)
 		panels[i].Title = max(panels[i].Title, title) // A title with the sign is the longer one.
 		faults[i] = mergeFaults(faults[i], r.faults)
-		trials.add(of.Cell.Mode, r.points[0].Values[0].N)
-		hasIntervals, faultsDiffer = hasIntervals || r.points[0].Values[0].Interval != nil, faultsDiffer || r.faultsDiffer
+		p.remarks.FaultsDiffer = p.remarks.FaultsDiffer || r.faultsDiffer
 	}
 	if panels == nil {
 		return false, nil
 	}
 	p.setPanels(panels)
-	p.live = b.live
 	b.table = p.longTable()
 	b.drawing = p.drawRates(faults)
-	b.caption.addf("Means of %s trials", trials)
-	if hasIntervals {
-		b.caption.addf("Bands: 95 %% intervals")
-	}
-	if faultsDiffer {
-		b.caption.addf("The faults came at different times, and are drawn as in the first trial")
-	}
 	return true, nil
 }
 
@@ -123,7 +114,7 @@ func rateOf(d *results.Data, cell *results.Cell) (r rate) {
 		}
 		r.points = append(r.points, figure.Point{X: start + (float64(k)+0.5)*step, Values: []verdict.Value{v}})
 	}
-	r.faults = describeFaults(r.faults, settingsOf(cell), width)
+	r.faults = describeFaults(r.faults, stored.ByKey(cell.Settings), width)
 	return r
 }
 

@@ -78,8 +78,8 @@ func TestFiguresOfRequests(t *testing.T) {
 		for keys, want := range map[string]string{
 			"mark = 'bar'\ny = 'mean(write_latency_ms)'": "means leave them out", "mark = 'box'\ny = 'write_latency_ms'": "count as longer",
 		} {
-			if b, warnings := build(t, d, loadBase+keys); !strings.Contains(warnings, want) || !strings.Contains(b.caption.String(), want) {
-				t.Errorf("%s: warnings = %q, caption = %q, want %q in both", keys, warnings, b.caption.String(), want)
+			if b, warnings := build(t, d, loadBase+keys); !strings.Contains(warnings, want) || !strings.Contains(b.caption.Text, want) {
+				t.Errorf("%s: warnings = %q, caption = %q, want %q in both", keys, warnings, b.caption.Text, want)
 			}
 		}
 	})
@@ -91,15 +91,15 @@ func TestFiguresOfRequests(t *testing.T) {
 		if look(0, 0) != look(1, 0) || look(0, 1) != look(1, 1) || look(0, 0) == look(0, 1) {
 			t.Errorf("the marks are %v %v and %v %v, want one for each rate", look(0, 0), look(0, 1), look(1, 0), look(1, 1))
 		}
-		if want := "4 clients, values of 128 bytes"; !strings.Contains(b.caption.String(), want) {
-			t.Errorf("the caption lacks %q: %s", want, b.caption.String())
+		if want := "4 clients, values of 128 bytes"; !strings.Contains(b.caption.Text, want) {
+			t.Errorf("the caption lacks %q: %s", want, b.caption.Text)
 		}
 	})
 	t.Run("the caption names an interruption", func(t *testing.T) {
 		stopped := *d
 		stopped.Manifest.Interrupted = true
-		if b, _ := build(t, &stopped, loadBase+"mark = 'rate'"); !strings.Contains(b.caption.String(), "interrupted") {
-			t.Errorf("the caption does not say that the run was interrupted: %s", b.caption.String())
+		if b, _ := build(t, &stopped, loadBase+"mark = 'rate'"); !strings.Contains(b.caption.Text, "interrupted") {
+			t.Errorf("the caption does not say that the run was interrupted: %s", b.caption.Text)
 		}
 	})
 	t.Run("intervals come from the trials", func(t *testing.T) {

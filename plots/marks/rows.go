@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/caption"
 )
 
 // drawDots draws one row for each case or value. Within a row, the dots of the series are stacked vertically.
@@ -83,7 +84,7 @@ func drawPhases(p *chart) drawing {
 			total = fmt.Sprintf("%.2f", sum.X/1000)
 		}
 		if l.x.Disturbed > 0 {
-			total += " " + disturbedSign
+			total += " " + caption.DisturbedSign
 		}
 		left, width := max(at(end).X, c.Min.X)+4, rowStyle.Width(total)
 		if xs.cutHigh && left+width > c.Max.X { // The number stands on the bar.

@@ -78,7 +78,7 @@ func drawStyled(t *testing.T, mark, keys string, change ...func(*results.Data)) 
 	if err != nil || b == nil {
 		t.Fatalf("%s with %s is not drawn: %v", mark, keys, err)
 	}
-	f.drawing, f.caption, f.table = b.drawing, b.caption.String(), string(b.table)
+	f.drawing, f.caption, f.table = b.drawing, b.caption.Text, string(b.table)
 	return f, nil
 }
 

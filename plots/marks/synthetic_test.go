@@ -192,7 +192,7 @@ func drawAll(t *testing.T) (all []syntheticFigure) {
 				t.Errorf("%s is not drawn: %v", name, err)
 				continue
 			}
-			all = append(all, syntheticFigure{name, b.drawing, b.caption.String()})
+			all = append(all, syntheticFigure{name, b.drawing, b.caption.Text})
 		}
 	}
 	return all

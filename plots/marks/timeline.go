@@ -14,6 +14,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -29,7 +30,7 @@ func drawTimeline(ch *chart, d *results.Data, cells []figure.Placed) (drawing, b
 			continue // If there are live cells, omit the other cells.
 		}
 		p := timelinePanel{Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
-		width, err := time.ParseDuration(settingsOf(c.Cell)["probe.timeline"])
+		width, err := time.ParseDuration(stored.ByKey(c.Cell.Settings)["probe.timeline"])
 		p.width = width.Seconds()
 		if err == nil && p.load(d) {
 			panels, ch.panels = append(panels, p), append(ch.panels, figure.Panel{Title: withSign(c.Title, &c.Series)})
@@ -38,9 +39,7 @@ func drawTimeline(ch *chart, d *results.Data, cells []figure.Placed) (drawing, b
 	if len(panels) == 0 {
 		return drawing{}, false
 	}
-	if live {
-		ch.notes = append(ch.notes, "Real processes")
-	}
+	ch.remarks.OnlyLive = live
 	return drawTimelinePanels(ch, panels), true
 }
 
@@ -144,7 +143,7 @@ func (p *timelinePanel) inMinority(partition string, server int) bool {
 	if !groupText.MatchString(partition) {
 		return false
 	}
-	voters, _ := strconv.Atoi(settingsOf(p.cell)["cluster.voters"])
+	voters, _ := strconv.Atoi(stored.ByKey(p.cell.Settings)["cluster.voters"])
 	return 2*len(slices.DeleteFunc(sideOf(partition, server), func(id int) bool { return id > voters })) <= voters
 }
 

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/scenario/stored"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -43,7 +44,7 @@ func (x *readBin) sum(times []int) (seen, missed int) {
 
 // visibilityCurveOf estimates the curve of a cell. The result ok is false if the cell has too few reads.
 func visibilityCurveOf(d *results.Data, of figure.Placed) (v visibilityCurve, ok bool) {
-	batches, err := strconv.Atoi(settingsOf(of.Cell)["workload.batches"])
+	batches, err := strconv.Atoi(stored.ByKey(of.Cell.Settings)["workload.batches"])
 	if err != nil {
 		return v, false
 	}

@@ -1,21 +1,28 @@
-package marks
+package caption
 
 import (
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"raftzab/internal/scenario/stored"
 	"raftzab/internal/text/escape"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
 // A note is a row of figures/notes.csv. It records a setting, a difference in how a system was treated, or a
 // fact about the run that figures omit.
 type note struct{ topic, of, text string }
+
+// Notes returns the file notes.csv, which has the details of a run that captions omit.
+func Notes(d *results.Data) []byte {
+	rows := [][]string{{"topic", "of", "note"}}
+	for _, n := range notesOf(d) {
+		rows = append(rows, []string{n.topic, n.of, n.text})
+	}
+	return escape.CSV(rows)
+}
 
 // notesOf returns the notes of a run.
 func notesOf(d *results.Data) (all []note) {
@@ -76,7 +83,7 @@ func settingsNotes(cells []results.Cell) (all []note) {
 	flat := make([]map[string]string, len(cells))
 	keys := map[string]string{}
 	for i := range cells {
-		flat[i] = settingsOf(&cells[i])
+		flat[i] = stored.ByKey(cells[i].Settings)
 		maps.Copy(keys, flat[i])
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
@@ -122,79 +129,4 @@ func groupedNotes(
 	return slices.DeleteFunc(all, func(n note) bool { return strings.HasSuffix(n.text, "= ") }), true
 }
 
-// settingsOf returns the settings of a cell as a map. The keys are written as in a scenario file. Zero and
-// empty values are omitted.
-func settingsOf(c *results.Cell) map[string]string {
-	flat := map[string]string{}
-	flatten(flat, "", stored.Tree(c.Settings))
-	return flat
-}
-
-func flatten(flat map[string]string, path string, v any) {
-	switch v := v.(type) {
-	case map[string]any:
-		for name, x := range v {
-			flatten(flat, strings.TrimPrefix(path+"."+keyOf(name), "."), x)
-		}
-	case []any:
-		if len(v) > 0 {
-			if _, section := v[0].(map[string]any); !section {
-				flat[path] = fmt.Sprint(v)
-				return
-			}
-		}
-		for i, x := range v {
-			flatten(flat, fmt.Sprintf("%s[%d]", path, i), x)
-		}
-	case nil:
-	default:
-		if text := fmt.Sprint(v); !slices.Contains([]string{"", "0", "false", "constant(0s)", "0s", "0s-0s"}, text) {
-			flat[path] = text
-		}
-	}
-}
-
-// keyOf converts a field name to a scenario key. For example, ElectionTimeout becomes election_timeout.
-func keyOf(name string) string {
-	var b strings.Builder
-	for i, r := range name {
-		if unicode.IsUpper(r) && i > 0 &&
-			(unicode.IsLower(rune(name[i-1])) || i+1 < len(name) && unicode.IsLower(rune(name[i+1]))) {
-			b.WriteByte('_')
-		}
-		b.WriteRune(unicode.ToLower(r))
-	}
-	switch s := b.String(); s {
-	case "faults", "links", "nodes":
-		return strings.TrimSuffix(s, "s")
-	default:
-		return s
-	}
-}
-
 func shortCommit(commit string) string { return commit[:min(12, len(commit))] }
-
-// notesTable encodes the notes as CSV.
-func notesTable(all []note) []byte {
-	rows := [][]string{{"topic", "of", "note"}}
-	for _, n := range all {
-		rows = append(rows, []string{n.topic, n.of, n.text})
-	}
-	return escape.CSV(rows)
-}
-
-// sharedSetting returns the value of key that all cells share, formatted for readers. It returns "" if the
-// values differ or a cell has none. It ignores cells to which the key does not apply.
-func sharedSetting(cells []results.Cell, key string) (value string) {
-	for i := range cells {
-		v := settingsOf(&cells[i])[key]
-		switch {
-		case !cells[i].Uses(key):
-			continue
-		case value != "" && v != value || v == "":
-			return ""
-		}
-		value = v
-	}
-	return figure.Plain(value)
-}

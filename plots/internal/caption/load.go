@@ -1,26 +1,24 @@
-package marks
+package caption
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
 
 	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 // dependsOnLoad matches the columns of throughput and latency.
 var dependsOnLoad = regexp.MustCompile(`throughput_ops_s|_latency_ms|(commit|read)_p\d+_ms`)
 
 // addLoad adds the load and the limits that all cells share, if the figure shows throughput or latency.
-func (c *caption) addLoad(f *figure.Figure, cells []results.Cell) {
-	if f.Mark != figure.Rate && !dependsOnLoad.MatchString(f.X+" "+f.Y+" "+strings.Join(f.Measures, " ")) {
+func (c *draft) addLoad() {
+	if c.Figure.Mark != figure.Rate && !c.showsOnAnyAxis(dependsOnLoad) {
 		return
 	}
 	var parts []string
 	add := func(before, key string, factor float64, after string) {
-		value := sharedSetting(cells, key)
+		value := sharedSetting(c.cells, key)
 		if x, err := strconv.ParseFloat(value, 64); err == nil {
 			value = strconv.FormatFloat(x*factor, 'g', 6, 64)
 		}
@@ -43,10 +41,4 @@ func (c *caption) addLoad(f *figure.Figure, cells []results.Cell) {
 	add("CPU time per I/O ", "cpu.io", 1, "")
 	add("CPU time per message ", "cpu.message", 1, "")
 	c.addf("%s", strings.Join(parts, ", "))
-}
-
-// nameOfKey returns the words for a key that varies along a line.
-func nameOfKey(key string) string {
-	names := map[string]string{"workload.clients": "number of clients", "workload.rate": "offered load", "cluster.voters": "number of servers"}
-	return cmp.Or(names[key], "value of "+key)
 }

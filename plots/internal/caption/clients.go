@@ -1,4 +1,4 @@
-package marks
+package caption
 
 import (
 	"fmt"
@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/scenario/stored"
 	"raftzab/internal/system/catalog"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -16,10 +16,10 @@ import (
 var dependsOnClients = regexp.MustCompile(`\b(outage_ms|recover_ms|resume_\w+|down_ms|up|writes_failed|reads_failed)\b`)
 
 // addClients says which clients the real servers of products had, and with which keys the servers started.
-func (c *caption) addClients(f *figure.Figure, cells []results.Cell) {
+func (c *draft) addClients() {
 	var own, stock, preloaded []results.Cell
-	for _, cell := range cells {
-		settings := settingsOf(&cell)
+	for _, cell := range c.cells {
+		settings := stored.ByKey(cell.Settings)
 		if settings["workload.preload"] != "" {
 			preloaded = append(preloaded, cell)
 		}
@@ -30,7 +30,7 @@ func (c *caption) addClients(f *figure.Figure, cells []results.Cell) {
 			own = append(own, cell)
 		}
 	}
-	if own != nil && (stock != nil || dependsOnClients.MatchString(f.X+" "+f.Y+" "+strings.Join(f.Measures, " "))) {
+	if own != nil && (stock != nil || c.showsOnAnyAxis(dependsOnClients)) {
 		c.add("Own clients are those of raftzab, which reconnect within 2 ms")
 	}
 	if stock != nil {

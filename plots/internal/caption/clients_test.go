@@ -1,4 +1,4 @@
-package marks
+package caption
 
 import (
 	"testing"
@@ -23,8 +23,8 @@ func TestCaptionsNameTheClientsOfProducts(t *testing.T) {
 		{stock, "mean(rounds)",
 			"Stock clients use go-zookeeper/zk (deadline 5 s, session timeout 18 s). The servers start with 1000000 keys of 128 bytes.\n"},
 	} {
-		var got caption
-		got.addClients(&figure.Figure{Y: c.y}, []results.Cell{c.cell})
+		got := draft{Subject: Subject{Figure: &figure.Figure{Y: c.y}}, cells: []results.Cell{c.cell}}
+		got.addClients()
 		if got.String() != c.want {
 			t.Errorf("the caption of %s is %q, want %q", c.y, got.String(), c.want)
 		}

@@ -1,0 +1,58 @@
+package stored
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// ByKey returns the settings as texts, by the keys of a scenario file. It omits zero and empty values.
+func ByKey(text json.RawMessage) map[string]string {
+	flat := map[string]string{}
+	flatten(flat, "", Tree(text))
+	return flat
+}
+
+func flatten(flat map[string]string, path string, v any) {
+	switch v := v.(type) {
+	case map[string]any:
+		for name, x := range v {
+			flatten(flat, strings.TrimPrefix(path+"."+keyOf(name), "."), x)
+		}
+	case []any:
+		if len(v) > 0 {
+			if _, section := v[0].(map[string]any); !section {
+				flat[path] = fmt.Sprint(v)
+				return
+			}
+		}
+		for i, x := range v {
+			flatten(flat, fmt.Sprintf("%s[%d]", path, i), x)
+		}
+	case nil:
+	default:
+		if text := fmt.Sprint(v); !slices.Contains([]string{"", "0", "false", "constant(0s)", "0s", "0s-0s"}, text) {
+			flat[path] = text
+		}
+	}
+}
+
+// keyOf converts a field name to a scenario key. For example, ElectionTimeout becomes election_timeout.
+func keyOf(name string) string {
+	var b strings.Builder
+	for i, r := range name {
+		if unicode.IsUpper(r) && i > 0 &&
+			(unicode.IsLower(rune(name[i-1])) || i+1 < len(name) && unicode.IsLower(rune(name[i+1]))) {
+			b.WriteByte('_')
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	switch s := b.String(); s {
+	case "faults", "links", "nodes":
+		return strings.TrimSuffix(s, "s")
+	default:
+		return s
+	}
+}

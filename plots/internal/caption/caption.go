@@ -1,0 +1,127 @@
+// Package caption says in words what a figure shows. It draws nothing, and estimates nothing: package figure computes
+// the estimates, package marks draws them, and [Of] describes the result.
+//
+// A caption is a list of short sentences, in this order:
+//
+//	conditions.go  the title, and the settings that all cells share; with places.go, load.go and clients.go
+//	fairness.go    the settings that differ between the systems
+//	marks.go       how to read this type of figure
+//	statistics.go  the number of trials, and which are censored or left out; tally.go counts them
+//	origin.go      what was measured, and under which disturbances
+//
+// Further details go to the file of [Notes].
+package caption
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"raftzab/internal/text/escape"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// A Subject is a figure that has been drawn.
+type Subject struct {
+	Figure  *figure.Figure // with its style applied
+	Data    *results.Data
+	Placed  []figure.Placed // the cells of the figure, each once
+	Panels  []figure.Panel  // the estimates
+	Remarks Remarks
+}
+
+// Remarks are the facts about a figure that its panels do not have. The code that draws the figure records them.
+type Remarks struct {
+	Pooled       []string // the dimensions that vary, but that the figure does not tell apart
+	Hidden       []string // for each end of an axis, how many values lie beyond it, such as "3 above"
+	Shifted      bool     // line: overlapping points were moved
+	Undecided    bool     // heat map: some values are in parentheses
+	OnlyLive     bool     // timeline: it shows only real processes
+	FaultsDiffer bool     // rate: the trials had their faults at different times
+	Reads        int      // visibility: the number of reads
+}
+
+// A Caption holds the texts that accompany a figure.
+type Caption struct {
+	Text     string   // one line, with its line break
+	Footer   string   // what the image itself must show, or ""; semicolons separate its lines
+	Warnings []string // for the terminal: the statistics that can mislead
+}
+
+// Of returns the caption of a figure.
+func Of(s Subject) Caption {
+	c := newDraft(s)
+	c.addConditions()
+	c.addFairness()
+	c.addMark()
+	c.addRemarks()
+	c.addOrigin()
+	return Caption{Text: c.String(), Footer: c.footer(), Warnings: c.warnings}
+}
+
+// A draft is a caption that is being written.
+type draft struct {
+	Subject
+	cells []results.Cell // those of Placed
+	live  []figure.Measured
+
+	sentences []string
+	warnings  []string
+}
+
+func newDraft(s Subject) *draft {
+	c := &draft{Subject: s, live: figure.MeasuredIn(s.Data, s.Placed)}
+	for _, p := range s.Placed {
+		c.cells = append(c.cells, *p.Cell)
+	}
+	return c
+}
+
+// addf adds a sentence, and starts it with a capital letter.
+func (c *draft) addf(format string, args ...any) {
+	s := strings.TrimSpace(fmt.Sprintf(format, args...))
+	if s != "" && s[0] < utf8.RuneSelf && !strings.HasPrefix(s, "n = ") {
+		s = strings.ToUpper(s[:1]) + s[1:]
+	}
+	c.add(s)
+}
+
+// add adds a sentence as typed. It adds a full stop if the sentence has no end.
+func (c *draft) add(s string) {
+	s = strings.TrimSpace(escape.Line(s))
+	if s == "" {
+		return
+	}
+	if last, _ := utf8.DecodeLastRuneInString(s); !unicode.Is(unicode.Sentence_Terminal, last) {
+		s += "."
+	}
+	c.sentences = append(c.sentences, s)
+}
+
+// addIf adds a sentence like addf, if it applies.
+func (c *draft) addIf(applies bool, sentence string) {
+	if applies {
+		c.addf("%s", sentence)
+	}
+}
+
+// warn adds a warning, and names the figure in it.
+func (c *draft) warn(text string) {
+	c.warnings = append(c.warnings, "figure "+c.Figure.Name+": "+text)
+}
+
+func (c *draft) String() string { return strings.Join(c.sentences, " ") + "\n" }
+
+// shows reports whether an expression of the figure's values matches a pattern.
+func (c *draft) shows(pattern *regexp.Regexp) bool {
+	return pattern.MatchString(c.Figure.Y) || slices.ContainsFunc(c.Figure.Measures, pattern.MatchString)
+}
+
+// showsOnAnyAxis is like shows, but includes the key x.
+func (c *draft) showsOnAnyAxis(pattern *regexp.Regexp) bool {
+	return c.shows(pattern) || pattern.MatchString(c.Figure.X)
+}

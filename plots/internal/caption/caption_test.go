@@ -1,0 +1,54 @@
+package caption
+
+import (
+	"strings"
+	"testing"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/study/analysis"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// captionOf returns the caption of a figure with one estimate of simulated Raft.
+func captionOf(mark string, v verdict.Value, remarks Remarks) Caption {
+	series := figure.Series{System: "raft", Mode: "sim", Points: []figure.Point{{Values: []verdict.Value{v}}}}
+	return Of(Subject{
+		Figure:  &figure.Figure{Name: "f", Title: "Elections", Mark: mark, Y: "median(elect_ms)"},
+		Data:    &results.Data{},
+		Panels:  []figure.Panel{{Series: []figure.Series{series}}},
+		Remarks: remarks,
+	})
+}
+
+// Three of ten elections are censored.
+func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
+	for mark, n := range map[string]int{figure.Phases: 7, figure.Dots: 10} {
+		c := captionOf(mark, verdict.Value{N: n, Censored: 3}, Remarks{})
+		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
+			if !strings.Contains(c.Text, want) {
+				t.Errorf("%s: %q is not in %s", mark, want, c.Text)
+			}
+		}
+	}
+}
+
+func TestRemarksFollowTheStatistics(t *testing.T) {
+	c := captionOf(figure.Line, verdict.Value{N: 1000}, Remarks{Pooled: []string{"case"}, Hidden: []string{"3 above"}})
+	const want = "Elections. Medians, n = 1,000 simulated trials. " +
+		"Each value pools the trials of all values of case. Values beyond the axes: 3 above.\n"
+	if c.Text != want || c.Footer != "" || c.Warnings != nil {
+		t.Errorf("caption = %q, want only the text %q", c, want)
+	}
+}
+
+func TestAMedianBetweenTwoModesGivesASentenceAndAWarning(t *testing.T) {
+	c := captionOf(figure.Dots, verdict.Value{N: 100, Warning: analysis.BetweenModes}, Remarks{})
+	const want = "median of Raft lies " + analysis.BetweenModes
+	if !strings.Contains(c.Text, want) {
+		t.Errorf("the caption lacks %q: %s", want, c.Text)
+	}
+	if len(c.Warnings) != 1 || !strings.HasPrefix(c.Warnings[0], "figure f: a "+want) {
+		t.Errorf("warnings = %q, want one that names the figure and says %q", c.Warnings, want)
+	}
+}

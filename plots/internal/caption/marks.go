@@ -1,0 +1,129 @@
+package caption
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"raftzab/internal/text/number"
+	"raftzab/plots/figure"
+)
+
+// These sentences say how a mark tells live from simulated values.
+const (
+	filledOrHollow = "Filled points: real processes; hollow: simulated"
+	linesOrPoints  = "Lines: simulated; points: real processes"
+	solidOrPale    = "Solid bars: real processes; pale: simulated"
+)
+
+// addMark says how to read the type of figure, and how many trials are behind it.
+func (c *draft) addMark() {
+	t := tallyOf(c.Figure, c.Panels)
+	switch c.Figure.Mark {
+	case figure.Line:
+		c.addLine(t)
+	case figure.CDF:
+		c.addCDF(t)
+	case figure.Dots:
+		c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: filledOrHollow})
+	case figure.Bar:
+		c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: solidOrPale, arrows: t.arrowsMean()})
+	case figure.Box:
+		c.addBox(t)
+	case figure.Heatmap:
+		c.addHeatmap(t)
+	case figure.Phases:
+		means := fmt.Sprintf("Means of %s elections, with 95 %% intervals of the sum", t.trials)
+		c.addStatistics(t, wording{statistics: means, censored: " and are left out"})
+	case figure.Timeline:
+		c.addTimeline()
+	case figure.Rate:
+		c.addRate()
+	case figure.Visibility:
+		c.addf("%s reads of followers; whiskers are 95 %% intervals", number.Count(c.Remarks.Reads))
+	case figure.Map:
+		c.addStatistics(t, wording{statistics: t.plain()})
+		c.warnings = nil // A map has them only as sentences.
+	default: // such as a table
+		c.addStatistics(t, wording{statistics: t.withIntervals()})
+	}
+}
+
+// keyNames has the words for keys that vary along a line.
+var keyNames = map[string]string{
+	"workload.clients": "number of clients",
+	"workload.rate":    "offered load",
+	"cluster.voters":   "number of servers",
+}
+
+func (c *draft) addLine(t *tally) {
+	c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: linesOrPoints, arrows: t.arrowsMean()})
+	if key := c.Panels[0].Along; key != "" {
+		c.addf("The points of a line differ in the %s", cmp.Or(keyNames[key], "value of "+key))
+	}
+}
+
+func (c *draft) addCDF(t *tally) {
+	what := "Cumulative distributions"
+	if c.Figure.Tail {
+		what = "Complementary cumulative distributions"
+	}
+	c.addStatistics(t, wording{statistics: what + ", n = " + t.sizes(), bothModes: filledOrHollow})
+}
+
+func (c *draft) addBox(t *tally) {
+	of := "trials"
+	if t.requests > 0 {
+		of = "requests"
+	}
+	ends := c.Panels[0].Parts
+	c.addStatistics(t, wording{
+		statistics: fmt.Sprintf("Boxes: quartiles and median of all %s; whiskers: %s and %s; n = %s",
+			of, ends[0], ends[len(ends)-1], t.sizes()),
+		bothModes: filledOrHollow,
+		arrows:    "Arrows: the percentile falls on a failed request, or on a trial that reached the time limit",
+	})
+}
+
+func (c *draft) addHeatmap(t *tally) {
+	c.addStatistics(t, wording{statistics: t.plain(), arrows: "> limit: not reached within the time limit"})
+	if c.Remarks.Undecided {
+		c.addf("Values in parentheses: the 95 %% interval contains %g, or there are too few trials for one",
+			*firstNeutral(c.Panels))
+	}
+}
+
+func (c *draft) addTimeline() {
+	c.add("One trial each")
+	c.add("Upper strips: whose leadership a server accepts; " +
+		"lower strips: the answers to its clients' writes, at the time of sending")
+	c.add("A split cell had two answers")
+}
+
+// addRate counts the trials of the first window of each series.
+func (c *draft) addRate() {
+	trials := trialCount{}
+	hasIntervals := false
+	for _, panel := range c.Panels {
+		for _, s := range panel.Series {
+			first := s.Points[0].Values[0]
+			trials.add(s.Mode, first.N)
+			hasIntervals = hasIntervals || first.Interval != nil
+		}
+	}
+	c.addf("Means of %s trials", trials)
+	c.addIf(hasIntervals, "Bands: 95 % intervals")
+	c.addIf(c.Remarks.FaultsDiffer, "The faults came at different times, and are drawn as in the first trial")
+}
+
+// addRemarks says how the values were drawn.
+func (c *draft) addRemarks() {
+	if band := c.Figure.Band; band != nil && c.Figure.Mark != figure.Box {
+		c.addf("Shaded: percentiles %g to %g of the trials", band[0], band[1])
+	}
+	r := c.Remarks
+	c.addIf(r.Pooled != nil, "Each value pools the trials of all values of "+strings.Join(r.Pooled, " and "))
+	c.addIf(r.Shifted, "Overlapping points are moved sideways by less than their radius")
+	c.addIf(r.OnlyLive, "Real processes")
+	c.addIf(r.Hidden != nil, "Values beyond the axes: "+strings.Join(r.Hidden, ", "))
+}

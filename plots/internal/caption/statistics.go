@@ -1,0 +1,163 @@
+package caption
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// A wording has what a mark says of its statistics, of live beside simulated values, of arrows, and of censored trials.
+type wording struct{ statistics, bothModes, arrows, censored string }
+
+var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
+
+// addStatistics adds the sentences of a wording that apply.
+func (c *draft) addStatistics(t *tally, w wording) {
+	_, live := t.trials["live"]
+	_, sim := t.trials["sim"]
+	c.addIf(len(t.trials) > 0, w.statistics)
+	c.addIf(t.singles, "Small dots: single trials")
+	c.addIf(live && sim, w.bothModes)
+	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.Figure.Title), "real"), "Real processes")
+	c.addIf(t.arrows, w.arrows)
+	c.addIncomplete(t, w)
+	c.addFailures(t)
+	c.addModes(t)
+}
+
+// addIncomplete says how many trials are censored or left out.
+func (c *draft) addIncomplete(t *tally, w wording) {
+	which := "Some trials"
+	if t.censored >= 0.005 {
+		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
+	}
+	why := "reached the time limit"
+	if c.shows(latencyColumn) {
+		why += " or had too many failed requests"
+	}
+	c.addIf(t.censored > 0, which+t.ofSeries(t.censoredSeries)+" "+why+w.censored)
+	if t.unfinished > 0 {
+		c.addf("Trials that %s are left out, up to %s per value", why, number.Count(t.unfinished))
+	}
+	if t.withoutFault > 0 {
+		c.addf("Trials whose fault found no target are left out, up to %s per value", number.Count(t.withoutFault))
+	}
+}
+
+var meanLatency = regexp.MustCompile(`mean\((where\()?[\w.]*_latency_ms`)
+
+// addFailures says how the statistics treat failed requests. A mean or a box hides them, so it also gets a warning.
+func (c *draft) addFailures(t *tally) {
+	if t.failed == 0 {
+		return
+	}
+	hasMean := c.showsOnAnyAxis(meanLatency)
+	share, _ := strconv.ParseFloat(strconv.FormatFloat(100*t.failed, 'g', 2, 64), 64)
+	text := fmt.Sprintf("up to %s %% of the requests%s failed", number.FourDigits(share), t.ofSeries(t.failedSeries))
+	if hasMean {
+		text += "; means leave them out"
+	} else {
+		text += "; they count as longer than all others"
+	}
+	c.addf("%s", text)
+	if hasMean || c.Figure.Mark == figure.Box {
+		c.warn(text)
+	}
+}
+
+// addModes names the series that have a median between two modes, in the caption and in a warning.
+func (c *draft) addModes(t *tally) {
+	if t.betweenModes == nil || c.Figure.Mark == figure.Box {
+		return
+	}
+	series := strings.Join(t.betweenModes, " and of ")
+	text := fmt.Sprintf("a median of %s lies %s. %s", series, analysis.BetweenModes, analysis.ModesAdvice)
+	c.addf("%s", text)
+	c.warn(text + " Write mean(...) instead of median(...)")
+}
+
+// ofSeries returns words such as " of Raft and Zab". It returns "" for more than two series, and for all series.
+func (t *tally) ofSeries(some labels) string {
+	if len(some) > 2 || len(some) == t.series {
+		return ""
+	}
+	return " of " + strings.Join(some, " and ")
+}
+
+// sizes returns the numbers of trials, and that of their requests if these are what is counted.
+func (t *tally) sizes() string {
+	text := t.trials.String() + " trials"
+	if text == "1 simulated trials" || text == "1 trials" {
+		text = strings.TrimSuffix(text, "s")
+	}
+	if t.requests > 0 {
+		text += fmt.Sprintf(", with at least %s requests for each value", number.Count(t.requests))
+	}
+	return text
+}
+
+func (t *tally) plain() string { return t.words + ", n = " + t.sizes() }
+
+// arrowsMean returns the sentence about the arrows that stand for infinite values.
+func (t *tally) arrowsMean() string {
+	switch {
+	case t.failed > 0:
+		return "Arrows: the value falls on a failed request"
+	case t.words == "means":
+		return "Arrows: the mean is unknown, because a trial reached the time limit"
+	}
+	return "Arrows: not reached within the time limit in most trials"
+}
+
+func (t *tally) withIntervals() string {
+	switch {
+	case !t.intervals:
+		return t.plain()
+	case t.tooFew:
+		return fmt.Sprintf("%s, n = %s; with 95 %% intervals from %d trials on", t.words, t.sizes(), results.LeastForInterval)
+	}
+	return fmt.Sprintf("%s with 95 %% intervals, n = %s", t.words, t.sizes())
+}
+
+var statistic = regexp.MustCompile(`^(median|mean|share|max|min|quantile)\(`)
+
+var statistics = map[string]string{
+	"median": "medians", "mean": "means", "share": "shares", "max": "maxima", "min": "minima", "quantile": "percentiles",
+}
+
+// statisticsOf names the statistics that a figure shows, such as "ratios of medians".
+func statisticsOf(f *figure.Figure, panels []figure.Panel) string {
+	var kinds []string
+	for _, text := range append(slices.Clip(f.Measures), f.Y) {
+		if m := statistic.FindStringSubmatch(text); m != nil && !slices.Contains(kinds, statistics[m[1]]) {
+			kinds = append(kinds, statistics[m[1]])
+		}
+	}
+	if len(kinds) == 0 {
+		return "values"
+	}
+	if last := len(kinds) - 1; last > 0 {
+		return strings.Join(kinds[:last], ", ") + " and " + kinds[last]
+	}
+	isPlain := func(p figure.Panel) bool { return p.Neutral == nil || p.Parts != nil }
+	if neutral := firstNeutral(panels); neutral != nil && !slices.ContainsFunc(panels, isPlain) {
+		return map[float64]string{0: "differences of ", 1: "ratios of "}[*neutral] + kinds[0]
+	}
+	return kinds[0]
+}
+
+// firstNeutral returns the neutral value of the first panel that has one.
+func firstNeutral(panels []figure.Panel) (neutral *float64) {
+	for _, panel := range panels {
+		neutral = cmp.Or(neutral, panel.Neutral)
+	}
+	return neutral
+}
