@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -66,7 +67,7 @@ func (a *answer) print(out io.Writer, parts answerParts) {
 	question := a.scenario.Question
 	fmt.Fprintf(out, "%s\n%s\n", question, strings.Repeat("=", len(question)))
 	if parts != onlyReal && a.has(run.Sim) {
-		printIndented(out, "", "", conditionsOf(a.scenario))
+		terminal.PrintIndented(out, "", "", conditionsOf(a.scenario))
 		for i := range a.panels {
 			printPanel(out, &a.panels[i], a.heading(&a.panels[i]), a.realPosition(&a.panels[i]))
 		}
@@ -124,18 +125,18 @@ func conditionsOf(s *scenario.Scenario) string {
 // Below the table it compares Raft and Zab.
 func printPanel(out io.Writer, p *figure.Panel, heading string, between float64) {
 	var positions []float64
-	columns := []column{{header: "system"}}
+	columns := []terminal.Column{{Header: "system"}}
 	all := positionsOf(p, run.Sim)
 	for i, x := range all {
 		if i == 0 || i == len(all)-1 || x == between {
 			positions = append(positions, x)
-			columns = append(columns, column{header: number.ThreeDigits(x) + " ms, simulated"})
+			columns = append(columns, terminal.Column{Header: number.ThreeDigits(x) + " ms, simulated"})
 		}
 	}
 	addRow := func(name string, text func(x float64) string) {
-		columns[0].texts = append(columns[0].texts, name)
+		columns[0].Texts = append(columns[0].Texts, name)
 		for i, x := range positions {
-			columns[1+i].texts = append(columns[1+i].texts, text(x))
+			columns[1+i].Texts = append(columns[1+i].Texts, text(x))
 		}
 	}
 	for _, series := range p.Series {
@@ -145,10 +146,10 @@ func printPanel(out io.Writer, p *figure.Panel, heading string, between float64)
 	}
 	addRow("(trials)", func(x float64) string { return trialsAt(p, x) })
 	fmt.Fprintf(out, "\n%s\n", heading)
-	fmt.Fprintf(out, "%*s%s:\n", columns[0].width(), "", strings.TrimSuffix(p.XAxis, " (ms)"))
-	printColumns(out, columns)
+	fmt.Fprintf(out, "%*s%s:\n", columns[0].Width(), "", strings.TrimSuffix(p.XAxis, " (ms)"))
+	terminal.PrintColumns(out, columns)
 	if text := compareProtocols(p, positions); text != "" {
-		printHanging(out, "=> ", text)
+		terminal.PrintHanging(out, "=> ", text)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -39,7 +40,7 @@ func (a *answer) printReal(out io.Writer) {
 	for i := range a.panels {
 		p := &a.panels[i]
 		x := a.realPosition(p)
-		printWrapped(out, a.heading(p)+a.setting(x))
+		terminal.PrintWrapped(out, a.heading(p)+a.setting(x))
 		printSystemsRow(out, "simulated", func(system string) string { return formatPoint(p, pointOf(p, system, run.Sim, x)) })
 		printSystemsRow(out, "real", func(system string) string { return formatReal(p, pointOf(p, system, run.Live, x)) })
 		if slices.ContainsFunc(headline.Systems, func(system string) bool { return isFew(pointOf(p, system, run.Live, x)) }) {
@@ -114,7 +115,7 @@ func printSystemsRow(out io.Writer, label string, text func(system string) strin
 	}
 	lines := []string{"  " + label}
 	for column, system := range headline.Systems {
-		for i, part := range wrap("", "", cmp.Or(text(system), "-"), width-1) {
+		for i, part := range terminal.Wrap("", "", cmp.Or(text(system), "-"), width-1) {
 			if i == len(lines) {
 				lines = append(lines, "")
 			}

@@ -9,6 +9,7 @@ import (
 
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/text/terminal/terminaltest"
 )
 
 const observedScenario = `title = "t"
@@ -48,7 +49,7 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 			t.Errorf("%sdraws %s, want %s", c.add, got, c.figures)
 		}
 		for name := range strings.FieldsSeq(c.shown) {
-			if !strings.Contains(joinHeaders(brief), analysis.Label(name)) || !strings.Contains(verbose, "("+name+")") {
+			if !strings.Contains(terminaltest.JoinHeaders(brief), analysis.Label(name)) || !strings.Contains(verbose, "("+name+")") {
 				t.Errorf("no %s in\n%s", name, brief)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -71,7 +72,7 @@ func (l *lastScreen) print(stages [3]stage) {
 		}
 	}
 	fmt.Fprintf(l.out, "%s\n%s", &tables, realNotes(tables.String()))
-	printWrapped(l.out, l.describeSafety())
+	terminal.PrintWrapped(l.out, l.describeSafety())
 	printLiveGaps(l.out, l.dirs, false)
 	var omitted, simulatedOnly int
 	for _, s := range stages[2].scenarios {

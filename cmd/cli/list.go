@@ -16,6 +16,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/system/registry"
+	"raftzab/internal/text/terminal"
 )
 
 func listCommand() *cobra.Command {
@@ -131,7 +132,7 @@ func (c *inventory) printScenarios(out io.Writer) {
 	for _, s := range c.Scenarios {
 		files = append(files, s.File)
 	}
-	width := widest(files)
+	width := terminal.Widest(files)
 	for _, topic := range c.topics {
 		fmt.Fprintf(out, "%s\n", strings.ToUpper(topic.Title))
 		for _, s := range topic.Scenarios {

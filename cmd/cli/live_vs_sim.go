@@ -9,13 +9,14 @@ import (
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
 // printLiveVsSim prints a table that compares live with simulated cells.
 func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
-	columns := []column{{header: "measure"}, {header: "live ms"}, {header: "simulated ms"}, {header: "difference [95 %]"}, {header: "relative"}, {header: "KS distance (5 %)"}, {header: "n live"}, {header: "n simulated"}}
+	columns := []terminal.Column{{Header: "measure"}, {Header: "live ms"}, {Header: "simulated ms"}, {Header: "difference [95 %]"}, {Header: "relative"}, {Header: "KS distance (5 %)"}, {Header: "n live"}, {Header: "n simulated"}}
 	median := func(s results.Side) string { return withModesSign(number.ThreeDigits(float64(s.Median)), s.Warning) }
 	for i := range all {
 		c := &all[i]
@@ -23,7 +24,7 @@ func printLiveVsSim(out io.Writer, all []results.Comparison) {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
 			texts := append([]string{m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
 			for j, text := range append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
-				columns[j].texts = append(columns[j].texts, text)
+				columns[j].Texts = append(columns[j].Texts, text)
 			}
 		}
 	}
@@ -31,26 +32,26 @@ func printLiveVsSim(out io.Writer, all []results.Comparison) {
 		return
 	}
 	fmt.Fprintln(out)
-	printTable(out, append(cellColumns(cells, true), columns[0]), columns[1:], true)
+	terminal.PrintTable(out, append(cellColumns(cells, true), columns[0]), columns[1:], true)
 	if slices.ContainsFunc(columns, hasModesSign) {
-		printWrapped(out, modesNote)
+		terminal.PrintWrapped(out, modesNote)
 	}
 	if slices.ContainsFunc(all, func(c results.Comparison) bool {
 		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
 	}) {
-		printWrapped(out, "Both sides are trials with probing clients, so elect_ms differs from the first table.")
+		terminal.PrintWrapped(out, "Both sides are trials with probing clients, so elect_ms differs from the first table.")
 	} else {
-		printWrapped(out, "Neither side has probing clients. If the scenario has [workload], both sides have its clients.")
+		terminal.PrintWrapped(out, "Neither side has probing clients. If the scenario has [workload], both sides have its clients.")
 	}
 	var pairs []string
 	for _, c := range all {
 		text := fmt.Sprintf("Live %s is compared with simulated %s.", c.Live, catalog.NameIn(c.Simulated, "sim"))
 		if c.Live != catalog.NameIn(c.Simulated, "sim") && !slices.Contains(pairs, text) {
 			pairs = append(pairs, text)
-			printWrapped(out, text)
+			terminal.PrintWrapped(out, text)
 		}
 	}
-	printWrapped(out, `KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5 % level for one comparison. * marks distances that are
+	terminal.PrintWrapped(out, `KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5 % level for one comparison. * marks distances that are
 significant at the 5 % level after correction for all comparisons in the table (Holm). Intervals need n = 6, distances n = 100.`)
 }
 

@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/manual"
 	"raftzab/internal/text/spelling"
+	"raftzab/internal/text/terminal"
 )
 
 // A lookup is a command that lists names from the reference, or describes one of them.
@@ -135,7 +136,7 @@ func (l lookup) printNames(out io.Writer) {
 		if names == nil { // the section has no keys of its own
 			names = []string{first.Meaning}
 		}
-		printHanging(out, fmt.Sprintf("%-17s ", group), strings.Join(names, ", "))
+		terminal.PrintHanging(out, fmt.Sprintf("%-17s ", group), strings.Join(names, ", "))
 	}
 	fmt.Fprintf(out, "\nto describe one: raftzab %s NAME\n", l.command)
 }
@@ -146,13 +147,13 @@ func printEntries(out io.Writer, entries []manual.Entry) {
 		if i > 0 {
 			fmt.Fprintln(out)
 		}
-		printHanging(out, "", e.Name)
+		terminal.PrintHanging(out, "", e.Name)
 		if e.Meaning != "" {
-			printHanging(out, "  ", e.Meaning)
+			terminal.PrintHanging(out, "  ", e.Meaning)
 		}
 		for _, f := range e.Fields {
 			if f.Text != "" {
-				printIndented(out, "  "+f.Label+": ", "    ", f.Text)
+				terminal.PrintIndented(out, "  "+f.Label+": ", "    ", f.Text)
 			}
 		}
 	}

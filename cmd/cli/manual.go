@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/text/manual"
 	"raftzab/internal/text/spelling"
+	"raftzab/internal/text/terminal"
 )
 
 func manualCommand() *cobra.Command {
@@ -73,7 +74,7 @@ func printContents(out io.Writer) {
 	for _, part := range manual.Index() {
 		fmt.Fprintln(out, strings.ToUpper(part.Title))
 		for _, p := range part.Pages {
-			printHanging(out, fmt.Sprintf("%-17s ", p.Name), p.Description)
+			terminal.PrintHanging(out, fmt.Sprintf("%-17s ", p.Name), p.Description)
 		}
 		fmt.Fprintln(out)
 	}
@@ -88,7 +89,7 @@ func printFound(out io.Writer, found manual.Found) {
 	const footerLines = 2
 	var text, first string // first is the page of the first result
 	add := func(page, title, body string) (fits bool) {
-		lines := slices.Concat(wrap("", "  ", page+": "+title, lineWidth), wrap("  ", "  ", body, lineWidth))
+		lines := slices.Concat(terminal.Wrap("", "  ", page+": "+title, terminal.Width), terminal.Wrap("  ", "  ", body, terminal.Width))
 		if text != "" && strings.Count(text, "\n")+len(lines)+1+footerLines > screenHeight {
 			return false
 		}
@@ -141,7 +142,7 @@ func printBlocks(out io.Writer, blocks []manual.Block) {
 		case manual.Table:
 			printRows(out, b.Rows)
 		default:
-			printHanging(out, b.Marker, b.Text)
+			terminal.PrintHanging(out, b.Marker, b.Text)
 		}
 	}
 }
@@ -157,7 +158,7 @@ func printRows(out io.Writer, rows [][]string) {
 		}
 		total += widths[i]
 	}
-	if total-widths[last] > lineWidth/2 && total > lineWidth {
+	if total-widths[last] > terminal.Width/2 && total > terminal.Width {
 		printEntries(out, rowEntries(rows))
 		return
 	}
@@ -166,7 +167,7 @@ func printRows(out io.Writer, rows [][]string) {
 		for i, cell := range row[:last] {
 			start += fmt.Sprintf("%-*s", widths[i], cell)
 		}
-		printHanging(out, start, row[last])
+		terminal.PrintHanging(out, start, row[last])
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/text/manual"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -113,7 +114,7 @@ func TestTheManualSearchesForWordsThatAreNotPages(t *testing.T) {
 			t.Errorf("the search for %s does not begin with %q:\n%s", query, want, text)
 		}
 		expectParts(t, "manual "+query, oneLine(text), want, "to read a whole page: raftzab manual ")
-		if lines := strings.Split(text, "\n"); len(lines)-1 > screenHeight || widest(lines) > lineWidth {
+		if lines := strings.Split(text, "\n"); len(lines)-1 > screenHeight || terminal.Widest(lines) > terminal.Width {
 			t.Errorf("the search for %s prints more than a screen:\n%s", query, text)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -70,24 +71,24 @@ func meanUp(c runner.Cell) (mean float64) {
 // printPartitions prints the table of a sweep over all partitions, and how to open the worst trials.
 func printPartitions(out io.Writer, m *runner.Measurement) {
 	fmt.Fprintln(out)
-	printWrapped(out, scenarioHeading(m.Scenario))
+	terminal.PrintWrapped(out, scenarioHeading(m.Scenario))
 	var cells []*run.Cell
-	data := []column{{header: "always"}, {header: "some"}, {header: "never"},
-		{header: analysis.Heading("mean(up)")}, {header: analysis.Heading("mean(down_ms)"), attached: true}}
+	data := []terminal.Column{{Header: "always"}, {Header: "some"}, {Header: "never"},
+		{Header: analysis.Heading("mean(up)")}, {Header: analysis.Heading("mean(down_ms)"), Attached: true}}
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
 		n := float64(r.always + r.sometimes + r.never)
 		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), number.ThreeDigits(r.up / n), number.ThreeDigits(r.downMS / n)} {
-			data[i].texts, data[i].required = append(data[i].texts, text), true
+			data[i].Texts, data[i].Required = append(data[i].Texts, text), true
 		}
 	}
-	printTable(out, cellColumns(cells, false), data, false)
-	printWrapped(out, "always, some, never: partitions in which all, some or no trials ended with a stable leader. --verbose lists each partition")
+	terminal.PrintTable(out, cellColumns(cells, false), data, false)
+	terminal.PrintWrapped(out, "always, some, never: partitions in which all, some or no trials ended with a stable leader. --verbose lists each partition")
 	if slices.ContainsFunc(m.Cells, hasFewNumberings) {
-		printWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and each trial draws one set for all partitions. With fewer than %d trials, it can miss bad partitions", enoughNumberings))
+		terminal.PrintWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and each trial draws one set for all partitions. With fewer than %d trials, it can miss bad partitions", enoughNumberings))
 	}
 	if i := slices.IndexFunc(m.Cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
-		printWrapped(out, catalog.ModelNote(m.Cells[i].System))
+		terminal.PrintWrapped(out, catalog.ModelNote(m.Cells[i].System))
 	}
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {

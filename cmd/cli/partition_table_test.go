@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"raftzab/internal/text/terminal/terminaltest"
 )
 
 func TestAllPartitionsGiveAShortTableAMapAndTheWorstTrial(t *testing.T) {
@@ -22,7 +24,7 @@ fault = [{at = "2s", kind = "partition", target = "leader"}]
 sweep = {"fault[0].groups" = "all"}
 `)
 	out := mustRun(t, "run", "four.toml")
-	if !regexp.MustCompile(`(?m)^system +always +some +never +mean share of time with service +mean time without service \(ms\)\nzab +\d+ +\d+ +[1-9] +0\.\d+ +\d+\nalways`).MatchString(joinHeaders(out)) {
+	if !regexp.MustCompile(`(?m)^system +always +some +never +mean share of time with service +mean time without service \(ms\)\nzab +\d+ +\d+ +[1-9] +0\.\d+ +\d+\nalways`).MatchString(terminaltest.JoinHeaders(out)) {
 		t.Errorf("the table is not one row:\n%s", out)
 	}
 	if !strings.Contains(out, "Zab depends on the server numbers") {

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -55,7 +56,7 @@ func printLiveGaps(out io.Writer, dirs map[string]string, wasForced bool) {
 		if g.untried != nil {
 			text += " Still without a live trial: " + strings.Join(g.untried, ", ") + "."
 		}
-		printWrapped(out, text)
+		terminal.PrintWrapped(out, text)
 	}
 	if g.hasTrial {
 		printSkipped(out, "Skipped", g.skipped)

@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -28,7 +29,7 @@ type resultPrinter struct {
 	explained bool               // answerLegend is printed
 	scenario  *scenario.Scenario // the current scenario
 	line      string             // the current scenario in one line
-	columns   []column           // columns of the current scenario's table
+	columns   []terminal.Column  // columns of the current scenario's table
 	before    bytes.Buffer       // output that precedes the product versions
 	after     bytes.Buffer       // output that follows the product versions
 }
@@ -56,7 +57,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	}
 	if !p.verbose && hasPartitionTable(m) {
 		printPartitions(&p.before, m)
-		p.columns = []column{{expression: "settled"}}
+		p.columns = []terminal.Column{{Name: "settled"}}
 		printBriefVerdicts(&p.after, m.Verdicts)
 		return
 	}
@@ -178,7 +179,7 @@ func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
 		}
 	}
 	if n > 0 {
-		printWrapped(out, fmt.Sprintf("%s: each trial ran twice, with and without probing writes. "+
+		terminal.PrintWrapped(out, fmt.Sprintf("%s: each trial ran twice, with and without probing writes. "+
 			"In %d of them the leader stayed in only one of the two runs, for instance in %s. "+
 			"Do not compare elect_ms with outage_ms in these trials: elect_ms comes from the run with an election, "+
 			"and outage_ms from the run with writes", label, n, example))
@@ -194,7 +195,7 @@ func printShortWarmups(out io.Writer, m *runner.Measurement, label string) {
 		}
 	}
 	if n > 0 {
-		printWrapped(out, fmt.Sprintf("%s: warmup is too short in %s, for instance in %s: clients or faults began before all servers followed a leader. "+
+		terminal.PrintWrapped(out, fmt.Sprintf("%s: warmup is too short in %s, for instance in %s: clients or faults began before all servers followed a leader. "+
 			"Write a longer warmup, or remove the key so that each trial waits", label, runner.FormatTrials(n), example))
 	}
 }
@@ -217,7 +218,7 @@ func printIdleFaults(out io.Writer, m *runner.Measurement, label string) {
 			}
 		}
 		if idle > 0 {
-			printWrapped(out, fmt.Sprintf("%s: fault[%d] had no effect in %d of %d trials, for instance in %s. "+
+			terminal.PrintWrapped(out, fmt.Sprintf("%s: fault[%d] had no effect in %d of %d trials, for instance in %s. "+
 				"It found no target, other faults covered it, or the trial ended before it. See the column idle_faults", label, i, idle, total, example))
 		}
 	}
@@ -235,6 +236,6 @@ func printRefusals(out io.Writer, m *runner.Measurement, label string) {
 		}
 	}
 	for _, r := range refusals {
-		printWrapped(out, fmt.Sprintf("%s: %s refused a change: %s", label, r.system, r.reason))
+		terminal.PrintWrapped(out, fmt.Sprintf("%s: %s refused a change: %s", label, r.system, r.reason))
 	}
 }

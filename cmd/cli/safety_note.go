@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/terminal"
 	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
@@ -50,14 +51,14 @@ func printSafety(out io.Writer, m *runner.Measurement, brief bool) {
 		if unchecked != nil {
 			text += " These reads may be stale and were not checked: " + strings.Join(unchecked, ", ") + "."
 		}
-		printWrapped(out, text)
+		terminal.PrintWrapped(out, text)
 		if sum.Trials[results.Passed] == total {
 			printWeakness(out, m)
 		}
 	}
 	for _, r := range uncheckedReasons {
 		if i := slices.IndexFunc(cells, func(c *analysis.Cell) bool { return analysis.SafetyOf(c).Trials[r.value] > 0 }); i >= 0 {
-			printWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for instance in %s: %s. See the column safety", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
+			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for instance in %s: %s. See the column safety", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
 		}
 	}
 }
@@ -128,9 +129,9 @@ func printWeakness(out io.Writer, m *runner.Measurement) {
 		cells = m.Cells
 	}
 	if lacks := new(coverageOf(cells)).lacks(); len(lacks) > 1 {
-		printWrapped(out, "These trials could hardly have shown a violation: they had "+strings.Join(lacks, ", ")+".")
+		terminal.PrintWrapped(out, "These trials could hardly have shown a violation: they had "+strings.Join(lacks, ", ")+".")
 	} else if lacks != nil {
-		printWrapped(out, "These trials can miss a violation: they had "+lacks[0]+".")
+		terminal.PrintWrapped(out, "These trials can miss a violation: they had "+lacks[0]+".")
 	}
 	if hasProgram {
 		fmt.Fprintf(out, "to try to break your program: %s swarm %s --allow-commands\n", registry.Command(), escape.ShellPath(m.Scenario.Path))

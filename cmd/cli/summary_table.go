@@ -19,6 +19,7 @@ import (
 	"raftzab/internal/study/unequal"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -57,7 +58,7 @@ func storedMedian(text string, summaries []results.Summary) (verdict.Value, erro
 
 // dataColumns computes the data columns of the table. If verbose is false, it stops when the columns fill a
 // line. If data is nil, the numbers come from the summaries.
-func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
+func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []terminal.Column) {
 	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Regions: s.Regions()}
 	for _, r := range t.rows {
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
@@ -73,16 +74,16 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	var sizes [][]int // for each column and row, the number of trials that have a value
 	for queue := measuresOf(s); len(queue) > 0; queue = queue[1:] {
 		x := queue[0]
-		if !verbose && !x.required && !x.attached && tableWidth(all) > lineWidth {
+		if !verbose && !x.required && !x.attached && terminal.TableWidth(all) > terminal.Width {
 			continue
 		}
 		text := x.expression
-		c := column{header: x.heading, expression: text, required: x.required, attached: x.attached, texts: make([]string, len(t.rows))}
+		c := terminal.Column{Header: x.heading, Name: text, Required: x.required, Attached: x.attached, Texts: make([]string, len(t.rows))}
 		if verbose {
-			c.header = text
+			c.Header = text
 		}
 		if results.ColumnOf(text).Name != "" {
-			c.texts = t.commonTexts(text)
+			c.Texts = t.commonTexts(text)
 			all, sizes = append(all, c), append(sizes, make([]int, len(t.rows)))
 			continue
 		}
@@ -105,7 +106,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			c.texts[i] = withModesSign(number.Estimate(v.X, v.Interval), v.Warning)
+			c.Texts[i] = withModesSign(number.Estimate(v.X, v.Interval), v.Warning)
 			n[i] = max(n[i], v.N+v.Unfinished)
 			if x.required || !latencyColumn.MatchString(text) { // the failures of requests would seem to concern the other columns
 				censored[i] = max(censored[i], v.Censored, v.Unfinished)
@@ -129,9 +130,9 @@ var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
 
 // countColumns returns the columns that count the trials of each cell. It also marks each number in all that only
 // some trials have. The argument sizes holds the number of these trials, by column and row.
-func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]int) []column {
-	counts := []column{{header: "n"}, {header: "censored"}, {header: "stayed"}, {header: "no leader"}, {header: "no fault"},
-		{header: "outside"}, {header: "violated"}, {header: "failed"}}
+func (t *summaryTable) countColumns(all []terminal.Column, n, censored []int, sizes [][]int) []terminal.Column {
+	counts := []terminal.Column{{Header: "n"}, {Header: "censored"}, {Header: "stayed"}, {Header: "no leader"}, {Header: "no fault"},
+		{Header: "outside"}, {Header: "violated"}, {Header: "failed"}}
 	for i, r := range t.rows {
 		stayed, trials := 0, r.Select(false) // the rows that elect_ms comes from
 		for _, t := range trials {
@@ -141,7 +142,7 @@ func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]i
 		}
 		for k, c := range all {
 			if size := sizes[k][i]; size > 0 && size < n[i] {
-				c.texts[i] += fmt.Sprintf(" n=%d", size)
+				c.Texts[i] += fmt.Sprintf(" n=%d", size)
 			}
 		}
 		leaderless := r.Count(func(t *results.Trial) bool { return t.Leader == 0 })
@@ -154,7 +155,7 @@ func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]i
 			} else if count > 0 {
 				text = fmt.Sprint(count)
 			}
-			counts[j].texts = append(counts[j].texts, text)
+			counts[j].Texts = append(counts[j].Texts, text)
 		}
 	}
 	return counts
@@ -198,8 +199,8 @@ func withModesSign(median, warning string) string {
 	return median
 }
 
-func hasModesSign(c column) bool {
-	return slices.ContainsFunc(c.texts, func(text string) bool { return strings.Contains(text, modesSign) })
+func hasModesSign(c terminal.Column) bool {
+	return slices.ContainsFunc(c.Texts, func(text string) bool { return strings.Contains(text, modesSign) })
 }
 
 const disturbedNote = "!: other work on this machine disturbed trials, so times can be too long"
@@ -217,9 +218,9 @@ var columnNotes = map[string]string{
 
 // print writes the table and the notes that explain it. If verbose is true, it writes all columns and their
 // descriptions. It returns the data columns that it has printed.
-func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) (printed []column) {
+func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []terminal.Column, verbose bool) (printed []terminal.Column) {
 	fmt.Fprintln(out)
-	printWrapped(out, scenarioHeading(s))
+	terminal.PrintWrapped(out, scenarioHeading(s))
 	if len(t.rows) == 0 {
 		return nil
 	}
@@ -228,13 +229,13 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 		cells = append(cells, r.Spec)
 	}
 	var table strings.Builder
-	printed = printTable(&table, cellColumns(cells, verbose), data, verbose)
+	printed = terminal.PrintTable(&table, cellColumns(cells, verbose), data, verbose)
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals, if their ends differ")
 	}
 	if slices.ContainsFunc(data, hasModesSign) && strings.Contains(table.String(), modesSign) {
-		printWrapped(out, modesNote)
+		terminal.PrintWrapped(out, modesNote)
 	}
 	if strings.Contains(table.String(), " n=") {
 		fmt.Fprintln(out, "n=: only so many trials have this value")
@@ -244,20 +245,20 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	}
 	var names []string // data file columns that the table uses
 	for _, c := range data {
-		switch text := columnNotes[c.header]; {
-		case c.empty():
+		switch text := columnNotes[c.Header]; {
+		case c.Empty():
 		case text != "":
-			printWrapped(out, c.header+": "+text)
+			terminal.PrintWrapped(out, c.Header+": "+text)
 		default:
-			names = append(names, strings.FieldsFunc(c.expression, isOutsideName)...)
+			names = append(names, strings.FieldsFunc(c.Name, isOutsideName)...)
 		}
 	}
 	if i := slices.IndexFunc(t.rows, func(r runner.Cell) bool { return catalog.IsModel(r.System, r.Mode) }); i >= 0 {
-		printWrapped(out, catalog.ModelNote(t.rows[i].System))
+		terminal.PrintWrapped(out, catalog.ModelNote(t.rows[i].System))
 	}
 	for _, c := range results.Columns {
 		if verbose && slices.Contains(names, c.Name) {
-			printWrapped(out, c.Name+": "+c.Doc)
+			terminal.PrintWrapped(out, c.Name+": "+c.Doc)
 		}
 	}
 	return printed
@@ -265,28 +266,28 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 
 // printProducts prints the versions of the live products that a results folder has. It also prints notes on
 // how the systems differ in their settings, and in the work that they do.
-func printProducts(out io.Writer, dir string, data []column) {
+func printProducts(out io.Writer, dir string, data []terminal.Column) {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return // unlikely, because the run has just written the folder
 	}
 	live := figure.MeasuredIn(d, nil)
 	if text := figure.Versions(live); text != "" {
-		printWrapped(out, "measured: "+text)
+		terminal.PrintWrapped(out, "measured: "+text)
 	}
 	var heads []string
 	for _, c := range data {
-		heads = append(heads, c.expression)
+		heads = append(heads, c.Name)
 	}
 	var cells []*results.Cell
 	for i := range d.Manifest.Cells {
 		cells = append(cells, &d.Manifest.Cells[i])
 	}
 	for _, text := range unequal.Notes(cells, heads) {
-		printWrapped(out, text)
+		terminal.PrintWrapped(out, text)
 	}
 	if text := figure.SpeedNote(heads, live); text != "" {
-		printWrapped(out, text)
+		terminal.PrintWrapped(out, text)
 	}
 }
 

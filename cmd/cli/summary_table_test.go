@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal/terminaltest"
 	"raftzab/results"
 )
 
@@ -45,25 +45,7 @@ func formatSummary(cell run.Cell, disturbed int, trials ...[]results.Trial) stri
 	columns := t.dataColumns(s, &data, false)
 	var out bytes.Buffer
 	t.print(&out, s, columns, false)
-	return joinHeaders(out.String())
-}
-
-// joinHeaders puts the wrapped headings of each table into one line, and leaves two spaces between columns.
-func joinHeaders(text string) string {
-	field := regexp.MustCompile(`\S+( \S+)*`)
-	text = regexp.MustCompile(`(?m)(^ {8}.*\n)*^system .*`).ReplaceAllStringFunc(text, func(header string) (joined string) {
-		headings := map[int]string{} // by position
-		for line := range strings.Lines(header) {
-			for _, at := range field.FindAllStringIndex(line, -1) {
-				headings[at[0]] += line[at[0]:at[1]] + " "
-			}
-		}
-		for _, at := range slices.Sorted(maps.Keys(headings)) {
-			joined += headings[at] + " "
-		}
-		return strings.TrimSpace(joined)
-	})
-	return regexp.MustCompile(` {2,}`).ReplaceAllString(text, "  ")
+	return terminaltest.JoinHeaders(out.String())
 }
 
 func table(trials ...[]results.Trial) string {

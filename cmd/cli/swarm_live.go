@@ -17,6 +17,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/terminal"
 )
 
 // testPrograms tries to break the programs that a scenario declares, one after the other.
@@ -83,11 +84,11 @@ func (s *swarmer) testProgram(cell *run.Cell) error {
 	r.Seconds, r.Runs, r.Violated, r.Warnings = time.Since(start).Seconds(), found.Trials, found.Violated, append(r.Warnings, found.Warnings...)
 	r.Operations, r.LeaderChanges, r.Faults = found.Operations, found.LeaderChanges, found.Faults
 	if found.Trials > 0 {
-		printWrapped(s.out, fmt.Sprintf("safety of %s: %d of %d live trials passed in %.0f s. %s", r.System, found.Trials-found.Violated-found.Failed,
+		terminal.PrintWrapped(s.out, fmt.Sprintf("safety of %s: %d of %d live trials passed in %.0f s. %s", r.System, found.Trials-found.Violated-found.Failed,
 			found.Trials, r.Seconds, describeTried(r.Operations, r.LeaderChanges, slices.Sorted(maps.Keys(r.Faults)))))
 	}
 	for _, warning := range r.Warnings {
-		printHanging(s.out, "warning: ", warning)
+		terminal.PrintHanging(s.out, "warning: ", warning)
 	}
 	s.reportFailures(r, found.Failures)
 	switch {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftzab/internal/study/tune"
+	"raftzab/internal/text/terminal"
 )
 
 // screenLines is the height of a small terminal.
@@ -40,27 +41,27 @@ func printTuneAnswer(out io.Writer, r *tune.Report) {
 func printAdvice(out io.Writer, r *tune.Report) {
 	ms := tune.FormatMilliseconds
 	chosen, present := r.Recommended(), r.Present()
-	predictions := func(header string, o *tune.Outcome) column {
+	predictions := func(header string, o *tune.Outcome) terminal.Column {
 		elections := "unknown"
 		if o.MeasuredElections != nil {
 			elections = tune.FormatRateBeside(*o.MeasuredElections, *present.MeasuredElections)
 		}
 		failover := fmt.Sprintf("%s (95 %%: %s)", ms(o.FailoverMS.Value), ms(o.FailoverP95MS))
-		return column{header: header, texts: []string{failover, "over " + ms(o.SafePauseMS), elections}}
+		return terminal.Column{Header: header, Texts: []string{failover, "over " + ms(o.SafePauseMS), elections}}
 	}
 	advice := "Keep the timeout of " + ms(present.TimeoutMS)
 	rows := []string{"mean failover after a silent failure", "pause that can cause an election", "elections from measured causes"}
-	columns := []column{{header: "predicted for " + r.For, texts: rows}, predictions("now", present)}
+	columns := []terminal.Column{{Header: "predicted for " + r.For, Texts: rows}, predictions("now", present)}
 	if !chosen.Present {
 		advice = fmt.Sprintf("Change the timeout from %s to %s", ms(present.TimeoutMS), ms(chosen.TimeoutMS))
 		columns = append(columns, predictions("after the change", chosen))
 	}
-	printHanging(out, "", advice+": "+r.Reason+".")
-	printHanging(out, "Cause: ", describeCause(r.Diagnosis))
+	terminal.PrintHanging(out, "", advice+": "+r.Reason+".")
+	terminal.PrintHanging(out, "Cause: ", describeCause(r.Diagnosis))
 	fmt.Fprintln(out)
-	printColumns(out, columns)
+	terminal.PrintColumns(out, columns)
 	if r.Live != nil {
-		printHanging(out, "failover on real servers: ", formatCheck(r.Live))
+		terminal.PrintHanging(out, "failover on real servers: ", formatCheck(r.Live))
 	}
 }
 
@@ -93,7 +94,7 @@ func formatCheck(c *tune.Check) string {
 
 func printWarnings(out io.Writer, warnings []string) {
 	for _, warning := range warnings {
-		printHanging(out, "warning: ", warning)
+		terminal.PrintHanging(out, "warning: ", warning)
 	}
 }
 
@@ -125,14 +126,14 @@ func printAction(out io.Writer, r *tune.Report) {
 		return
 	}
 	setting := slices.IndexFunc(r.Inputs, func(in tune.Input) bool { return in.Flag == "--config" || in.Flag == "--timeout" })
-	printHanging(out, "Settings: ", r.Inputs[setting].Text+".")
+	terminal.PrintHanging(out, "Settings: ", r.Inputs[setting].Text+".")
 	var q tune.Question
 	if len(r.Questions) > 0 {
 		q = r.Questions[0]
 	}
-	printHanging(out, "Next: ", cmp.Or(r.Diagnosis.Remedy, "Leave the settings as they are.")+" "+q.Action())
+	terminal.PrintHanging(out, "Next: ", cmp.Or(r.Diagnosis.Remedy, "Leave the settings as they are.")+" "+q.Action())
 	printCommand(out, q.Command)
-	printHanging(out, "All timeouts and the assumptions: ", r.Details)
+	terminal.PrintHanging(out, "All timeouts and the assumptions: ", r.Details)
 }
 
 func printChange(out io.Writer, r *tune.Report) {
@@ -141,7 +142,7 @@ func printChange(out io.Writer, r *tune.Report) {
 	if len(r.Steps) > 1 {
 		next = "Do not apply all values at once, or the cluster will lose its leader. They need two rounds of restarts."
 	}
-	printHanging(out, "Next: ", r.Diagnosis.Remedy+" "+next+" The steps and their side effects are in "+r.Details)
+	terminal.PrintHanging(out, "Next: ", r.Diagnosis.Remedy+" "+next+" The steps and their side effects are in "+r.Details)
 }
 
 func printCommand(out io.Writer, command string) {

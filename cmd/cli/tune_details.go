@@ -9,6 +9,7 @@ import (
 
 	"raftzab/internal/study/tune"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/terminal"
 )
 
 // printTuneDetails prints the answer of tune with all that it rests on.
@@ -16,7 +17,7 @@ func printTuneDetails(out io.Writer, r *tune.Report) {
 	printAdvice(out, r)
 	printWarnings(out, r.Warnings)
 	if r.Diagnosis.Remedy != "" {
-		printHanging(out, "Remedy: ", r.Diagnosis.Remedy)
+		terminal.PrintHanging(out, "Remedy: ", r.Diagnosis.Remedy)
 	}
 	fmt.Fprintln(out)
 	printCauses(out, r)
@@ -26,7 +27,7 @@ func printTuneDetails(out io.Writer, r *tune.Report) {
 	printSteps(out, r)
 	fmt.Fprintln(out)
 	printSettings(out, r)
-	printHanging(out, "", "The table includes the assumed stalls. "+r.Rule+" Simulated: "+r.System+".")
+	terminal.PrintHanging(out, "", "The table includes the assumed stalls. "+r.Rule+" Simulated: "+r.System+".")
 	fmt.Fprintln(out)
 	printLatency(out, r.Latency)
 	var files []string
@@ -37,14 +38,15 @@ func printTuneDetails(out io.Writer, r *tune.Report) {
 }
 
 func printCauses(out io.Writer, r *tune.Report) {
-	causes := []column{{header: "cause of elections", texts: []string{"from your inputs", "from assumptions"}}}
+	causes := []terminal.Column{{Header: "cause of elections", Texts: []string{"from your inputs", "from assumptions"}}}
 	for _, c := range r.Diagnosis.Causes {
-		causes = append(causes, column{header: c.Name, texts: []string{tune.FormatRate(c.Measured), tune.FormatRate(c.Assumed)}})
+		rates := []string{tune.FormatRate(c.Measured), tune.FormatRate(c.Assumed)}
+		causes = append(causes, terminal.Column{Header: c.Name, Texts: rates})
 		if !c.Given {
-			causes[len(causes)-1].texts[0] = "unknown"
+			causes[len(causes)-1].Texts[0] = "unknown"
 		}
 	}
-	printColumns(out, causes)
+	terminal.PrintColumns(out, causes)
 }
 
 func printTuneInputs(out io.Writer, r *tune.Report, assumed bool, title string) {
@@ -52,7 +54,7 @@ func printTuneInputs(out io.Writer, r *tune.Report, assumed bool, title string) 
 	for _, in := range r.Inputs {
 		if in.Assumed == assumed {
 			fmt.Fprint(out, title)
-			printHanging(out, fmt.Sprintf("  %-18s ", in.Flag), in.Text)
+			terminal.PrintHanging(out, fmt.Sprintf("  %-18s ", in.Flag), in.Text)
 			title = ""
 		}
 	}
@@ -64,26 +66,26 @@ func printSteps(out io.Writer, r *tune.Report) {
 		fmt.Fprintln(out, "\nWhat could change the advice:")
 	}
 	for _, q := range r.Questions {
-		printHanging(out, fmt.Sprintf("  %-18s ", q.Flag), q.Text)
+		terminal.PrintHanging(out, fmt.Sprintf("  %-18s ", q.Flag), q.Text)
 		printCommand(out, q.Command)
 	}
 	fmt.Fprintln(out)
 	for i, step := range r.Steps {
-		printHanging(out, fmt.Sprintf("Step %d of %d: ", i+1, len(r.Steps)), step.Text)
+		terminal.PrintHanging(out, fmt.Sprintf("Step %d of %d: ", i+1, len(r.Steps)), step.Text)
 		fmt.Fprintf(out, "\n%s\n\n", strings.Join(step.Lines, "\n"))
 	}
 	if len(r.Steps) == 0 {
 		fmt.Fprintf(out, "The advice is for these values in %s:\n\n%s\n\n", r.Syntax, strings.Join(r.Lines, "\n"))
 	}
 	for _, note := range r.Notes[len(r.Warnings):] {
-		printHanging(out, "note: ", note)
+		terminal.PrintHanging(out, "note: ", note)
 	}
 }
 
 // printSettings prints a table of all timeouts. An excluded one has no predictions, because they would mislead.
 func printSettings(out io.Writer, r *tune.Report) {
-	columns := []column{{header: "timeout"}, {header: "failover"}, {header: "elections"}, {header: "at worst"},
-		{header: "downtime/year"}, {header: "its worst change"}, {header: "choice"}}
+	columns := []terminal.Column{{Header: "timeout"}, {Header: "failover"}, {Header: "elections"}, {Header: "at worst"},
+		{Header: "downtime/year"}, {Header: "its worst change"}, {Header: "choice"}}
 	for _, o := range r.Settings {
 		change, choice := fmt.Sprintf("%+d %%", int(math.Ceil(100*o.WorstRatio-100))), o.Excluded
 		if o.WorstRatio > 10 {
@@ -100,10 +102,10 @@ func printSettings(out io.Writer, r *tune.Report) {
 			clear(texts[2:6])
 		}
 		for i, text := range texts {
-			columns[i].texts = append(columns[i].texts, text)
+			columns[i].Texts = append(columns[i].Texts, text)
 		}
 	}
-	printColumns(out, columns)
+	terminal.PrintColumns(out, columns)
 }
 
 func printLatency(out io.Writer, all []tune.Latency) {
@@ -112,7 +114,7 @@ func printLatency(out io.Writer, all []tune.Latency) {
 		if l.Leader != "" {
 			where = "at a leader in " + l.Leader
 		}
-		printHanging(out, "latency ", fmt.Sprintf("%s: reads %s ms (99 %%: %s ms), writes %s ms (99 %%: %s ms)",
+		terminal.PrintHanging(out, "latency ", fmt.Sprintf("%s: reads %s ms (99 %%: %s ms), writes %s ms (99 %%: %s ms)",
 			where, n(l.ReadMedian), n(l.ReadP99), n(l.WriteMedian), n(l.WriteP99)))
 	}
 	if len(all) == 0 {

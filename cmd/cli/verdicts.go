@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/store"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -129,10 +130,10 @@ func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 		case v.Verdict == results.NotMeasured:
 			text += " Reason: " + v.Reason
 		}
-		printWrapped(out, text)
+		terminal.PrintWrapped(out, text)
 	}
 	if needTrials != nil {
-		printWrapped(out, "not measured, because the rules ask for more trials: "+strings.Join(needTrials, ", "))
+		terminal.PrintWrapped(out, "not measured, because the rules ask for more trials: "+strings.Join(needTrials, ", "))
 	}
 }
 

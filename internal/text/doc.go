@@ -4,6 +4,7 @@
 //	formula   the formulas that labels may have in LaTeX
 //	number    estimates and counts as text
 //	spelling  the nearest known name
+//	terminal  paragraphs and tables in lines of a fixed width
 //	typeset   fonts, glyphs and line breaks
 //	manual    the pages of the manual in a terminal
 package text
