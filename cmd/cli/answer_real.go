@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
+	"raftzab/cmd/internal/table"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -56,7 +57,7 @@ func realNotes(tables string) (notes string) {
 			"it shows real servers on the machine of the published results.\n"
 	}
 	if strings.Contains(tables, "!") {
-		notes += disturbedNote + "\n"
+		notes += table.DisturbedNote + "\n"
 	}
 	return notes
 }

@@ -6,20 +6,15 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math"
-	"path/filepath"
 	"slices"
-	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"raftzab/cmd/internal/table"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/store"
-	"raftzab/internal/text/escape"
-	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -84,7 +79,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 			if *asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"a": args[0], "b": args[1], "cells": all})
 			}
-			return printRatios(cmd.OutOrStdout(), all, format, args)
+			return table.PrintRatios(cmd.OutOrStdout(), all, format, args)
 		},
 	}
 	asJSON = jsonFlag(cmd)
@@ -127,76 +122,4 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 		return nil, exit.Errorf(exit.Usage, "compare: %s and %s have no measure of the same cell in common; choose other columns with --measures", dirs[0], dirs[1])
 	}
 	return ratios, nil
-}
-
-// printRatios prints the comparison as a table in the format text, csv or md.
-func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []string) error {
-	rows := [][]string{{"cell", "measure", "n A", "median A", "low A", "high A", "n B", "median B", "low B", "high B", "B / A", "low", "high", "trials pair", "KS distance", "p (Holm)"}}
-	for _, r := range all {
-		rows = append(rows, ratioRow(r))
-	}
-	switch format {
-	case "csv":
-		_, err := out.Write(escape.CSV(rows))
-		return err
-	case "md":
-		for i, r := range rows {
-			r[0] = escape.Markdown(r[0]) // the name of the cell
-			fmt.Fprintf(out, "| %s |\n", strings.Join(r, " | "))
-			if i == 0 {
-				fmt.Fprintf(out, "|%s\n", strings.Repeat("---|", len(r)))
-			}
-		}
-		return nil
-	}
-	fmt.Fprintf(out, "A: %s\nB: %s\n\n", filepath.Clean(dirs[0]), filepath.Clean(dirs[1]))
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "cell\tmeasure\tn A\tmedian A [95 %]\tn B\tmedian B [95 %]\tB / A [95 %]\ttrials pair\tKS distance\tp (Holm)")
-	last := ""
-	for i, r := range rows[1:] {
-		name, x := r[0], all[i]
-		if name == last {
-			name = ""
-		}
-		last = r[0]
-		ratio := strings.ReplaceAll(number.StoredEstimate(x.Ratio, x.Low, x.High), "censored]", "no bound]")
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, analysis.Label(r[1]), r[2], number.StoredEstimate(x.A.Median, x.A.Low, x.A.High),
-			r[6], number.StoredEstimate(x.B.Median, x.B.Low, x.B.High), ratio, r[13], orDash(r[14]), orDash(r[15]))
-	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintf(out, "Censored trials reached the time limit; they count as longer than all others. Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
-	return err
-}
-
-func orDash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
-
-// ratioRow returns one row of the table. Missing values are empty.
-func ratioRow(r analysis.Ratio) []string {
-	row := []string{r.Cell.String(), r.A.Measure}
-	for _, s := range []results.Summary{r.A, r.B} {
-		row = append(row, fmt.Sprint(s.N), number.FiveDigits(float64(s.Median)), number.FiveDigits(float64(s.Low)), number.FiveDigits(float64(s.High)))
-	}
-	paired, distance, p := "no", "", ""
-	if r.Paired {
-		paired = "yes"
-	}
-	if r.KS != nil {
-		distance, p = number.FiveDigits(r.KS.Distance), number.FiveDigits(r.KS.Adjusted)
-	}
-	return append(row, number.FiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
-}
-
-// formatRatioBound formats one bound of a ratio's confidence interval.
-func formatRatioBound(x float64) string {
-	if math.IsInf(x, 0) {
-		return "no bound"
-	}
-	return number.FiveDigits(x)
 }

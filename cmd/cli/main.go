@@ -1,5 +1,6 @@
 // Package cli implements the flags and the output of the raftzab command. Each subcommand is in the file of
-// the same name, except keys, columns and faults in lookup.go. Package internal/study/runner does the work.
+// the same name, except keys, columns and faults in lookup.go. Package internal/study/runner does the work,
+// and package cmd/internal/table prints the tables of results.
 package cli
 
 import (

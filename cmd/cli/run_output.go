@@ -11,10 +11,13 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/cmd/internal/table"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/study/unequal"
 	"raftzab/internal/text/terminal"
+	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -29,7 +32,7 @@ type resultPrinter struct {
 	explained bool               // answerLegend is printed
 	scenario  *scenario.Scenario // the current scenario
 	line      string             // the current scenario in one line
-	columns   []terminal.Column  // columns of the current scenario's table
+	shown     []string           // expressions in the current scenario's table
 	before    bytes.Buffer       // output that precedes the product versions
 	after     bytes.Buffer       // output that follows the product versions
 }
@@ -42,7 +45,9 @@ func (p *resultPrinter) isBuiltIn() bool { return !p.changed && scenario.IsBuilt
 
 // Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
-	p.several, p.scenario, p.columns = m.Several, m.Scenario, nil
+	p.several = m.Several
+	p.scenario = m.Scenario
+	p.shown = nil
 	p.before.Reset()
 	p.after.Reset()
 	if !p.isBuiltIn() {
@@ -55,14 +60,13 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 		p.line = formatOneLine(m)
 		return
 	}
-	if !p.verbose && hasPartitionTable(m) {
-		printPartitions(&p.before, m)
-		p.columns = []terminal.Column{{Name: "settled"}}
+	if !p.verbose && table.HasPartitions(m) {
+		table.PrintPartitions(&p.before, m)
+		p.shown = []string{"settled"}
 		printBriefVerdicts(&p.after, m.Verdicts)
 		return
 	}
-	table := summaryTable{m.Cells, m.Summaries, p.isBuiltIn()}
-	p.columns = table.print(&p.before, m.Scenario, table.dataColumns(m.Scenario, m.Data, p.verbose), p.verbose)
+	p.shown = table.PrintSummary(&p.before, m, table.Options{Verbose: p.verbose, BuiltIn: p.isBuiltIn()})
 	if m.Data == nil {
 		fmt.Fprintln(&p.before, "data files are missing, so these are the medians of the summary. To create them: raftzab data")
 	}
@@ -70,7 +74,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 		fmt.Fprintln(&p.after, "only --tier full runs the real servers of this scenario")
 	}
 	if p.verbose {
-		printLiveVsSim(&p.after, m.Compared)
+		table.PrintLiveVsSim(&p.after, m.Compared)
 		printVerdicts(&p.after, m.Verdicts)
 	} else {
 		printBriefVerdicts(&p.after, m.Verdicts)
@@ -87,7 +91,7 @@ func (p *resultPrinter) Written(dir string, hasFigures bool) {
 		return
 	}
 	fmt.Fprint(p.out, p.before.String())
-	printProducts(p.out, dir, p.columns)
+	printProducts(p.out, dir, p.shown)
 	fmt.Fprint(p.out, p.after.String())
 	if hasFigures {
 		fmt.Fprintf(p.out, "figures: %s\n", filepath.Join(dir, "figures"))
@@ -159,12 +163,27 @@ func formatOneLine(m *runner.Measurement) string {
 	return strings.TrimRight(line, " ")
 }
 
-// scenarioHeading returns the line above the table of a scenario.
-func scenarioHeading(s *scenario.Scenario) string {
-	if topic := scenario.Topic(s); topic != "" {
-		return s.Name + ": " + topic
+// printProducts prints the versions of the live products that a results folder has. It also prints notes on
+// how the systems differ in their settings, and in the work that they do.
+func printProducts(out io.Writer, dir string, expressions []string) {
+	d, err := results.Describe(dir)
+	if err != nil {
+		return // unlikely, because the run has just written the folder
 	}
-	return s.Name
+	live := figure.MeasuredIn(d, nil)
+	if text := figure.Versions(live); text != "" {
+		terminal.PrintWrapped(out, "measured: "+text)
+	}
+	var cells []*results.Cell
+	for i := range d.Manifest.Cells {
+		cells = append(cells, &d.Manifest.Cells[i])
+	}
+	for _, text := range unequal.Notes(cells, expressions) {
+		terminal.PrintWrapped(out, text)
+	}
+	if text := figure.SpeedNote(expressions, live); text != "" {
+		terminal.PrintWrapped(out, text)
+	}
 }
 
 // printFaultWarnings says where faults did not act alike in all trials. Each message begins with the label.

@@ -52,7 +52,7 @@ var floors = [][]string{
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
 	{"internal/study/exit", "internal/study/progress", "plots/report", "plots/lab", "bench/lab/wasm"},
 	{"internal/study/runner", "plots/paper"},
-	{"internal/study/slurm", "internal/study/nemesis", "internal/study/tune"},
+	{"internal/study/slurm", "internal/study/nemesis", "internal/study/tune", "cmd/internal/table"},
 	{"experiments", "systems", "cmd/cli"},
 	{"cmd/raftzab", "internal/tools/agreement"},
 }

@@ -1,4 +1,4 @@
-package cli
+package table
 
 import (
 	"fmt"
@@ -18,9 +18,9 @@ import (
 // A sweep over all partitions has hundreds of cells. So its table has one row for all cells that differ only
 // in the partition.
 
-// hasPartitionTable reports whether the results are from a sweep over all partitions, and show the
+// HasPartitions reports whether the results are from a sweep over all partitions, and show the
 // availability in each of them. Failed and disturbed trials need the table with one row per cell.
-func hasPartitionTable(m *runner.Measurement) bool {
+func HasPartitions(m *runner.Measurement) bool {
 	return m.Scenario.AllPartitions != "" && m.Data != nil && len(m.Cells) > 0 && !slices.ContainsFunc(m.Cells, func(c runner.Cell) bool {
 		incomplete := func(t *results.Trial) bool { return t.Outcome != results.OK || t.Settled == "" }
 		return len(c.Rows) == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
@@ -68,28 +68,32 @@ func meanUp(c runner.Cell) (mean float64) {
 	return mean
 }
 
-// printPartitions prints the table of a sweep over all partitions, and how to open the worst trials.
-func printPartitions(out io.Writer, m *runner.Measurement) {
-	fmt.Fprintln(out)
-	terminal.PrintWrapped(out, scenarioHeading(m.Scenario))
+// PrintPartitions prints the table of a sweep over all partitions, and how to open the worst trials.
+func PrintPartitions(out io.Writer, m *runner.Measurement) {
+	printHeading(out, m.Scenario)
 	var cells []*run.Cell
-	data := []terminal.Column{{Header: "always"}, {Header: "some"}, {Header: "never"},
-		{Header: analysis.Heading("mean(up)")}, {Header: analysis.Heading("mean(down_ms)"), Attached: true}}
+	data := []terminal.Column{
+		{Header: "always", Required: true},
+		{Header: "some", Required: true},
+		{Header: "never", Required: true},
+		{Header: analysis.Heading("mean(up)"), Required: true},
+		{Header: analysis.Heading("mean(down_ms)"), Required: true, Attached: true},
+	}
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
 		n := float64(r.always + r.sometimes + r.never)
-		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), number.ThreeDigits(r.up / n), number.ThreeDigits(r.downMS / n)} {
-			data[i].Texts, data[i].Required = append(data[i].Texts, text), true
-		}
+		addRow(data, strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never),
+			number.ThreeDigits(r.up/n), number.ThreeDigits(r.downMS/n))
 	}
 	terminal.PrintTable(out, cellColumns(cells, false), data, false)
-	terminal.PrintWrapped(out, "always, some, never: partitions in which all, some or no trials ended with a stable leader. --verbose lists each partition")
+	terminal.PrintWrapped(out, "always, some, never: partitions in which all, some or no trials ended "+
+		"with a stable leader. --verbose lists each partition")
 	if slices.ContainsFunc(m.Cells, hasFewNumberings) {
-		terminal.PrintWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and each trial draws one set for all partitions. With fewer than %d trials, it can miss bad partitions", enoughNumberings))
+		terminal.PrintWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and "+
+			"each trial draws one set for all partitions. "+
+			"With fewer than %d trials, it can miss bad partitions", enoughNumberings))
 	}
-	if i := slices.IndexFunc(m.Cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
-		terminal.PrintWrapped(out, catalog.ModelNote(m.Cells[i].System))
-	}
+	printModelNote(out, m.Cells)
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {
 			fmt.Fprintf(out, "the worst trial of %s has up = %.2f; to open it in the lab:\n  %s --trace lab --out worst-%s.html\n",

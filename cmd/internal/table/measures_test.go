@@ -1,15 +1,14 @@
-package cli
+package table
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
-	texts "raftzab"
 	"raftzab/bench/run"
+	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
-	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -57,29 +56,14 @@ func TestHeadingsAreWordsWithUnits(t *testing.T) {
 	}
 }
 
-func TestOnlyCheckWarnsOfBuiltInScenarios(t *testing.T) {
-	need.Slow(t)
-	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range all {
-		if w := scenario.UserWarnings(s, scenario.Options{}); w != nil {
-			t.Error(w)
-		}
-	}
-	const warning = "has no effect on raft"
-	t.Chdir(t.TempDir())
-	mustRun(t, "init", "copy.toml", "--from", "stale-reads")
-	for line, warns := range map[string]bool{
-		"check stale-reads --case at-follower":                            true,
-		"run stale-reads --case at-follower":                              false,
-		"run copy.toml --case at-follower":                                true,
-		"run stale-reads --case at-leader --set writers.attach=followers": true,
-	} {
-		code, out, errs := raftzab(strings.Fields(line + " --mode sim --systems raft --trials 1 --set network.delay=1ms")...)
-		if code != 0 || strings.Contains(errs, warning) != warns || !warns && !strings.Contains(out, "Raft does not forward writes") {
-			t.Errorf("%s: exit %d\n%s%s", line, code, errs, out)
+// The table silently omits an expression that does not compile, so this test must find such mistakes.
+func TestDefaultExpressionsCompile(t *testing.T) {
+	for _, text := range defaultExpressions {
+		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "zab"}}, Columns: []string{"*"}}
+		_, ended := verdict.CompileMeasure(text, scope)
+		scope.Watched = true
+		if _, err := verdict.CompileMeasure(text, scope); err != nil && ended != nil {
+			t.Errorf("the default expression %s does not compile: %v with observe, and %v without", text, err, ended)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package table
 
 import (
 	"bytes"
@@ -18,12 +18,12 @@ func TestComparisonsArePrintedAsATable(t *testing.T) {
 	all[0].Measures[1].KS = &results.KS{Distance: 0.5, Critical: 0.192, Adjusted: 0.05}
 	all[0].Measures[1].Interval = &[2]results.Number{-1, results.Number(math.Inf(1))}
 	var out bytes.Buffer
-	printLiveVsSim(&out, all)
+	PrintLiveVsSim(&out, all)
 	wantLines(t, regexp.MustCompile(` {2,}`).ReplaceAllString(out.String(), "  "),
 		"zookeeper  crash  3  elect_ms  332  302  +30.0  +10.0 %", "zookeeper  crash  3  elect_ms  -  2  2",
 		"zookeeper  crash  3  detect_ms  110  100  +10.0 [-1.0, no bound]  +10.0 %", "zookeeper  crash  3  detect_ms  0.500 (0.192) *  2  2")
 	out.Reset()
-	printLiveVsSim(&out, nil)
+	PrintLiveVsSim(&out, nil)
 	if out.Len() > 0 {
 		t.Errorf("nothing to compare prints %q", out.String())
 	}

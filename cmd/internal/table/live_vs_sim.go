@@ -1,4 +1,4 @@
-package cli
+package table
 
 import (
 	"fmt"
@@ -13,19 +13,19 @@ import (
 	"raftzab/results"
 )
 
-// printLiveVsSim prints a table that compares live with simulated cells.
-func printLiveVsSim(out io.Writer, all []results.Comparison) {
+// PrintLiveVsSim prints a table that compares live with simulated cells.
+func PrintLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
-	columns := []terminal.Column{{Header: "measure"}, {Header: "live ms"}, {Header: "simulated ms"}, {Header: "difference [95 %]"}, {Header: "relative"}, {Header: "KS distance (5 %)"}, {Header: "n live"}, {Header: "n simulated"}}
+	columns := newColumns("measure", "live ms", "simulated ms", "difference [95 %]", "relative", "KS distance (5 %)",
+		"n live", "n simulated")
 	median := func(s results.Side) string { return withModesSign(number.ThreeDigits(float64(s.Median)), s.Warning) }
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
 			texts := append([]string{m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
-			for j, text := range append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
-				columns[j].Texts = append(columns[j].Texts, text)
-			}
+			texts = append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N))
+			addRow(columns, texts...)
 		}
 	}
 	if len(cells) == 0 {

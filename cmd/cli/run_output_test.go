@@ -1,0 +1,162 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"raftzab/bench/run"
+	"raftzab/experiments"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
+	"raftzab/internal/text/number"
+	"raftzab/results"
+)
+
+import texts "raftzab"
+
+func wantLines(t *testing.T, text string, lines ...string) {
+	t.Helper()
+	for _, line := range lines {
+		if !strings.Contains(text, line+"\n") {
+			t.Errorf("no line %q in\n%s", line, text)
+		}
+	}
+}
+
+func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
+	dir := t.TempDir()
+	text := minimalScenario + "[[fault]]\nat = \"2s\"\nkind = \"power-off\"\ntarget = \"leader\"\n"
+	for name, c := range map[string]struct {
+		text  string
+		warns bool
+	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
+		path := filepath.Join(dir, name+".toml")
+		writeFile(t, path, c.text)
+		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ (150ms-300ms in Raft, but 10s in Zab)") != c.warns {
+			t.Errorf("with %s timeouts, want a warning about different timeouts: %t; the output is\n%s", name, c.warns, out)
+		}
+	}
+}
+
+// The output of a run fits into a terminal, and has no empty column.
+func TestRunOutputFitsTheTerminal(t *testing.T) {
+	need.Slow(t)
+	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
+	writeFile(t, "other.toml", smallScenario)
+	one, both := mustRun(t, "run", "small.toml"), mustRun(t, "run", "small.toml", "other.toml", "--force")
+	for line := range strings.Lines(one + both) {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 100 {
+			t.Errorf("%d characters: %s", n, line)
+		}
+	}
+	_, table, _ := strings.Cut(one, "\nsystem ")
+	var rows [][]string
+	for line := range strings.Lines("system " + table) {
+		if row := regexp.MustCompile(` {2,}`).Split(strings.TrimSpace(line), -1); rows == nil || len(row) == len(rows[0]) {
+			rows = append(rows, row)
+		}
+	}
+	if len(rows) != 1+12 || len(rows[0]) < 6 {
+		t.Fatalf("no table of 12 cells in\n%s", one)
+	}
+	for i, head := range rows[0] {
+		if !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[i] != "-" }) {
+			t.Errorf("the column %s is empty in\n%s", head, one)
+		}
+	}
+	if lines := strings.Split(both, "\n"); len(lines) != 5 || !strings.HasPrefix(lines[0], "small ") || !strings.HasPrefix(lines[1], "other ") {
+		t.Errorf("want a line for each scenario, and two that say where to look:\n%s", both)
+	}
+}
+
+// The terminal, the summary, a comparison and the paper show the same median of a column.
+func TestOneRunHasOneMedianForAColumn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out := mustRun(t, "run", "election-latency", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
+	dir := filepath.Join("results", "election-latency")
+	summaries, err := results.ReadSummaries(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "elect_ms" })
+	s := summaries[i]
+	if want := number.StoredEstimate(s.Median, s.Low, s.High); !strings.Contains(out, want) {
+		t.Errorf("the summary has %s, but the terminal has\n%s", want, out)
+	}
+	median := fmt.Sprintf("%.4g", s.Median)
+	withoutLaTeX(t)
+	mustRun(t, "paper", "results")
+	var compared struct{ Cells []analysis.Ratio }
+	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "elect_ms", "--json")), &compared); err != nil {
+		t.Fatal(err)
+	}
+	for where, text := range map[string]string{
+		"comparison": fmt.Sprintf("%.4g", compared.Cells[0].A.Median),
+		"paper":      regexp.MustCompile(`elect_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/election-latency.tex"))),
+	} {
+		if !strings.Contains(text, median) {
+			t.Errorf("the summary has the median %s, but the %s has\n%s", median, where, text)
+		}
+	}
+}
+
+func TestAFaultWithoutEffectGetsAWarning(t *testing.T) {
+	cell := run.Cell{System: "raft", Mode: run.Sim, Settings: run.Settings{Faults: make([]run.FaultSpec, 2)}}
+	c := runner.Cell{Spec: &cell, Cell: &analysis.Cell{ID: runner.IDOf(&cell)}}
+	c.Add(&results.Trial{Trial: 0, IdleFaults: "1"})
+	c.Add(&results.Trial{Trial: 1})
+	var out bytes.Buffer
+	printIdleFaults(&out, &runner.Measurement{Cells: []runner.Cell{c}}, "warning")
+	if text := out.String(); !strings.HasPrefix(text, "warning: fault[1] had no effect in 1 of 2 trials") || strings.Contains(text, "fault[0]") {
+		t.Errorf("output = %q, want a warning only about fault[1], in 1 of 2 trials", text)
+	}
+}
+
+func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
+	m := &runner.Measurement{Scenario: &experiments.Scenario{Name: "x", Question: "Is it\nso?"}, Cells: []runner.Cell{{Spec: &run.Cell{}}}, Verdicts: []results.Verdict{
+		{Claim: "R1", Verdict: results.Holds}, {Claim: "R2", Verdict: results.Holds}, {Claim: "R1", Verdict: results.Refuted}, {Claim: "R3", Verdict: results.NotMeasured},
+	}}
+	if got := oneLine(formatOneLine(m)); got != "x Is it so? [holds: R2; parts have different verdicts: R1]" {
+		t.Errorf("line = %q, want the question, R2 as holding, and R1 with different verdicts", got)
+	}
+	m.Interrupted = true
+	if got := oneLine(formatOneLine(m)); got != "x Is it so? [interrupted]" {
+		t.Errorf("line of an interrupted run = %q, want the question and [interrupted]", got)
+	}
+}
+
+func TestOnlyCheckWarnsOfBuiltInScenarios(t *testing.T) {
+	need.Slow(t)
+	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range all {
+		if w := scenario.UserWarnings(s, scenario.Options{}); w != nil {
+			t.Error(w)
+		}
+	}
+	const warning = "has no effect on raft"
+	t.Chdir(t.TempDir())
+	mustRun(t, "init", "copy.toml", "--from", "stale-reads")
+	for line, warns := range map[string]bool{
+		"check stale-reads --case at-follower":                            true,
+		"run stale-reads --case at-follower":                              false,
+		"run copy.toml --case at-follower":                                true,
+		"run stale-reads --case at-leader --set writers.attach=followers": true,
+	} {
+		code, out, errs := raftzab(strings.Fields(line + " --mode sim --systems raft --trials 1 --set network.delay=1ms")...)
+		if code != 0 || strings.Contains(errs, warning) != warns || !warns && !strings.Contains(out, "Raft does not forward writes") {
+			t.Errorf("%s: exit %d\n%s%s", line, code, errs, out)
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package table
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/terminal"
+	"raftzab/results"
+)
+
+// A trialCount has the most trials that any estimate of a cell rests on, and the most that are censored.
+type trialCount struct{ n, censored int }
+
+var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
+
+func (t *trialCount) add(x measure, v *verdict.Value) {
+	t.n = max(t.n, v.N+v.Unfinished)
+	// The failed requests behind a latency would seem to concern the other columns.
+	if x.required || !latencyColumn.MatchString(x.expression) {
+		t.censored = max(t.censored, v.Censored, v.Unfinished)
+	}
+}
+
+func (t trialCount) hasCensored() bool { return t.censored > 0 }
+
+// total returns the number in the column n. It includes the trials in which the leader stayed.
+func (t trialCount) total(c runner.Cell) int {
+	if countStayed(c) > 0 {
+		return len(c.Select(false))
+	}
+	return t.n
+}
+
+// countStayed returns the number of trials that measured no election, because the leader stayed.
+func countStayed(c runner.Cell) (n int) {
+	for _, t := range c.Select(false) { // the rows that elect_ms comes from
+		if t.LeaderStayed == 1 && c.Spec.Settings.Observe == 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// countColumns returns the columns that count the trials of each cell. A count of 0 has no text.
+func countColumns(cells []runner.Cell, counts []trialCount) []terminal.Column {
+	columns := newColumns("n", "censored", "stayed", "no leader", "no fault", "outside", "violated", "failed")
+	for i, c := range cells {
+		total := ""
+		if n := counts[i].total(c); n > 0 {
+			total = formatTrialCount(n, c.Disturbed)
+		}
+		addRow(columns,
+			total,
+			unlessZero(counts[i].censored),
+			unlessZero(countStayed(c)),
+			unlessZero(c.Count(func(t *results.Trial) bool { return t.Leader == 0 })),
+			unlessZero(c.Count((*results.Trial).LacksFault)),
+			unlessZero(c.Count(func(t *results.Trial) bool { return t.Outside > 0 })),
+			unlessZero(c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })),
+			unlessZero(c.Failed),
+		)
+	}
+	return columns
+}
+
+func unlessZero(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.Itoa(n)
+}
+
+// formatTrialCount formats a number of trials. It appends "!" if some trials were disturbed.
+func formatTrialCount(n, disturbed int) string {
+	if disturbed > 0 {
+		return fmt.Sprintf("%d!", n)
+	}
+	return fmt.Sprint(n)
+}

@@ -1,0 +1,90 @@
+package table
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/terminal"
+	"raftzab/results"
+)
+
+// modesSign follows a median that lies between two modes, and modesNote explains it.
+const (
+	modesSign = "~"
+	modesNote = "warning: a median with ~ lies " + analysis.BetweenModes + ". " + analysis.ModesAdvice +
+		` Prefer the mean, for instance with y = "mean(elect_ms)" in a [[figure]].`
+)
+
+func withModesSign(median, warning string) string {
+	if warning != "" {
+		return median + modesSign
+	}
+	return median
+}
+
+func hasModesSign(c terminal.Column) bool {
+	return slices.ContainsFunc(c.Texts, func(text string) bool { return strings.Contains(text, modesSign) })
+}
+
+// DisturbedNote explains the sign that follows a number from disturbed trials.
+const DisturbedNote = "!: other work on this machine disturbed trials, so times can be too long"
+
+// columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
+var columnNotes = map[string]string{
+	"censored":  "trials that reached the time limit, or whose latency falls on a failed request; their times count as longer than all others",
+	"no fault":  "trials whose fault found no target; they are left out",
+	"stayed":    "trials in which the leader stayed, so no election was measured",
+	"no leader": "trials without a leader before the fault or the clients, so nothing was measured",
+	"outside":   "trials in which a running server did not serve during the last third of observe",
+	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
+	"failed":    "trials that ended with an error, such as the exit of a server; they are not included in n",
+}
+
+// printNotes explains the signs in the printed text of a summary, and its data columns. If verbose is true, it also
+// describes the columns of the data files that the summary uses.
+func printNotes(out io.Writer, printed string, cells []runner.Cell, data []terminal.Column, verbose bool) {
+	if strings.Contains(printed, " [") {
+		fmt.Fprintln(out, "in brackets: 95 % intervals, if their ends differ")
+	}
+	if slices.ContainsFunc(data, hasModesSign) && strings.Contains(printed, modesSign) {
+		terminal.PrintWrapped(out, modesNote)
+	}
+	if strings.Contains(printed, " n=") {
+		fmt.Fprintln(out, "n=: only so many trials have this value")
+	}
+	if slices.ContainsFunc(cells, func(r runner.Cell) bool { return r.Disturbed > 0 }) {
+		fmt.Fprintln(out, DisturbedNote)
+	}
+	var names []string // data file columns that the table uses
+	for _, c := range data {
+		switch text := columnNotes[c.Header]; {
+		case c.Empty():
+		case text != "":
+			terminal.PrintWrapped(out, c.Header+": "+text)
+		default:
+			names = append(names, strings.FieldsFunc(c.Name, isOutsideName)...)
+		}
+	}
+	printModelNote(out, cells)
+	for _, c := range results.Columns {
+		if verbose && slices.Contains(names, c.Name) {
+			terminal.PrintWrapped(out, c.Name+": "+c.Doc)
+		}
+	}
+}
+
+// printModelNote prints a note if a cell is the simulated model of a product.
+func printModelNote(out io.Writer, cells []runner.Cell) {
+	if i := slices.IndexFunc(cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
+		terminal.PrintWrapped(out, catalog.ModelNote(cells[i].System))
+	}
+}
+
+// isOutsideName reports whether a character cannot be part of a column's name.
+func isOutsideName(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }

@@ -1,0 +1,152 @@
+package table
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
+	"raftzab/results"
+)
+
+// Options are the options of [PrintSummary].
+type Options struct {
+	Verbose bool // print all columns, with their expressions and descriptions
+	BuiltIn bool // the scenario is ours, so the table may replace a median between two modes with the mean
+}
+
+// PrintSummary prints the results of a scenario, with one row per cell. It returns the expression of each printed data
+// column, with "" for a column that counts trials.
+func PrintSummary(out io.Writer, m *runner.Measurement, o Options) (expressions []string) {
+	printHeading(out, m.Scenario)
+	if len(m.Cells) == 0 {
+		return nil
+	}
+	var cells []*run.Cell
+	for _, c := range m.Cells {
+		cells = append(cells, c.Spec)
+	}
+	data := dataColumns(m, o)
+	var printed strings.Builder
+	for _, c := range terminal.PrintTable(&printed, cellColumns(cells, o.Verbose), data, o.Verbose) {
+		expressions = append(expressions, c.Name)
+	}
+	io.WriteString(out, printed.String())
+	printNotes(out, printed.String(), m.Cells, data, o.Verbose)
+	return expressions
+}
+
+// A summary collects the columns of the measures.
+type summary struct {
+	Options
+	*estimator
+	measures []measure
+
+	columns []terminal.Column
+	values  [][]*verdict.Value // by column and cell; nil if there is no estimate
+	counts  []trialCount       // by cell
+}
+
+// dataColumns returns the columns that count trials, and then those of the measures.
+func dataColumns(m *runner.Measurement, o Options) []terminal.Column {
+	s := &summary{
+		Options:   o,
+		estimator: newEstimator(m),
+		measures:  measuresOf(m.Scenario),
+		counts:    make([]trialCount, len(m.Cells)),
+	}
+	for _, x := range s.measures {
+		if s.hasRoomFor(x) {
+			s.add(x)
+		}
+	}
+	s.markPartialSamples()
+	return append(countColumns(m.Cells, s.counts), s.columns...)
+}
+
+// hasRoomFor reports whether a measure can still be printed. The others need no estimates.
+func (s *summary) hasRoomFor(x measure) bool {
+	return s.Verbose || x.required || x.attached || terminal.TableWidth(s.columns) <= terminal.Width
+}
+
+// add adds the column of a measure, or that of the mean which replaces it.
+func (s *summary) add(x measure) {
+	c := terminal.Column{Header: x.heading, Name: x.expression, Required: x.required, Attached: x.attached}
+	if s.Verbose {
+		c.Header = x.expression
+	}
+	if results.ColumnOf(x.expression).Name != "" {
+		c.Texts = commonTexts(s.Cells, x.expression)
+		s.addColumn(c, make([]*verdict.Value, len(s.Cells)))
+		return
+	}
+	values, ok := s.estimates(x)
+	if !ok {
+		return
+	}
+	c.Texts = make([]string, len(values))
+	for i, v := range values {
+		if v != nil {
+			c.Texts[i] = withModesSign(number.Estimate(v.X, v.Interval), v.Warning)
+			s.counts[i].add(x, v)
+		}
+	}
+	switch mean := x.asMean(); {
+	case !hasModesSign(c) || mean.is(x) || !s.mayUseMeans():
+		s.addColumn(c, values)
+	case !slices.ContainsFunc(s.measures, mean.is):
+		s.add(mean)
+	}
+}
+
+func (s *summary) addColumn(c terminal.Column, values []*verdict.Value) {
+	s.columns = append(s.columns, c)
+	s.values = append(s.values, values)
+}
+
+// mayUseMeans reports whether a mean may replace a median. Stored summaries and censored trials have no mean.
+func (s *summary) mayUseMeans() bool {
+	return s.BuiltIn && s.Data != nil && !slices.ContainsFunc(s.counts, trialCount.hasCensored)
+}
+
+// markPartialSamples adds the number of trials to each estimate that only some trials of its cell have.
+func (s *summary) markPartialSamples() {
+	for i, cell := range s.Cells {
+		total := s.counts[i].total(cell)
+		for k, c := range s.columns {
+			if v := s.values[k][i]; v != nil && v.N > 0 && v.N < total {
+				c.Texts[i] += fmt.Sprintf(" n=%d", v.N)
+			}
+		}
+	}
+}
+
+// commonTexts returns the most frequent value of a column with texts, for each cell. If a cell has other values too,
+// the frequency follows.
+func commonTexts(cells []runner.Cell, name string) (texts []string) {
+	for _, c := range cells {
+		counts, common, n := map[string]int{}, "", 0
+		for _, row := range c.Select(results.ColumnOf(name).Probes) {
+			if text := fmt.Sprint(row.Value(name)); text != "" && text != "NaN" {
+				counts[text]++
+				n++
+			}
+		}
+		for _, text := range slices.Sorted(maps.Keys(counts)) {
+			if counts[text] > counts[common] {
+				common = text
+			}
+		}
+		if counts[common] < n {
+			common += fmt.Sprintf(" (%d of %d)", counts[common], n)
+		}
+		texts = append(texts, common)
+	}
+	return texts
+}
