@@ -21,7 +21,8 @@ type Column struct {
 	Key      bool // the column identifies a row and is not a measure
 	Probes   bool // only trials with probing clients measure the column
 	Lasting  bool // the measurement can end after the new leader is active
-	Observed bool // the column is meaningful in trials that the key "observe" gives a fixed length
+	Observed bool // the column describes no single election, so it suits trials that the key "observe" gives a fixed length
+	Window   bool // the column describes the whole time of a trial, so another limit or observe gives another value
 	Added    bool // results of earlier versions can lack the column
 }
 
@@ -37,6 +38,7 @@ var Columns = func() (all []Column) {
 			Probes:   slices.Contains(is, "probes"),
 			Lasting:  slices.Contains(is, "lasting"),
 			Observed: slices.Contains(is, "observed") || group == "observe" || group == "workload",
+			Window:   slices.Contains(is, "window") || group == "observe" || group == "workload" || group == "live",
 			Added:    slices.Contains(is, "added") || group == "added",
 		}
 		c.Summary, _ = strconv.Atoi(f.Tag.Get("summary"))

@@ -164,26 +164,40 @@ func (d *Data) Read(dir string, files []File) error {
 		sum := sha256.Sum256(text)
 		d.Warnings = append(d.Warnings, changeWarning(file, hex.EncodeToString(sum[:]))...)
 	}
+	d.Manifest.deriveMissingStates(d.Trials)
+	d.Manifest.deriveMissingStates(d.Replaced)
 	d.warnUnknownCells()
 	return missing
+}
+
+func cellID(mode, system, name string, swept []Setting) string {
+	return fmt.Sprint(strings.TrimSpace(system+" "+mode+" "+name), swept)
+}
+
+func (m *Manifest) cellsByID() map[string]*Cell {
+	cells := map[string]*Cell{}
+	for i := range m.Cells {
+		c := &m.Cells[i]
+		cells[cellID(c.Mode, c.System, c.Case, c.Swept)] = c
+	}
+	return cells
+}
+
+func inSameCell(a, b *Trial) bool {
+	return a.Mode == b.Mode && a.System == b.System && a.Case == b.Case && slices.Equal(a.Swept, b.Swept)
 }
 
 // warnUnknownCells warns about trials that belong to no cell of the run, for example after a spreadsheet
 // changed the mode to "SIM". Figures and verdicts ignore such trials.
 func (d *Data) warnUnknownCells() {
-	id := func(mode, system, name string, swept []Setting) string {
-		return fmt.Sprint(strings.TrimSpace(system+" "+mode+" "+name), swept)
-	}
-	known, n, first, current := map[string]bool{}, 0, "", ""
-	for _, c := range d.Manifest.Cells {
-		known[id(c.Mode, c.System, c.Case, c.Swept)] = true
-	}
+	known := d.Manifest.cellsByID()
+	n, first, current := 0, "", ""
 	for i := range d.Trials {
 		t, last := &d.Trials[i], &d.Trials[max(0, i-1)]
-		if i == 0 || t.Mode != last.Mode || t.System != last.System || t.Case != last.Case || !slices.Equal(t.Swept, last.Swept) {
-			current = id(t.Mode, t.System, t.Case, t.Swept)
+		if i == 0 || !inSameCell(t, last) {
+			current = cellID(t.Mode, t.System, t.Case, t.Swept)
 		}
-		if !known[current] && t.Mode != "conversation" {
+		if known[current] == nil && t.Mode != "conversation" {
 			n, first = n+1, cmp.Or(first, strings.TrimSpace(t.System+" "+t.Mode+" "+t.Case))
 		}
 	}

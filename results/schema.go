@@ -66,7 +66,13 @@ func headerOf[T any](swept []string, requested ...string) []string {
 
 // Dictionary returns Markdown tables that describe the columns of all data files and of summaries.
 func Dictionary() string {
-	return dictionary[Trial]() + "\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
+	window := columnNames(func(c Column) bool {
+		return c.Window && c.Group != "observe" && c.Group != "workload" && c.Group != "live"
+	})
+	return dictionary[Trial]() +
+		"\nSome columns describe the whole time of a trial, so another `limit` or `observe` gives other values. " +
+		"These are the columns of `observe`, of `[workload]` and of live runs, and `" + strings.Join(window, "`, `") + "`.\n" +
+		"\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
 		"\nColumns of `regions-…` files:\n\n" + dictionary[Region]() +
 		"\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
 		"\nColumns of `timeline-…` files:\n\n" + dictionary[Moment]() + "\nColumns of `histograms-…` files:\n\n" + dictionary[Visibility]() +

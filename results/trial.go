@@ -50,7 +50,7 @@ const (
 )
 
 // A Number is a measured value. It is NaN if the system cannot provide the value or the trial ended too
-// early. NaN is an empty field in a file.
+// early; [Trial.State] says why. NaN is an empty field in a file.
 type Number float64
 
 // None is the missing Number. It is NaN, so it is not equal to itself.
@@ -64,7 +64,8 @@ var None = Number(math.NaN())
 //	unit     unit of the column's values
 //	asked    which files have the column: "columns" if a scenario must name it, "added" for all new files
 //	is       "probes" if the value needs probing clients; "lasting" if it can end after the election;
-//	         "observed" if it has a meaning with observe. Separate them by commas. Column has the details.
+//	         "observed" if it describes no single election;
+//	         "window" if it describes the whole time of a trial. Separate them by commas. Column has the details.
 //	summary  rank in summary.csv.gz, where equal ranks keep their order; without it there is no summary
 //	label    axis label in figures, and heading in the terminal
 //	doc      text in the reference manual
@@ -88,7 +89,7 @@ type Trial struct {
 	Votes          Number    `csv:"votes" summary:"9" label:"votes" doc:"votes cast from the fault until the new leader is active, including changed votes"`
 	Messages       Number    `csv:"messages" summary:"10" label:"election messages" doc:"election messages in the same time, without messages from a server to itself, from the old leader, or to the old leader while it is down"`
 	Bytes          Number    `csv:"bytes" unit:"bytes" label:"size of election messages (bytes)" doc:"size of these messages, calculated. Raft: all fields in full width. Zab: ZooKeeper's packets. So do not compare Raft with Zab."`
-	Leader         Number    `csv:"leader" label:"new leader" doc:"number of the new leader, or of the first one if there is no fault; 0: the cluster did not serve before the fault or the clients, so the trial is censored"`
+	Leader         Number    `csv:"leader" label:"new leader" doc:"number of the new leader, or of the first one if there is no fault; 0: the cluster did not serve before the fault or the clients, so statistics leave the trial out"`
 	BestLeader     Number    `csv:"best_leader" label:"wins of the best server" doc:"1 if the most up-to-date server that was left won the election, else 0. Zab compares (currentEpoch, zxid, myid), Raft (last term, last index); in Raft several servers can be equal."`
 	WaitRestarts   Number    `csv:"finalize_restarts" label:"restarts of finalizeWait" doc:"Zab: number of times that a better vote interrupted finalizeWait, over all servers"`
 	PaperMS        Number    `csv:"paper_ms" unit:"ms" asked:"phase" is:"lasting" summary:"11" label:"time until all servers follow (ms)" doc:"Raft: time from the fault until all other voters that the new leader can reach have received its first heartbeat"`
@@ -98,19 +99,19 @@ type Trial struct {
 	Refused        Number    `csv:"votes_refused" asked:"columns" summary:"33" label:"refused votes" doc:"raft, etcd and hashicorp: refused votes, from the fault until the new leader is active"`
 	WinnerVotes    Number    `csv:"winner_votes" asked:"columns" summary:"32" label:"votes for the winner" doc:"raft, etcd and hashicorp: servers that had voted for the new leader when it was elected, including itself"`
 	JoinMS         Number    `csv:"join_ms" unit:"ms" asked:"columns" is:"probes,lasting,observed" summary:"13" label:"time to join (ms)" doc:"time from the first fault that starts or adds servers, until they have applied all that was committed at that fault, and an entry of the current term or epoch. Needs probes. Empty for live zookeeper, mixed, etcd-server and consul-server, which do not report what a server applies."`
-	TimerLeast     Number    `csv:"timer_min_ms" unit:"ms" asked:"columns" is:"observed" summary:"30" label:"shortest wait of a candidate (ms)" doc:"simulated raft without prevote: shortest time in the trial that a server waited before it became candidate. The wait begins with the last start, granted vote, message from the current leader, own candidacy, or stepping down."`
-	TimerMost      Number    `csv:"timer_max_ms" unit:"ms" asked:"columns" is:"observed" summary:"31" label:"longest wait of a candidate (ms)" doc:"longest such time"`
-	TimerRefusal   Number    `csv:"timer_refusal_ms" unit:"ms" asked:"columns" is:"observed" label:"shortest wait after a refusal (ms)" doc:"as timer_min_ms, but from the last request for a vote that the server refused during the wait; empty if there was none"`
-	Level          Number    `csv:"level" asked:"columns" is:"observed" label:"servers with all commits" doc:"number of servers that know, at the end, all commits that any server knew one second earlier; needs observe. Empty for real ZooKeeper servers, which do not report commits."`
+	TimerLeast     Number    `csv:"timer_min_ms" unit:"ms" asked:"columns" is:"observed,window" summary:"30" label:"shortest wait of a candidate (ms)" doc:"simulated raft without prevote: shortest time in the trial that a server waited before it became candidate. The wait begins with the last start, granted vote, message from the current leader, own candidacy, or stepping down."`
+	TimerMost      Number    `csv:"timer_max_ms" unit:"ms" asked:"columns" is:"observed,window" summary:"31" label:"longest wait of a candidate (ms)" doc:"longest such time"`
+	TimerRefusal   Number    `csv:"timer_refusal_ms" unit:"ms" asked:"columns" is:"observed,window" label:"shortest wait after a refusal (ms)" doc:"as timer_min_ms, but from the last request for a vote that the server refused during the wait; empty if there was none"`
+	Level          Number    `csv:"level" asked:"columns" is:"observed,window" label:"servers with all commits" doc:"number of servers that know, at the end, all commits that any server knew one second earlier; needs observe. Empty for real ZooKeeper servers, which do not report commits."`
 	MinorityWrite  string    `csv:"minority_write" asked:"columns" is:"probes" label:"old leader's answer" doc:"result of a write to the old leader, sent one probe interval after it was isolated from the majority: acknowledged, refused, unknown (the write may or may not take effect) or unanswered. This column and those up to minority_unanswered need probes. Two clients write the same key, one on each side, and the trial continues until all servers have the majority's value."`
 	MinorityTook   Number    `csv:"minority_write_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"34" label:"time until the old leader answers (ms)" doc:"time from sending this write until its answer"`
 	MajorityTook   Number    `csv:"majority_write_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"35" label:"time until the majority writes (ms)" doc:"time from the beginning of the partition until the new leader acknowledges a write to the same key; the client sends it as soon as the new leader is active and accepts it"`
 	MinorityKept   Number    `csv:"minority_kept" asked:"columns" is:"probes" label:"old leader's writes that took effect" doc:"1 if the write to the old leader has taken effect at any server by the end, else 0; empty for consul-server"`
 	LevelMS        Number    `csv:"level_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"36" label:"time until all servers have the write (ms)" doc:"time from the end of the partition until the last server returns the majority's write in a local read; there is one read per probe interval"`
-	MinorityAcks   Number    `csv:"minority_acknowledged" asked:"columns" is:"probes" label:"acknowledged writes in the minority" doc:"probes sent to servers on the old leader's side during the partition, and acknowledged at any time"`
-	MinorityRefuse Number    `csv:"minority_refused" asked:"columns" is:"probes" label:"refused writes in the minority" doc:"such probes that were refused, so certainly have no effect"`
-	MinorityOpen   Number    `csv:"minority_unknown" asked:"columns" is:"probes" label:"uncertain writes in the minority" doc:"such probes with the answer unknown: they may or may not take effect"`
-	MinorityMute   Number    `csv:"minority_unanswered" asked:"columns" is:"probes" label:"unanswered writes in the minority" doc:"such probes without an answer by the end of the trial"`
+	MinorityAcks   Number    `csv:"minority_acknowledged" asked:"columns" is:"probes,window" label:"acknowledged writes in the minority" doc:"probes sent to servers on the old leader's side during the partition, and acknowledged at any time"`
+	MinorityRefuse Number    `csv:"minority_refused" asked:"columns" is:"probes,window" label:"refused writes in the minority" doc:"such probes that were refused, so certainly have no effect"`
+	MinorityOpen   Number    `csv:"minority_unknown" asked:"columns" is:"probes,window" label:"uncertain writes in the minority" doc:"such probes with the answer unknown: they may or may not take effect"`
+	MinorityMute   Number    `csv:"minority_unanswered" asked:"columns" is:"probes,window" label:"unanswered writes in the minority" doc:"such probes without an answer by the end of the trial"`
 	FollowMS       Number    `csv:"follow_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"37" label:"time until all servers follow (ms)" doc:"time from the first repair (heal, resume, restart) until all servers, observers included, serve under one leader, to 1 ms. A server of Zab has then caught up, but a server of Raft may still lag; see join_ms."`
 	RecoverMS      Number    `csv:"recover_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"38" label:"time until a write succeeds (ms)" doc:"time from the same fault until a write is acknowledged that a probing client sent after it"`
 	FollowVotes    Number    `csv:"follow_votes" asked:"columns" is:"lasting" summary:"39" label:"votes of returning servers" doc:"votes cast during follow_ms by the servers that had been down, paused or isolated; after a partition, by those on the old leader's side"`
@@ -138,40 +139,43 @@ type Trial struct {
 	LagP50         Number    `csv:"apply_lag_p50_ms" unit:"ms" asked:"workload" summary:"22" label:"lag of followers (ms)" doc:"median of the same"`
 	LagP95         Number    `csv:"apply_lag_p95_ms" unit:"ms" asked:"workload" summary:"23" label:"p95 of the lag of followers (ms)" doc:"95th percentile of the same"`
 	LagMost        Number    `csv:"apply_lag_max_ms" unit:"ms" asked:"workload" label:"longest lag of a follower (ms)" doc:"maximum of the same; empty if a write that was not applied by the end had waited for longer"`
-	ReadHops       Number    `csv:"read_hops" asked:"columns" is:"observed" summary:"24" label:"hops per read" doc:"simulated raft, zab and etcd, with [workload]: mean number of consecutive messages from the request of a read to its answer, both included, over all servers that were asked"`
-	ReadMessages   Number    `csv:"read_messages" asked:"columns" is:"observed" summary:"26" label:"messages per read" doc:"messages between servers per finished read; for the same systems as read_hops"`
-	WriteHops      Number    `csv:"write_hops" asked:"columns" is:"observed" summary:"25" label:"hops per write" doc:"as read_hops, for writes"`
-	WriteMessages  Number    `csv:"write_messages" asked:"columns" is:"observed" summary:"27" label:"messages per write" doc:"as read_messages, for writes; a message that serves several writes counts once"`
-	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"28" label:"time until the median client continues (ms)" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault; median over clients; empty if the median client had no success"`
+	ReadHops       Number    `csv:"read_hops" asked:"columns" is:"observed,window" summary:"24" label:"hops per read" doc:"simulated raft, zab and etcd, with [workload]: mean number of consecutive messages from the request of a read to its answer, both included, over all servers that were asked"`
+	ReadMessages   Number    `csv:"read_messages" asked:"columns" is:"observed,window" summary:"26" label:"messages per read" doc:"messages between servers per finished read; for the same systems as read_hops"`
+	WriteHops      Number    `csv:"write_hops" asked:"columns" is:"observed,window" summary:"25" label:"hops per write" doc:"as read_hops, for writes"`
+	WriteMessages  Number    `csv:"write_messages" asked:"columns" is:"observed,window" summary:"27" label:"messages per write" doc:"as read_messages, for writes; a message that serves several writes counts once"`
+	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"28" label:"time until the median client continues (ms)" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault, and after the client's last failure during the failover; median over clients; empty if the median client had no success"`
 	ResumeMost     Number    `csv:"resume_max_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"29" label:"time until the last client continues (ms)" doc:"the same for the last client"`
-	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed" summary:"41" label:"lost writes" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot. Other live systems: keys in which clients saw a loss. With this column, a lost write does not fail the run."`
+	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed,window" summary:"41" label:"lost writes" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot. Other live systems: keys in which clients saw a loss. With this column, a lost write does not fail the run."`
 	Settled        string    `csv:"settled" asked:"observe" label:"final state" doc:"behaviour in the last third of that time. stable: writes were acknowledged under one or two leaders. livelock: there were two or more new leaders; or no write was acknowledged and there were two or more election rounds. deadlock: no write was acknowledged, without such activity."`
 	Boot           Number    `csv:"boot" asked:"live" doc:"number of the first trial that ran on the same start of the servers"`
 	SplitVotes     Number    `csv:"split_votes" asked:"added" summary:"7" label:"split votes" doc:"rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
 	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" summary:"8" label:"rounds that a lone candidate lost" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
 	Outside        Number    `csv:"outside" asked:"observe" is:"added" label:"servers that do not serve" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority"`
-	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed" label:"leaders that stayed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
+	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed,window" label:"leaders that stayed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
 	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, [from which elect_ms counts](faults.md#which-fault-a-failover-is-measured-from). If idle_faults has the same number, statistics leave the trial out"`
-	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed" label:"faults without effect" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
+	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed,window" label:"faults without effect" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
 	Safety         string    `csv:"safety" asked:"live" doc:"[result of the checks](invariants.md#live-trials) from outside: passed, violated, or lost (with the column writes_lost). The check was incomplete with unanswered and too_large."`
 	CheckedOps     Number    `csv:"checked_ops" asked:"live" label:"checked operations" doc:"successful operations that these checks examined"`
-	Roles          string    `csv:"roles" asked:"columns" is:"observed" label:"servers in the groups" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
+	Roles          string    `csv:"roles" asked:"columns" is:"observed,window" label:"servers in the groups" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
 	Declared       Number    `csv:"declared" asked:"declared" is:"observed" doc:"1 if the system is a [declared program](programs.md). Its columns on elections are empty, also in a censored trial"`
-	Installed      Number    `csv:"snapshots_installed" asked:"columns" is:"observed" summary:"42" label:"snapshots installed" doc:"snapshots that servers received from a leader and loaded, in the whole trial; empty without cluster.snapshot_entries"`
-	StaleTime      Number    `csv:"stale_time_ms" unit:"ms" asked:"columns" is:"observed" summary:"43" label:"time for which followers return the old value (ms)" doc:"mean time after the acknowledgement of a write during which a new read at a follower or observer still returns an older value. It is [estimated](../measurement.md#stale-time) from the replies to clients, so use its mean over the trials. Needs [workload] with a rate and random arrivals. Empty if no key was both written and read at such a server."`
-	LagMean        Number    `csv:"apply_lag_mean_ms" unit:"ms" asked:"columns" is:"observed" summary:"44" label:"lag of followers, over all writes (ms)" doc:"as apply_lag_p50_ms, but the mean; empty if apply_lag_max_ms is"`
+	Installed      Number    `csv:"snapshots_installed" asked:"columns" is:"observed,window" summary:"42" label:"snapshots installed" doc:"snapshots that servers received from a leader and loaded, in the whole trial; empty without cluster.snapshot_entries"`
+	StaleTime      Number    `csv:"stale_time_ms" unit:"ms" asked:"columns" is:"observed,window" summary:"43" label:"time for which followers return the old value (ms)" doc:"mean time after the acknowledgement of a write during which a new read at a follower or observer still returns an older value. It is [estimated](../measurement.md#stale-time) from the replies to clients, so use its mean over the trials. Needs [workload] with a rate and random arrivals. Empty if no key was both written and read at such a server."`
+	LagMean        Number    `csv:"apply_lag_mean_ms" unit:"ms" asked:"columns" is:"observed,window" summary:"44" label:"lag of followers, over all writes (ms)" doc:"as apply_lag_p50_ms, but the mean; empty if apply_lag_max_ms is"`
 	ChangeMS       Number    `csv:"change_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"45" label:"time for the changes (ms)" doc:"time from the first fault of kind add or remove until the last commit of a change is acknowledged; empty if all were refused. Scenarios with such faults always have this and the next two columns."`
-	ChangesRefused Number    `csv:"changes_refused" asked:"columns" is:"observed" summary:"46" label:"refused changes" doc:"changes that the system has finally refused"`
-	Members        Number    `csv:"members" asked:"columns" is:"observed" summary:"47" label:"voters at the end" doc:"number of voters after the last acknowledged change"`
+	ChangesRefused Number    `csv:"changes_refused" asked:"columns" is:"observed,window" summary:"46" label:"refused changes" doc:"changes that the system has finally refused"`
+	Members        Number    `csv:"members" asked:"columns" is:"observed,window" summary:"47" label:"voters at the end" doc:"number of voters after the last acknowledged change"`
 	CoreWait       Number    `csv:"core_wait_ms" unit:"ms" asked:"live" label:"wait for a core (ms)" doc:"mean time for which a thread of a server waited for a core because of other work or a container's CPU limit, each time that it could run; empty with cpu.quota"`
 	Clusters       Number    `csv:"clusters" asked:"live" label:"clusters side by side" doc:"greatest number of live clusters of this run that ran at once during the trial"`
 	WarmupShort    Number    `csv:"warmup_short" asked:"added" is:"observed" label:"warm-ups that were too short" doc:"1 if the first client or fault came before all running servers had followed one leader, else 0. Empty if raftzab does not [check it](../measurement.md#the-start-of-a-trial)"`
 
-	Refusals        string `csv:"refusals" asked:"changes" is:"added,observed" label:"reasons of refusals" doc:"why changes were finally refused, in the product's words, separated by semicolons"`
-	SessionsExpired Number `csv:"sessions_expired" asked:"columns" is:"observed" summary:"48" label:"expired sessions" doc:"stock clients of zookeeper: sessions that their clients found expired. With faults, such clients always have this column, and with [workload] also resume_p50_ms and resume_max_ms."`
+	Refusals        string `csv:"refusals" asked:"changes" is:"added,observed,window" label:"reasons of refusals" doc:"why changes were finally refused, in the product's words, separated by semicolons"`
+	SessionsExpired Number `csv:"sessions_expired" asked:"columns" is:"observed,window" summary:"48" label:"expired sessions" doc:"stock clients of zookeeper: sessions that their clients found expired. With faults, such clients always have this column, and with [workload] also resume_p50_ms and resume_max_ms."`
+
+	LateServers string `csv:"late_servers" asked:"added" is:"observed" label:"servers that were missing" doc:"running servers that did not follow the leader when the trial [began without them](../measurement.md#the-start-of-a-trial), separated by spaces"`
+	States      string `csv:"states" asked:"added" is:"observed" doc:"[what is known](../data.md#missing-values) of the values that are not exact: lower bounds such as elect_ms>=4000, and reasons such as election:leader_stayed. Otherwise complete."`
 }
 
-// LacksFault reports whether the fault of the trial never found its target. Statistics leave such a trial out.
+// LacksFault reports whether the fault of the trial never found its target. See also [Trial.LeftOut].
 func (t *Trial) LacksFault() bool {
 	return t.Outcome == Censored && math.IsNaN(float64(t.ElectMS)) && slices.Contains(strings.Fields(t.IdleFaults), fmt.Sprint(t.Cause))
 }

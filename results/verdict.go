@@ -33,6 +33,7 @@ type Evidence struct {
 	N        int        `json:"n"`                  // number of trials in the smallest sample of the expression
 	Interval *[2]Number `json:"interval,omitempty"` // 95 % interval, if the rule uses it; a null end is unbounded
 	Warning  string     `json:"warning,omitempty"`  // as in Summary, about any median in the expression
+	Bounds   *[2]Number `json:"bounds,omitempty"`   // least and greatest value if unfinished trials leave it open; a null end is unbounded
 }
 
 // Worse returns the less reproducible of r and o.

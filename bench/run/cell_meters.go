@@ -23,6 +23,7 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 		Observe:        s.Observe.Time(),
 		Timeout:        s.longestTimeout(system.Protocol),
 		ProbeInterval:  s.Probe.Interval.Time(),
+		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial
 		HasFaults:      len(s.Faults) > 0,
 		ChangesMembers: s.ChangesMembers(),
 		Snapshots:      s.Cluster.SnapshotEntries > 0,
@@ -53,6 +54,7 @@ func (c *Cell) loadConfig(clients *workload.Population, checks *check.Invariants
 		Clients:  s.Workload.Clients,
 		Mode:     s.Workload.mode(),
 		ModeName: readModes[s.Workload.mode()],
+		Timeout:  s.WaitForReplies().Time(),
 		Window:   s.Workload.Window.Time(),
 		Regions:  s.Cluster.Regions,
 		Sparse:   c.facts().SparseVersions,

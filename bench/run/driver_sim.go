@@ -205,8 +205,8 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
 	w.guard.reset(&h.base)
-	h.prepare(w.cluster, trial, probed, 0)
 	h.resetSequences()
+	h.prepare(w.cluster, trial, probed, 0)
 	faults := h.cell.Settings.clockFaults()
 	if placed := h.gate.placer.want; placed != protocols.None && w.epochs != nil {
 		faults = append(faults, h.cell.Settings.instantLinks(placed)...)

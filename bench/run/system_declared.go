@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/declared"
+	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 
@@ -151,6 +152,9 @@ func (x *Settings) timeoutPlaceholders() map[string]string {
 // filled some of them from a leader that was noticed late.
 func hideUnknown(p *declared.Program, row *results.Trial) {
 	row.Declared = 1
+	states.Remove(&row.States, func(column string) bool {
+		return slices.Contains(states.ElectionColumns, column) || column == "terms"
+	})
 	row.ElectMS, row.DetectMS, row.VoteMS, row.ActivateMS, row.OverlapMS, row.FollowMS = results.None, results.None, results.None, results.None, results.None, results.None
 	row.Rounds, row.SplitRounds, row.SplitVotes, row.RefusedRounds, row.Terms = results.None, results.None, results.None, results.None, results.None
 	row.BestLeader, row.WinnerVotes, row.Refused, row.ConnectRetries, row.VotesUnheard = results.None, results.None, results.None, results.None, results.None

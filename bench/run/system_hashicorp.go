@@ -146,8 +146,8 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 	w.cfg.Trial = trial
 	w.guard.reset(&h.base)
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
-		h.prepare(sys, trial, probed, 0)
 		h.resetSequences()
+		h.prepare(sys, trial, probed, 0)
 		return h.run(w.guard.ctx)
 	})
 	row, violation = h.resultRow(), h.newReadViolation(trial, probed)

@@ -122,12 +122,12 @@ func (h *trialHandler) resetMeters() {
 	if h.trial == 0 && h.probed {
 		h.config.Timeline = s.Probe.Timeline.Time()
 	}
-	h.meters.Reset(&h.config, h.sys, &h.schedule, h.base)
 	start := h.base + s.Warmup.Time()
 	if h.cell.Mode == Live {
 		start = max(h.base, start-connectTime)
 	}
 	h.meters.Probes.Reset(s.possibleVoters(), s.Probe.Interval.Time(), start)
+	h.meters.Reset(&h.config, h.sys, &h.schedule, h.base)
 	if h.checks != nil {
 		h.checks.Reset()
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/internal/trial/safety"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -61,6 +62,7 @@ func (b *Violation) IsMeasured() bool {
 // newRow returns a row that identifies a trial and has no measurements yet.
 func (c *Cell) newRow(trial int, probed bool) results.Trial {
 	row := results.NewTrial()
+	row.States = states.Complete
 	c.identify(&row, trial, probed)
 	return row
 }
@@ -94,23 +96,33 @@ func (h *trialHandler) resultRow() results.Trial {
 	return *row
 }
 
-// reportWaitingFault marks a trial that has reached its limit because a fault still waits for its target.
+// reportWaitingFault marks a trial that has reached its limit before its fault or its clients.
 func (h *trialHandler) reportWaitingFault(row *results.Trial) {
 	next := h.schedule.Next()
+	var reason string
 	switch {
-	case h.meters.Election().Begun || h.gate.closed || next == 0 || next > h.now-h.base+pollInterval:
-	case h.currentLeader() == protocols.None:
+	case h.gate.closed:
+		reason = states.NoLeader
+	case h.meters.Election().Begun || next == 0 || h.meters.HasOtherResult():
+		return
+	case next <= h.now-h.base+pollInterval && h.currentLeader() == protocols.None:
+		reason = states.NoLeader
 		row.Leader = 0
-	case h.schedule.FirstLeft() >= 0 && !h.meters.HasOtherResult():
+	case h.schedule.FirstLeft() >= 0:
+		reason = states.NoFault
 		row.Cause = results.Number(h.schedule.FirstLeft()) // see results.Trial.LacksFault
+	default:
+		return
 	}
+	row.States = ""
+	states.AddReason(&row.States, reason, states.Trial)
 }
 
 // clientRows returns the trial's rows on reads, latencies, time series and visibility. The given row identifies the
 // trial.
 func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	result.Moments = h.meters.Moments(row)
-	if h.clients == nil || row.LacksFault() {
+	if h.clients == nil || row.LeftOut() != "" {
 		return result
 	}
 	load := &h.meters.Load

@@ -1,15 +1,16 @@
 package run
 
 import (
-	"slices"
+	"fmt"
+	"strings"
 	"time"
 
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
-// A startGate checks that the cluster has begun to serve before the first client or fault is due. A cluster serves if all its
-// running members follow one leader. Otherwise the gate postpones the schedule of the trial, or reports a warm-up that is too short.
+// A startGate checks that the cluster has begun to serve before the first client or fault is due. A startRule says when it has.
+// Otherwise the gate postpones the schedule of the trial, or reports a warm-up that is too short.
 //
 // The gate stays open if the cluster loses its leader again, for instance because of packet loss. Otherwise faults would come
 // only at calm moments. But a leader that the scenario has placed must lead at the last moment.
@@ -21,6 +22,7 @@ type startGate struct {
 
 	settle Time // how long the first leader must lead before a fault; 0 after the schedule allows for it
 
+	rule   startRule
 	placer leaderPlacer
 	leader NodeID         // the leader when the gate opened
 	short  results.Number // the column warmup_short
@@ -37,7 +39,8 @@ const startPoll = Time(100 * time.Millisecond)
 func (g *startGate) reset(h *trialHandler) {
 	s := &h.cell.Settings
 	placed := h.cell.placedLeader(h.trial)
-	*g = startGate{short: results.None, giveUpAt: h.base + s.Limit.Time(), placer: leaderPlacer{want: placed}}
+	rule := startRule{patience: s.startPatience(h.config.Protocol), late: g.rule.late[:0]}
+	*g = startGate{rule: rule, short: results.None, giveUpAt: h.base + s.Limit.Time(), placer: leaderPlacer{want: placed}}
 	switch {
 	case placed != protocols.None:
 		g.closed, g.waits = true, true
@@ -75,14 +78,23 @@ func (h *trialHandler) firstUse() Time {
 
 // wake opens the gate, or postpones the schedule if that is necessary. It returns the time of its next call, or 0.
 func (g *startGate) wake(now Time, h *trialHandler) Time {
-	g.leader = h.commonLeader()
-	serves, poll := g.leader != protocols.None, startPoll
-	if serves && g.settle > 0 && (g.placer.want == protocols.None || g.placer.want == g.leader) {
+	g.leader = g.rule.poll(now, h.members(), h.sys)
+	if g.waits && g.rule.deadline != 0 {
+		g.giveUpAt = max(g.giveUpAt, g.rule.deadline+startStep)
+	}
+	// Servers that join before the first use are not late. With the key warmup, a late server makes the warm-up too short.
+	serves := g.leader != protocols.None && (len(g.rule.late) == 0 || (g.waits && now >= g.at))
+	poll := startPoll
+	if g.leader != protocols.None && g.settle > 0 && (g.placer.want == protocols.None || g.placer.want == g.leader) {
 		g.leaveTimeToSettle(now, h)
 	}
 	if g.placer.want != protocols.None {
+		if h.currentLeader() != g.leader { // the rule has returned an earlier leader
+			g.leader = protocols.None
+		}
 		g.placer.step(now, g.leader, h)
-		serves, poll = g.leader == g.placer.want && now >= g.at, pollInterval
+		serves = g.leader == g.placer.want && now >= g.at
+		poll = pollInterval
 	}
 	switch {
 	case serves:
@@ -110,28 +122,6 @@ func (g *startGate) leaveTimeToSettle(now Time, h *trialHandler) {
 	g.settle = 0
 }
 
-// commonLeader returns the leader that all running members follow, or None.
-func (h *trialHandler) commonLeader() NodeID {
-	m := h.members()
-	followed, leader := protocols.None, protocols.None
-	for _, ids := range [][]NodeID{m.Voters, m.Observers} {
-		for _, id := range ids {
-			s, up := h.sys.Status(id)
-			if !up {
-				continue
-			}
-			if !s.Active || s.Leader == protocols.None || followed != protocols.None && s.Leader != followed {
-				return protocols.None
-			}
-			followed = s.Leader
-			if id == followed && s.Role == protocols.Leader && slices.Contains(m.Voters, id) {
-				leader = id
-			}
-		}
-	}
-	return leader
-}
-
 // postpone delays all that a trial has planned. Only the probes may have begun.
 func (h *trialHandler) postpone(d Time) {
 	h.base += d
@@ -157,6 +147,9 @@ func (g *startGate) report(row *results.Trial, s *Settings) {
 		row.Leader = 0
 	}
 	row.WarmupShort = g.short
+	if len(g.rule.late) > 0 && !g.closed {
+		row.LateServers = strings.Trim(fmt.Sprint(g.rule.late), "[]")
+	}
 }
 
 // StartsWithMajority reports whether a majority of the voters runs from the start of a trial.

@@ -106,7 +106,7 @@ func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 		trials = cell.Select(r.probed)
 	}
 	for _, t := range trials {
-		if !t.LacksFault() {
+		if t.LeftOut() == "" {
 			rows = append(rows, t)
 		}
 	}

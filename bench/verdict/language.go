@@ -67,11 +67,10 @@ func (r *rowSelector) checkRegions() error {
 // A Column is a numeric measure of a system's trials.
 type Column struct {
 	rowSelector
-	value func(t row) float64 // returns NaN if the row lacks the value
-	rank  func(t row) float64 // the value in comparisons; see analysis.Rank
+	value func(t row) analysis.Range
 }
 
-// A Truth is a boolean column. Its value for a trial is 1 (true), 0 (false) or NaN (missing).
+// A Truth is a boolean column. Its value for a trial is true, false, open or absent; see analysis.Range.
 type Truth Column
 
 // Words is a text column of a system's trials.
@@ -86,11 +85,11 @@ type Field string
 // A Condition selects rows.
 type Condition struct {
 	text     string
-	test     func(t row) bool
-	perTrial bool     // the condition can differ between trials of one cell
-	probed   bool     // the condition uses the column "probed"
-	columns  []string // the columns that it reads, if it can differ between trials
-	fixes    []string // the keys of cells for which it allows one value
+	truth    func(t row) analysis.Range // true, false or open
+	perTrial bool                       // the condition can differ between trials of one cell
+	probed   bool                       // the condition uses the column "probed"
+	columns  []string                   // the columns that it reads, if it can differ between trials
+	fixes    []string                   // the keys of cells for which it allows one value
 	// exclusive names a column in the condition that exists only in the trials file or only in the reads
 	// file. It is empty if there is no such column.
 	exclusive string
@@ -121,7 +120,7 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 		system := subMap(env, systemIdentifier(title))
 		for _, col := range results.Columns {
 			name := col.Name
-			if !slices.Contains(header, name) || col.Key || s.Watched && !col.Observed {
+			if !slices.Contains(header, name) || col.Key {
 				continue
 			}
 			if catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(name) { // other systems may have any column
@@ -156,7 +155,7 @@ func systemIdentifier(system string) string {
 func newColumn(of rowSelector, name string, sample row) any {
 	of.columns = []string{name}
 	if _, number := sample.Value(name).(results.Number); number {
-		return Column{of, columnReader(name, analysis.Value), columnReader(name, analysis.Rank)}
+		return Column{of, func(t row) analysis.Range { return rangeIn(t, name) }}
 	}
 	return Words{of, name}
 }
@@ -231,7 +230,7 @@ func languageOptions(env map[string]any) []expr.Option {
 	for _, c := range comparisons[4:] {
 		define(c.sign, c.name+"Text", c.applyText, new(func(Words, string) Truth), new(func(Field, string) Condition), new(func(Field, bool) Condition))
 	}
-	for sign, both := range map[string]func(a, b bool) bool{"&&": func(a, b bool) bool { return a && b }, "||": func(a, b bool) bool { return a || b }} {
+	for sign, both := range map[string]func(a, b float64) float64{"&&": math.Min, "||": math.Max} {
 		name := map[string]string{"&&": "both", "||": "either"}[sign]
 		define(sign, name, func(p ...any) (any, error) { return joinLogical(p[0], p[1], sign, both) }, new(func(Condition, Condition) Condition), new(func(Truth, Truth) Truth))
 	}
@@ -274,22 +273,17 @@ func (c *comparison) apply(p ...any) (any, error) {
 		if err := a.checkOnePerTrial(); err != nil {
 			return nil, err
 		}
-		b, of := number(p[1]), a.rank
+		b, of := number(p[1]), a.value
 		a.text += " " + c.sign + " " + formatNumber(b)
-		a.value = func(t row) float64 { return truthValue(of(t), func(x float64) bool { return c.holds(x, b) }) }
+		a.value = func(t row) analysis.Range { return of(t).Compare(analysis.Exact(b), c.holds) }
 		return Truth(a), nil
 	case Field:
 		b := number(p[1])
-		return a.condition(c.sign, formatNumber(b), func(v any) bool {
-			switch v := v.(type) {
-			case results.Number:
-				return !math.IsNaN(float64(v)) && c.holds(float64(v), b)
-			case string:
-				x, err := strconv.ParseFloat(v, 64)
-				return err == nil && c.holds(x, b)
-			}
-			return false
-		}), nil
+		condition := a.condition(c.sign, formatNumber(b), nil)
+		condition.truth = func(t row) analysis.Range {
+			return falseIfAbsent(a.rangeIn(t).Compare(analysis.Exact(b), c.holds))
+		}
+		return condition, nil
 	}
 	return compare(p[0], p[1], c)
 }
@@ -299,12 +293,14 @@ func (c *comparison) applyText(p ...any) (any, error) {
 	switch a := p[0].(type) {
 	case Words:
 		a.text += " " + c.sign + " " + strconv.Quote(want)
-		return Truth{rowSelector: a.rowSelector, value: func(t row) float64 {
-			text, _ := t.Value(a.name).(string)
-			if text == "" && want != "" && !isCensoredWithProbes(t) {
-				return math.NaN()
+		return Truth{rowSelector: a.rowSelector, value: func(t row) analysis.Range {
+			switch text, _ := t.Value(a.name).(string); {
+			case text != "" || want == "":
+				return analysis.Truth((text == want) == equal)
+			case rangeIn(t, a.name).IsOpen():
+				return analysis.Open
 			}
-			return truthValue(0, func(float64) bool { return (text == want) == equal })
+			return analysis.Absent
 		}}, nil
 	case Field:
 		text := want
@@ -320,17 +316,11 @@ func (c *comparison) applyText(p ...any) (any, error) {
 	panic(fmt.Sprintf("verdict: %T compared with a text", p[0]))
 }
 
-// isCensoredWithProbes reports whether a trial had probing clients and reached its time limit. Every text column
-// that can be empty needs these clients. So an empty text in such a trial is unfinished, and still counts.
-func isCensoredWithProbes(t row) bool {
-	trial, ok := t.(*results.Trial)
-	return ok && trial.Probed && trial.Outcome == results.Censored
-}
-
 func (f Field) condition(sign, value string, of func(v any) bool) Condition {
 	name := string(f)
 	inTrials, inReads := new(results.Trial).Value(name) != nil, new(results.Reads).Value(name) != nil
-	c := Condition{text: name + " " + sign + " " + value, test: func(t row) bool { return of(t.Value(name)) },
+	c := Condition{text: name + " " + sign + " " + value,
+		truth:    func(t row) analysis.Range { return analysis.Truth(of(t.Value(name))) },
 		perTrial: (inTrials || inReads || name == "region") && name != "case" && name != "mode" && name != "system", probed: name == "probed"}
 	if c.perTrial {
 		c.columns = []string{name}
@@ -343,22 +333,11 @@ func (f Field) condition(sign, value string, of func(v any) bool) Condition {
 	return c
 }
 
-// truthValue applies the predicate to x, and returns 1 for true and 0 for false. It returns NaN if x is NaN.
-func truthValue(x float64, holds func(float64) bool) float64 {
-	switch {
-	case x != x:
-		return x
-	case holds(x):
-		return 1
-	}
-	return 0
-}
-
 // joinLogical combines two Conditions or two Truths with && or ||.
-func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) {
+func joinLogical(a, b any, sign string, both func(a, b float64) float64) (any, error) {
 	switch a := a.(type) {
 	case Condition:
-		b, of := b.(Condition), a.test
+		b, of := b.(Condition), a.truth
 		if b.exclusive != "" {
 			a.exclusive, a.reads = b.exclusive, b.reads
 		}
@@ -368,7 +347,7 @@ func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) 
 		if sign == "||" {
 			a.fixes = nil
 		}
-		a.test = func(t row) bool { return both(of(t), b.test(t)) }
+		a.truth = func(t row) analysis.Range { return of(t).Combine(b.truth(t), both) }
 		return a, nil
 	case Truth:
 		b, of := b.(Truth), a.value
@@ -377,10 +356,7 @@ func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) 
 		}
 		a.columns = slices.Concat(a.columns, b.columns)
 		a.text = formatOperand(a.text, sign) + " " + sign + " " + formatOperand(b.text, sign)
-		a.value = func(t row) float64 {
-			x, y := of(t), b.value(t)
-			return truthValue(x+y, func(float64) bool { return both(x == 1, y == 1) })
-		}
+		a.value = func(t row) analysis.Range { return of(t).Combine(b.value(t), both) }
 		return a, nil
 	}
 	panic(fmt.Sprintf("verdict: %T %s", a, sign))
@@ -445,7 +421,8 @@ func (r *rowSelector) condition(x any) (Condition, error) {
 		if x.system != r.system || x.reads != r.reads {
 			return Condition{}, fmt.Errorf("%s and %s are of other trials; join columns of one system and one file", r, x.rowSelector)
 		}
-		return Condition{text: x.text, test: func(t row) bool { return x.value(t) == 1 }, perTrial: true, columns: x.columns}, nil
+		truth := func(t row) analysis.Range { return falseIfAbsent(x.value(t)) }
+		return Condition{text: x.text, truth: truth, perTrial: true, columns: x.columns}, nil
 	}
 	return Condition{}, fmt.Errorf("where takes conditions, for instance rounds > 1, and not a %T", x)
 }

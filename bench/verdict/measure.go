@@ -48,13 +48,18 @@ type Series struct {
 
 // A Value is a number with its 95 % interval.
 type Value struct {
-	X        float64 // the number; +Inf if it falls among the censored trials
-	Interval *metric.Interval
-	N        int // number of trials in the smallest sample of the expression
-	Censored int // largest number of censored trials in a sample
+	X float64 // the number; +Inf if unfinished trials or failed requests leave it unknown
 
-	// These count the trials that are left out: censored trials without the value, and trials whose fault never began.
-	Unfinished, WithoutFault int `json:",omitempty"`
+	// Bounds has the least and the greatest possible number, if unfinished trials leave it unknown. An end can be infinite.
+	Bounds *metric.Interval `json:",omitempty"`
+
+	Interval *metric.Interval // holds wherever the unfinished values lie
+	N        int              // number of trials in the smallest sample of the expression
+	Censored int              // largest number of trials in a sample that have no exact value; they count in N
+
+	// These count the trials that are left out: unfinished trials for which a condition of "where" is open, trials whose
+	// fault never came, and trials without the value.
+	Unfinished, WithoutFault, Absent int `json:",omitempty"`
 
 	Warning string `json:",omitempty"` // as in results.Summary, about any statistic in the expression
 
@@ -181,17 +186,19 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	if x.undefined != "" {
 		return Value{}, absentIfMissing(&missingError{x.undefined})
 	}
-	v := Value{X: x.value, N: x.n, Warning: x.warning, Unfinished: x.e.unfinished, WithoutFault: x.e.withoutFault, Requests: x.requests, Failed: x.failed}
-	for i := range x.samples {
-		v.Censored = max(v.Censored, x.samples[i].Sample.Censored())
+	left := x.e.leftOut
+	v := Value{X: x.value.Value(), N: x.n, Censored: x.censored, Warning: x.warning, Requests: x.requests, Failed: x.failed,
+		Unfinished: left.unfinished, WithoutFault: left.withoutFault, Absent: left.absent}
+	if x.value.IsOpen() {
+		v.Bounds = new(metric.Interval(x.value))
 	}
 	switch {
 	case x.noInterval || x.n < results.LeastForInterval || len(x.samples) == 0:
-	case x.median && !x.samples[0].Repeats():
+	case x.median != nil && !x.samples[0].Repeats():
 		if m.medians[seed] == nil {
 			m.medians[seed] = metric.NewMedians(seed)
 		}
-		v.Interval = new(m.medians[seed].Interval(x.samples[0].Sample, 0.95))
+		v.Interval = new(x.median.Interval(func(p metric.Paired) metric.Interval { return m.medians[seed].Interval(p.Sample, 0.95) }))
 	default:
 		v.Interval = new(x.confidenceInterval())
 	}
@@ -216,6 +223,7 @@ func (m *Measure) Spreads() bool {
 }
 
 // Sample returns the value of the expression in each trial of a series. The expression must be a column.
+// An unfinished trial has its greatest possible value, which is usually +Inf.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 	got, err := m.runProgram(d, s, 0)
 	if err != nil {
@@ -232,7 +240,7 @@ func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
 	}
-	return p.Sample, nil
+	return p.Upper.Sample, nil
 }
 
 // isCellKey reports whether a key selects cells, rather than trials within a cell.

@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"raftzab/bench/metric"
@@ -65,17 +64,18 @@ func (d *Data) requestsOf(t *results.Trial, operation string) (*latency.Trial, e
 func (c Column) collectRequests() (*latency.Pool, metric.Paired, error) {
 	var trials []latency.Trial
 	var firstErr error
-	positions, err := c.e.collectSample(c.rowSelector, func(t row) float64 {
+	sample, err := c.e.collectSample(c.rowSelector, func(t row) analysis.Range {
 		requests, err := c.e.data.requestsOf(t.(*results.Trial), c.operation)
 		if firstErr == nil {
 			firstErr = err
 		}
 		if requests == nil {
-			return math.NaN()
+			return analysis.Absent
 		}
 		trials = append(trials, *requests)
-		return float64(len(trials) - 1)
+		return analysis.Exact(float64(len(trials) - 1))
 	})
+	positions := sample.Upper
 	if c.e.dry {
 		positions = metric.NewPaired([]float64{0}, []int{0})
 		trials = []latency.Trial{{Buckets: []latency.Bucket{{MS: 1, Count: 1}}}}
@@ -105,10 +105,10 @@ func (c Column) requestStatistic(name, text string, q float64) (Statistic, error
 	case "sum", "n":
 		return s, fmt.Errorf("%s has no %s; write median, mean or quantile, or count with sum(%ss)", c.text, name, c.operation)
 	}
-	s.compute = func(drawn []metric.Sample) float64 { return of(drawn[0]) }
-	s.value = of(positions.Sample)
+	s.compute = func(drawn []metric.Sample) analysis.Range { return analysis.Exact(of(drawn[0])) }
+	s.value = analysis.Exact(of(positions.Sample))
 	if name != "mean" {
-		s.resolution = latency.Resolution * s.value
+		s.resolution = latency.Resolution * s.value.Low
 	}
 	s.trials = func() metric.Sample {
 		var values []float64

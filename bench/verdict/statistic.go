@@ -11,7 +11,6 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/study/analysis"
-	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 
@@ -31,7 +30,10 @@ type evaluation struct {
 	unseeded *evaluation
 	dryFalse bool // comparisons in a dry evaluation give false instead of true
 
-	unfinished, withoutFault int // as in Value
+	leftOut leftOut // of the sample that lacks most trials
+
+	// Unfinished trials can leave a comparison open. It then has the result openIs, and sets sawOpen.
+	openIs, sawOpen bool
 
 	operands []Operand // those of the measure; a dry evaluation collects them
 
@@ -53,12 +55,14 @@ type Statistic struct {
 	e          *evaluation
 	text       string
 	samples    []metric.Paired
-	compute    func([]metric.Sample) float64 // recomputes the value from one resample of each sample
-	value      float64
+	compute    func([]metric.Sample) analysis.Range // recomputes the value from one resample of each sample
+	value      analysis.Range
+	open       bool             // some sample has unfinished values, and is in the list with both its ends
+	censored   int              // as in Value
 	n          int              // size of the smallest sample
 	wilson     *metric.Interval // Wilson interval; set only for the direct result of share(...)
 	noInterval bool             // the statistic has no confidence interval
-	median     bool             // the statistic is the median of one sample
+	median     *analysis.Sample // set if the statistic is the median of this sample
 	compound   bool             // the text needs parentheses inside a larger expression
 	warning    string           // about a median in the statistic; see analysis.MedianWarning
 	endOf      string           // text of x if the statistic is low(x) or high(x)
@@ -69,91 +73,6 @@ type Statistic struct {
 	requests   int     // as in Value
 	failed     float64 // as in Value
 	resolution float64 // how far the buckets of histograms can move the value
-}
-
-// columnReader returns a function that reads a numeric column from a row.
-func columnReader(name string, read func(*results.Trial, *results.Column) float64) func(t row) float64 {
-	column := results.ColumnOf(name)
-	return func(t row) float64 {
-		if trial, ok := t.(*results.Trial); ok {
-			return read(trial, &column)
-		}
-		return float64(t.Value(name).(results.Number))
-	}
-}
-
-// selectCells returns the cells that r selects and that match e.combination.
-func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
-	fixed := r.fixedKeys()
-	combination := slices.DeleteFunc(slices.Clone(e.combination), func(s results.Setting) bool {
-		return slices.Contains(fixed, s.Key) && compares(e.operands, s.Key)
-	})
-	for _, i := range e.scope.matching(r.system, combination) {
-		c := &e.scope.Cells[i]
-		if !r.bare && catalog.IsModel(c.System, c.Mode) != r.model {
-			continue
-		}
-		row := c.keyRow()
-		if e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
-			continue
-		}
-		cells = append(cells, c)
-	}
-	return cells
-}
-
-// collectSample collects the values of a column from the rows that r selects.
-func (e *evaluation) collectSample(r rowSelector, of func(t row) float64) (metric.Paired, error) {
-	var values []float64
-	var units []int
-	unfinished, withoutFault := 0, 0
-	if err := r.checkRegions(); err != nil {
-		return metric.Paired{}, err
-	}
-	cells := e.selectCells(r)
-	switch {
-	case len(cells) == 0:
-		return metric.Paired{}, &missingError{fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())}
-	case e.dry:
-		return metric.NewPaired([]float64{1}, []int{0}), nil
-	}
-	for _, c := range cells {
-		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
-		withoutFault += e.data.trialsOf(c).Count((*results.Trial).LacksFault)
-		counted := map[int]bool{}
-		var trials []int
-		for _, t := range e.data.rowsOf(c, &r) {
-			x, trial := of(t), int(t.Value("trial").(results.Number))
-			selected := !slices.ContainsFunc(r.where, func(w Condition) bool { return w.perTrial && !w.test(t) })
-			if math.IsNaN(x) {
-				if selected && t.Value("outcome") == string(results.Censored) {
-					unfinished++
-				}
-				continue
-			}
-			counted[trial] = true
-			if selected {
-				values, trials = append(values, x), append(trials, trial)
-			}
-		}
-		for _, unit := range e.data.trialsOf(c).Units.Of(trials) {
-			unit *= 2
-			if c.Mode != "sim" {
-				// Simulated trials get even unit numbers, and all other trials get odd numbers. So the
-				// bootstrap never pairs a simulated trial with a live trial.
-				unit++
-			}
-			units = append(units, unit)
-		}
-		if len(counted) < e.minTrials {
-			return metric.Paired{}, e.data.tooFewTrials(c, len(counted), e.minTrials)
-		}
-	}
-	e.unfinished, e.withoutFault = max(e.unfinished, unfinished), max(e.withoutFault, withoutFault)
-	if len(values) == 0 {
-		return metric.Paired{}, &missingError{fmt.Sprintf("no trial is in %s%s", r, e.combinationText())}
-	}
-	return metric.NewPaired(values, units), nil
 }
 
 // combinationText formats the settings in e.combination. Each setting is preceded by ", ".
@@ -177,7 +96,10 @@ func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if e.dry {
 		return
 	}
-	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value), N: s.n, Warning: s.warning}
+	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value.Value()), N: s.n, Warning: s.warning}
+	if s.value.IsOpen() {
+		d.Bounds = &[2]results.Number{roundSignificant(s.value.Low), roundSignificant(s.value.High)}
+	}
 	if interval != nil {
 		d.Interval = &[2]results.Number{roundSignificant(interval.Low), roundSignificant(interval.High)}
 	}
@@ -240,8 +162,10 @@ func statisticOptions() (o []expr.Option) {
 		c := Column(p[0].(Truth))
 		s, err := c.newStatistic("share", 0, metric.Sample.Mean)
 		if err == nil {
-			w := metric.Wilson(int(math.Round(s.value*float64(s.n))), s.n, 0.95)
-			s.wilson = &w
+			at := func(share float64) metric.Interval {
+				return metric.Wilson(int(math.Round(share*float64(s.n))), s.n, 0.95)
+			}
+			s.wilson = &metric.Interval{Low: at(s.value.Low).Low, High: at(s.value.High).High}
 		}
 		return s, err
 	}, new(func(Truth) Statistic))
@@ -282,13 +206,19 @@ func (c Column) newStatistic(name string, q float64, of func(metric.Sample) floa
 	if err != nil {
 		return Statistic{}, err
 	}
-	s := Statistic{e: c.e, text: format(c.String()), samples: []metric.Paired{p}, compute: func(s []metric.Sample) float64 { return of(s[0]) },
-		value: of(p.Sample), n: len(p.Sample), noInterval: name == "min" || name == "max" || name == "n"}
+	s := Statistic{e: c.e, text: format(c.String()), samples: []metric.Paired{p.Upper}, value: p.Bounds(of),
+		n: p.N(), censored: p.Censored, open: p.Open > 0, noInterval: name == "min" || name == "max" || name == "n"}
+	s.compute = func(x []metric.Sample) analysis.Range { return analysis.Exact(of(x[0])) }
+	if s.open {
+		s.samples = append(s.samples, p.Lower)
+		s.compute = func(x []metric.Sample) analysis.Range { return analysis.BoundsOf(x[1], x[0], of) }
+	}
 	if name != "n" && name != "sum" {
-		s.trials = func() metric.Sample { return p.Sample }
+		s.trials = func() metric.Sample { return p.Upper.Sample }
 	}
 	if q == 0.5 {
-		s.median, s.warning = true, analysis.MedianWarning(p.Sample)
+		s.median = &p
+		s.warning = p.MedianWarning()
 	}
 	c.e.recordEvidence(s, nil)
 	return s, nil
@@ -300,19 +230,22 @@ func (c Column) newStatistic(name string, q float64, of func(metric.Sample) floa
 // A share may count one unit several times, such as the same trial in several cells. The result then covers
 // both the Wilson interval and the bootstrap interval.
 func (s Statistic) confidenceInterval() metric.Interval {
-	if s.median {
-		return s.samples[0].MedianInterval(0.95, s.e.seed) // as in the summary
+	if s.median != nil {
+		return s.median.MedianInterval(s.e.seed) // as in the summary
 	}
 	if s.wilson != nil && !s.samples[0].Repeats() {
 		return *s.wilson
 	}
-	drawn := metric.BootstrapPaired(s.samples, 0.95, s.e.seed, s.compute)
+	drawn := metric.BootstrapPaired(s.samples, 0.95, s.e.seed, func(x []metric.Sample) float64 { return s.compute(x).High })
+	if s.open {
+		drawn.Low = metric.BootstrapPaired(s.samples, 0.95, s.e.seed, func(x []metric.Sample) float64 { return s.compute(x).Low }).Low
+	}
 	// The bootstrap alone is not enough, because its interval has zero width for a share of 0.
 	if s.wilson != nil {
 		return metric.Interval{Low: min(drawn.Low, s.wilson.Low), High: max(drawn.High, s.wilson.High)}
 	}
-	if s.resolution > 0 && !math.IsInf(s.value, 0) { // All resamples can fall into one bucket.
-		return metric.Interval{Low: min(drawn.Low, s.value-s.resolution), High: max(drawn.High, s.value+s.resolution)}
+	if s.resolution > 0 && !math.IsInf(s.value.Value(), 0) { // All resamples can fall into one bucket.
+		return metric.Interval{Low: min(drawn.Low, s.value.Low-s.resolution), High: max(drawn.High, s.value.High+s.resolution)}
 	}
 	return drawn
 }
@@ -324,7 +257,7 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 	}
 	text := name + "(" + s.text + ")"
 	if s.e.dry {
-		return Statistic{e: s.e, text: text, value: 1, noInterval: true}, nil
+		return Statistic{e: s.e, text: text, value: analysis.Exact(1), noInterval: true}, nil
 	}
 	if s.n < results.LeastForInterval {
 		return s, &missingError{fmt.Sprintf("%s: %d trials are too few for an interval", s.text, s.n)}
@@ -334,7 +267,8 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 	if s.e.swapEnds {
 		i = 1 - i
 	}
-	return Statistic{e: s.e, text: text, value: [2]float64{interval.Low, interval.High}[i], noInterval: true, n: s.n, endOf: s.text}, nil
+	return Statistic{e: s.e, text: text, value: analysis.Exact([2]float64{interval.Low, interval.High}[i]),
+		noInterval: true, n: s.n, endOf: s.text}, nil
 }
 
 // An operation is an arithmetic operator on statistics or columns.
@@ -350,6 +284,13 @@ var arithmetic = []operation{
 	{"/", "over", func(a, b float64) float64 { return a / b }},
 }
 
+func (o *operation) onRanges(a, b analysis.Range) analysis.Range {
+	if o.sign == "/" {
+		return a.Over(b)
+	}
+	return a.Combine(b, o.compute)
+}
+
 func (o *operation) apply(p ...any) (any, error) {
 	if c, ok := p[0].(Column); ok {
 		return c.combine(p[1].(Column), o)
@@ -357,10 +298,12 @@ func (o *operation) apply(p ...any) (any, error) {
 	a, b := statisticOf(p[0]), statisticOf(p[1])
 	split := len(a.samples)
 	s := Statistic{e: a.sharedEvaluation(b), text: a.operandText() + " " + o.sign + " " + b.operandText(), samples: slices.Concat(a.samples, b.samples),
-		compute: func(s []metric.Sample) float64 { return o.compute(a.compute(s[:split]), b.compute(s[split:])) },
-		value:   o.compute(a.value, b.value), n: min(a.n, b.n), noInterval: a.noInterval || b.noInterval, compound: true, warning: cmp.Or(a.warning, b.warning)}
+		compute: func(s []metric.Sample) analysis.Range { return o.onRanges(a.compute(s[:split]), b.compute(s[split:])) },
+		value:   o.onRanges(a.value, b.value), open: a.open || b.open, n: min(a.n, b.n), censored: max(a.censored, b.censored),
+		noInterval: a.noInterval || b.noInterval, compound: true, warning: cmp.Or(a.warning, b.warning)}
 	s.requests, s.failed = max(a.requests, b.requests), max(a.failed, b.failed)
-	s.resolution = math.Abs(o.compute(a.value+a.resolution, b.value)-s.value) + math.Abs(o.compute(a.value, b.value+b.resolution)-s.value)
+	x, y := a.value.Low, b.value.Low
+	s.resolution = math.Abs(o.compute(x+a.resolution, y)-o.compute(x, y)) + math.Abs(o.compute(x, y+b.resolution)-o.compute(x, y))
 	s.undefined = cmp.Or(a.undefined, b.undefined, o.whyUndefined(a, b))
 	return s, nil
 }
@@ -369,9 +312,9 @@ func (o *operation) apply(p ...any) (any, error) {
 // limit, so it can only be added to, multiplied, or divided by a number.
 func (o *operation) whyUndefined(a, b Statistic) string {
 	switch {
-	case o.sign == "/" && b.value == 0:
+	case o.sign == "/" && b.value == analysis.Exact(0):
 		return b.operandText() + " is 0, and it is a divisor"
-	case math.IsInf(b.value, 0) && (o.sign == "/" || o.sign == "-"):
+	case math.IsInf(b.value.Low, 1) && (o.sign == "/" || o.sign == "-"):
 		return b.operandText() + " is unknown, because trials reached the time limit or requests failed"
 	}
 	return ""
@@ -387,23 +330,20 @@ func (s Statistic) sharedEvaluation(o Statistic) *evaluation {
 	return s.e
 }
 
-// combine applies an operation to two columns, row by row. A trial that reached its time limit has
-// the value +Inf. If c has this value, so does the result.
+// combine applies an operation to two columns, row by row. If c is +Inf, as a failed request is, so is the result.
 func (c Column) combine(d Column, o *operation) (any, error) {
 	if err := c.checkSameTrials(d.rowSelector); err != nil {
 		return nil, err
 	}
-	apply := func(left, right func(row) float64) func(row) float64 {
-		return func(t row) float64 {
-			x, y := left(t), right(t)
-			if math.IsInf(x, 1) && !math.IsNaN(y) {
-				return x
-			}
-			return o.compute(x, y)
+	left := c.value
+	c.value = func(t row) analysis.Range {
+		x, y := left(t), d.value(t)
+		if math.IsInf(x.Low, 1) && !y.IsAbsent() {
+			return x
 		}
+		return o.onRanges(x, y)
 	}
 	c.text, c.columns = c.text+" "+o.sign+" "+d.text, slices.Concat(c.columns, d.columns)
-	c.value, c.rank = apply(c.value, d.value), apply(c.rank, d.rank)
 	return c, nil
 }
 
@@ -413,7 +353,8 @@ func statisticOf(x any) Statistic {
 		return s
 	}
 	v := number(x)
-	return Statistic{text: formatNumber(v), value: v, n: math.MaxInt, compute: func([]metric.Sample) float64 { return v }}
+	return Statistic{text: formatNumber(v), value: analysis.Exact(v), n: math.MaxInt,
+		compute: func([]metric.Sample) analysis.Range { return analysis.Exact(v) }}
 }
 
 func (s Statistic) operandText() string {
@@ -435,10 +376,15 @@ func compare(x, y any, c *comparison) (any, error) {
 			s.e.recordEvidence(s, nil)
 		}
 	}
-	if d := a.value - b.value; math.IsNaN(d) {
+	if d := a.value.Low - b.value.High; math.IsNaN(d) {
 		return nil, &missingError{fmt.Sprintf("%s %s %s cannot be decided: it is 0/0, or both lie among the censored%s", a.operandText(), c.sign, b.operandText(), e.combinationText())}
 	}
-	holds := c.holds(a.value, b.value)
+	truth := a.value.Compare(b.value, c.holds)
+	holds := truth == analysis.True
+	if truth.IsOpen() {
+		e.sawOpen = true
+		holds = e.openIs
+	}
 	if e.decidingNumber == "" || !holds && !e.failed {
 		if a.e == nil {
 			a = b

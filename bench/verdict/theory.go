@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
 	"raftzab/internal/scenario/stored"
+	"raftzab/internal/study/analysis"
 	"raftzab/protocols"
 )
 
@@ -42,10 +43,10 @@ func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 	for name, formula := range formulas {
 		env[name+"()"] = func() (Statistic, error) {
 			if e.dry {
-				return Statistic{e: e, value: 1, noInterval: true}, nil
+				return Statistic{e: e, value: analysis.Exact(1), noInterval: true}, nil
 			}
 			value, err := formula(&theoryCell{stored.Decode(s.Cell), s.System, s.Live})
-			return Statistic{e: e, text: name + "()", value: value, n: math.MaxInt, noInterval: true}, err
+			return Statistic{e: e, text: name + "()", value: analysis.Exact(value), n: math.MaxInt, noInterval: true}, err
 		}
 	}
 }

@@ -118,6 +118,8 @@ func (r *Rule) judge(d *Data, seed uint64, unseeded *evaluation) results.Verdict
 		v.Verdict, v.Limit = results.Limited, r.Limit
 	case refuted:
 		v.Verdict = results.Refuted
+	case e.sawOpen:
+		v.Verdict, v.Reason = results.Undecided, "unfinished trials can change the result; write a longer limit or observe"
 	default:
 		v.Verdict, v.Reason = results.Undecided, undecided
 	}
@@ -170,11 +172,26 @@ func notMeasuredReason(err error) string {
 func (r *Rule) evaluate(program *vm.Program, e *evaluation) (bool, error) {
 	all := true
 	for _, e.combination = range r.scope.valueCombinations(r.Each) {
-		got, err := expr.Run(program, newEnvironment(r.scope, e))
+		got, err := r.evaluateOnce(program, e)
 		if err != nil {
 			return false, err
 		}
-		all = all && got.(bool)
+		all = all && got
 	}
 	return all, nil
+}
+
+// evaluateOnce evaluates an expression for one combination. It must be true with its open comparisons counted as false and
+// as true. With swapped ends, the question is whether it can be true, so one of the two is enough.
+func (r *Rule) evaluateOnce(program *vm.Program, e *evaluation) (bool, error) {
+	run := func(openIs bool) (bool, error) {
+		e.openIs = openIs
+		got, err := expr.Run(program, newEnvironment(r.scope, e))
+		return got == true, err
+	}
+	first, err := run(false)
+	if err != nil || !e.sawOpen || first == e.swapEnds {
+		return first, err
+	}
+	return run(true)
 }

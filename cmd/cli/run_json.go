@@ -3,9 +3,7 @@ package cli
 import (
 	"errors"
 	"io/fs"
-	"slices"
 
-	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
@@ -54,26 +52,7 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	}
 	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),
-		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated, Safety: analysis.SafetyOf(analysis.Cells(d)...), Cells: append(nonNilCopy(cells), censoredSummaries(s, d)...),
+		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated, Safety: analysis.SafetyOf(analysis.Cells(d)...), Cells: nonNilCopy(cells),
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
 	return o, nil
-}
-
-// censoredSummaries summarizes each measure that is censored in all trials of a cell. The file summary.csv.gz
-// has no rows for such a measure.
-func censoredSummaries(s *scenario.Scenario, d *results.Data) (all []results.Summary) {
-	settings := map[string]*run.Settings{}
-	for i := range s.Cells {
-		settings[runner.IDOf(&s.Cells[i]).Key()] = &s.Cells[i].Settings
-	}
-	for _, cell := range analysis.Cells(d) {
-		x := settings[cell.Key()]
-		for _, column := range []string{"elect_ms", "outage_ms", "join_ms"} {
-			measured := x != nil && (column == "join_ms" && slices.Contains(x.Columns, column) || column != "join_ms" && x.Observe == 0)
-			if values := cell.Sample(column).Sample; measured && len(values) > 0 && values.Censored() == len(values) {
-				all = append(all, cell.Summary(column, values, analysis.NoInterval))
-			}
-		}
-	}
-	return all
 }

@@ -28,7 +28,7 @@ var floors = [][]string{
 	{"internal/text/terminal", "internal/text/terminal/terminaltest"},
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
-		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/trial/reuse"},
+		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/trial/reuse", "internal/trial/states"},
 	{"internal/text/formula", "internal/text/tabular", "internal/trial/latency", "bench/internal/cpu", "internal/tools/instructions", "internal/tools/testrun",
 		"bench/random", "internal/text/typeset", "internal/trial/limit", "bench/internal/ballot", "internal/text/manual", "internal/tools/release",
 		"bench/internal/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",

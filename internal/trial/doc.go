@@ -3,6 +3,7 @@
 //
 //	faultstate   which faults are in force, when several overlap
 //	tcp          simulated connections between servers
+//	states       the column that says why a value is missing
 //	latency      the histogram of a trial's requests
 //	limit        the limits on a simulated trial's work and memory
 //	reuse        memory that passes from one simulated trial to the next

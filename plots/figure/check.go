@@ -15,18 +15,6 @@ type Problem struct{ Key, Text string }
 
 var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]*$`)
 
-// compileMeasure is like verdict.CompileMeasure, but says so if the key observe is the reason for an error.
-func compileMeasure(text string, s verdict.Scope) (*verdict.Measure, error) {
-	m, err := verdict.CompileMeasure(text, s)
-	if err != nil {
-		s.Watched = false
-		if _, errWithout := verdict.CompileMeasure(text, s); errWithout == nil {
-			return nil, fmt.Errorf("%s would leave out the trials in which observe ends first; remove observe, or draw for instance down_ms or leader_changes", text)
-		}
-	}
-	return m, err
-}
-
 // Check returns the settings of f that do not fit its mark or the scenario.
 func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	addProblem := func(key, format string, args ...any) {
@@ -61,12 +49,12 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		addProblem("mark", "%s cannot be split by region; use another mark", f.Mark)
 	}
 	checkMeasure := func(key, text string, isColumn bool) {
-		m, err := compileMeasure(text, s)
+		m, err := verdict.CompileMeasure(text, s)
 		if err == nil {
 			err = m.Fits(isColumn)
 		}
 		if err == nil && f.Mark == Phases {
-			_, err = compileMeasure(phaseMeasures([]string{text})[0], s)
+			_, err = verdict.CompileMeasure(phaseMeasures([]string{text})[0], s)
 		}
 		if err == nil && slices.Contains(used, "region") {
 			err = m.FitsRegions()

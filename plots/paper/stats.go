@@ -189,7 +189,7 @@ func statsOf(k macroKey, cell *analysis.Cell, columns []string, probed bool, see
 		sample = cell.ProbedSample
 	}
 	for _, column := range columns {
-		x := sample(column)
+		x := sample(column).Upper
 		timed := column == "elect_ms" || results.ColumnOf(column).Lasting && catalog.Of(cell.System).Measures(column)
 		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // Skip the column: the system may not measure it.
 			continue

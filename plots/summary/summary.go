@@ -13,7 +13,7 @@ import (
 )
 
 // Of returns one summary for each cell and each summarized column, in the order of the cells. It omits a
-// column if all trials of the cell are censored in that column.
+// column if no trial of the cell has a value or a bound.
 func Of(d *results.Data) (all []results.Summary) {
 	columns := slices.DeleteFunc(slices.Clone(results.Columns), func(c results.Column) bool { return c.Summary == 0 })
 	slices.SortStableFunc(columns, func(a, b results.Column) int { return a.Summary - b.Summary })
@@ -21,19 +21,19 @@ func Of(d *results.Data) (all []results.Summary) {
 	for _, cell := range analysis.Cells(d) {
 		for _, column := range columns {
 			x := cell.Sample(column.Name)
-			if x.Censored() == len(x.Sample) {
+			if x.N() == 0 {
 				continue
 			}
 			interval := analysis.NoInterval
 			switch {
-			case len(x.Sample) < results.LeastForInterval:
+			case x.N() < results.LeastForInterval:
 			case cell.Mode == "live": // Live trials can depend on each other.
-				interval = x.MedianInterval(0.95, d.Manifest.Seed)
+				interval = x.MedianInterval(d.Manifest.Seed)
 			default:
-				interval = medians.Interval(x.Sample, 0.95)
+				interval = x.Interval(func(p metric.Paired) metric.Interval { return medians.Interval(p.Sample, 0.95) })
 			}
-			s := cell.Summary(column.Name, x.Sample, interval)
-			for _, n := range []*results.Number{&s.Median, &s.Low, &s.High, &s.P5, &s.P95} {
+			s := cell.Summary(column.Name, x, interval)
+			for _, n := range []*results.Number{&s.Median, &s.Low, &s.High, &s.P5, &s.P95, &s.AtLeast, &s.AtMost} {
 				*n = roundNumber(float64(*n))
 			}
 			all = append(all, s)
@@ -44,7 +44,9 @@ func Of(d *results.Data) (all []results.Summary) {
 
 // Complete returns the summary of the sample x. The argument s identifies the cell and the measure.
 func Complete(s results.Summary, x metric.Sample, median metric.Interval) results.Summary {
-	return analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Summary(s.Measure, x, median)
+	cell := analysis.Cell{ID: analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}}
+	values := metric.Paired{Sample: x}
+	return cell.Summary(s.Measure, analysis.Sample{Lower: values, Upper: values, Censored: x.Censored()}, median)
 }
 
 // roundNumber rounds x to four significant digits. Numbers of 100 or more are rounded to one decimal place

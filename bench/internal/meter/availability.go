@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -26,6 +27,7 @@ type availabilityMeter struct {
 	changes     int    // number of new active leaders
 	ackedAt     Time   // time of the last acknowledged write, or t0
 	down        Time   // downtime, which is the sum of all gaps; see gapIntervals
+	endsInGap   bool   // whether the window has ended during a gap
 	countLevel  bool   // whether the scenario asks for the column "level"
 	targetKnown bool   // whether the field target has been set
 
@@ -121,6 +123,7 @@ func (m *availabilityMeter) poll(now Time, servers int, v fault.View) {
 	}
 	if m.begun && !m.ended && now >= m.end {
 		m.ended = true
+		m.endsInGap = m.downtime(m.end-m.ackedAt) > 0
 		m.closeGap(m.end)
 		m.terms = max(maxEpoch(servers, v), m.epoch) - m.epoch
 		for id := NodeID(1); int(id) <= servers; id++ {
@@ -221,17 +224,22 @@ func (m *availabilityMeter) usualLatency() Time {
 // report fills the meter's columns. In a trial without probes it omits the columns that depend on probes.
 func (m *availabilityMeter) report(row *results.Trial) {
 	if !m.ended {
+		m.reportBounds(row)
+		lacks(row, states.Unfinished, "outside", "level", "settled")
 		return
 	}
-	row.Terms, row.LeaderChanges, row.Outside = results.Number(m.terms), results.Number(m.changes), results.Number(len(m.outside))
+	if m.faults.IsRolling() { // the sums would be too small
+		m.reportBounds(row)
+	} else {
+		m.reportSums(row)
+	}
+	row.Outside = results.Number(len(m.outside))
 	if m.countLevel {
 		row.Level = results.Number(m.level)
 	}
 	if m.interval == 0 {
 		return
 	}
-	down := m.down + m.downtime(m.firstWait)
-	row.DownMS, row.Up = Milliseconds(down), 1-results.Number(down)/results.Number(m.length)
 	switch {
 	case m.lateChanges >= livelockThreshold, m.lateAcks == 0 && m.lateRounds >= livelockThreshold:
 		row.Settled = results.Livelock
@@ -239,6 +247,32 @@ func (m *availabilityMeter) report(row *results.Trial) {
 		row.Settled = results.Deadlock
 	default:
 		row.Settled = results.Stable
+	}
+}
+
+func (m *availabilityMeter) reportSums(row *results.Trial) {
+	row.Terms = results.Number(m.terms)
+	row.LeaderChanges = results.Number(m.changes)
+	if m.interval == 0 {
+		return
+	}
+	down := m.down + m.downtime(m.firstWait)
+	row.DownMS = Milliseconds(down)
+	row.Up = 1 - results.Number(down)/results.Number(m.length)
+	// If the service comes and goes, each window ends somewhere in that cycle. Otherwise the window has cut an outage short.
+	comesAndGoes := m.lateAcks > 0 && (m.lateChanges >= livelockThreshold || m.faults.HasRepeated())
+	if m.endsInGap && !comesAndGoes {
+		atLeast(row, "down_ms", row.DownMS)
+	}
+}
+
+// reportBounds records the sums of a trial that has ended too early.
+func (m *availabilityMeter) reportBounds(row *results.Trial) {
+	atLeast(row, "terms", m.terms)
+	atLeast(row, "leader_changes", m.changes)
+	if m.interval > 0 {
+		atLeast(row, "down_ms", Milliseconds(m.down))
+		lacks(row, states.Unfinished, "up")
 	}
 }
 

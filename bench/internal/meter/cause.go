@@ -53,6 +53,7 @@ type causeTracker struct {
 	lacksMajority bool // whether no majority of the voters has run yet
 
 	hitAt      Time // when the last suspect began that did not spare the leader, or 0
+	disabled   bool // whether that suspect has disabled the leader
 	hitForGood bool // see Set.LeaderWasHit
 
 	atLimit bool // whether the trial has reached its time limit, or has ended
@@ -208,6 +209,7 @@ func (c *causeTracker) openSuspect(s suspect, f fault.Fault) {
 		return
 	}
 	c.hitAt = s.since
+	c.disabled = s.effect == disables
 	if !s.background || !c.faults.HasForegroundLeft() {
 		c.hitForGood = true
 	}
@@ -287,36 +289,13 @@ func (c *causeTracker) awaitsForeground() bool {
 	return c.open && c.suspect.background && !c.atLimit && c.faults.HasForegroundLeft()
 }
 
-// reportFailover fills the columns of the running measurement.
-func (c *causeTracker) reportFailover(row *results.Trial) {
-	c.failover.report(row, c.cfg.showsMessages())
-	if c.cfg.Probed && c.outage.ended {
-		row.OutageMS = Milliseconds(c.outage.length)
-	}
-	if c.open && c.failover.winner != 0 {
-		row.Cause = results.Number(c.suspect.owner)
-	}
-}
-
-// row returns a row with the columns of the failover that counts, and no others.
-func (c *causeTracker) row() results.Trial {
-	m := c.failover
-	if c.hasBackgroundRow && !m.begun {
-		c.backgroundRow.LeaderStayed = 0
-		return c.backgroundRow
-	}
-	row := results.NewTrial()
-	if m.begun {
-		c.reportFailover(&row)
-	} else {
-		row.OutageMS = c.hits().longest(c.now)
-	}
+// leaderlessUntil returns when the cluster had a leader again after the fault at hitAt. It returns 0 if it has none yet.
+func (c *causeTracker) leaderlessUntil() Time {
 	switch {
-	case c.firstEpoch == 0:
-	case c.epoch > c.firstEpoch:
-		row.LeaderStayed = 0
-	case !m.begun && c.leads:
-		row.LeaderStayed = 1
+	case !c.disabled:
+		return c.hitAt
+	case !c.open || c.suspect.since != c.hitAt:
+		return c.suspect.quietSince
 	}
-	return row
+	return c.failover.activeAt
 }

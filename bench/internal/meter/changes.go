@@ -47,6 +47,9 @@ func (m *Changes) report(row *results.Trial) {
 	switch {
 	case m.faults.IsChanging():
 		row.Outcome = results.Censored
+		atLeast(row, "change_ms", Milliseconds(m.now-m.firstAt))
+	case m.faults.HasChangeLeft():
+		atLeast(row, "change_ms", Milliseconds(max(0, m.committedAt-m.firstAt)))
 	case m.committedAt != 0:
 		row.ChangeMS = Milliseconds(m.committedAt - m.firstAt)
 	}

@@ -15,6 +15,7 @@ type Config struct {
 	ProbeInterval Time
 	Timeline      Time // length of a window of the timeline; 0 if the trial has none
 
+	FirstElection  bool // whether the trial measures the first election instead of a failover
 	HasFaults      bool
 	ChangesMembers bool
 	Snapshots      bool   // whether the servers take snapshots

@@ -64,6 +64,7 @@ type round struct {
 // A nodeState is what the failoverMeter knows about one node.
 type nodeState struct {
 	roundsEntered    int              // number of rounds that the node began since t0
+	round            uint64           // the last round in which the node campaigned or voted since t0
 	electedAt        Time             // when the node last won an election since t0
 	wonRound         uint64           // round that the node won at electedAt
 	status           protocols.Status // the node's status when it last campaigned or voted
@@ -161,10 +162,12 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 		}
 	case protocols.RoundBegan:
 		s.roundsEntered++
+		s.round = ev.Epoch
 		m.findOrAddRound(ev.Epoch).hadCandidate = true
 		s.status, s.known = v.Status(node)
 	case protocols.VoteCast:
 		m.votes++
+		s.round = ev.Epoch
 		r := m.findOrAddRound(ev.Epoch)
 		r.voters |= 1 << node
 		if m.members.IsVoter(node) {

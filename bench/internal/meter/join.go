@@ -65,7 +65,12 @@ func (m *joinMeter) isDone(noMoreFaults bool) bool {
 }
 
 func (m *joinMeter) report(row *results.Trial) {
-	if m.begun && len(m.pending) == 0 {
+	switch {
+	case !m.begun:
+		m.lacksStart(row, "join_ms")
+	case len(m.pending) > 0:
+		atLeast(row, "join_ms", Milliseconds(m.now-m.t0))
+	default:
 		row.JoinMS = Milliseconds(m.took)
 	}
 }

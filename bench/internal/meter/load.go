@@ -1,7 +1,6 @@
 package meter
 
 import (
-	"math"
 	"time"
 
 	"raftzab/bench"
@@ -11,6 +10,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
 	"raftzab/internal/trial/latency"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -20,6 +20,7 @@ type LoadConfig struct {
 	Clients  int
 	Mode     protocols.ReadMode
 	ModeName string
+	Timeout  Time     // of a request
 	Window   Time     // length of one window; 0 disables the time series
 	Regions  []string // of the servers, or nil
 	Lags     bool     // whether to measure when the servers apply each write
@@ -46,11 +47,7 @@ type Load struct {
 	acked       int                                    // number of successful operations in the measured period
 	windows     []windowCounts                         // the time series, which starts with the measured period
 	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
-	t0          Time                                   // time of the fault that hit the leader, or 0
-
-	// The field resumed holds a time for each client. It is the end of the client's first successful
-	// operation that began after t0.
-	resumed []Time
+	resume      resumeMeter
 }
 
 // These constants index the arrays that have one element per kind of operation.
@@ -68,7 +65,10 @@ type windowCounts struct {
 // configure creates the parts that all trials of a cell share.
 func (m *Load) configure(c *Config) {
 	w := c.Load
-	*m = Load{cfg: w, stale: check.NewStaleness(), resumed: make([]Time, w.Clients)}
+	*m = Load{cfg: w, stale: check.NewStaleness()}
+	if c.hasColumn("resume_p50_ms", "resume_max_ms") {
+		m.resume = resumeMeter{timeout: w.Timeout, clients: make([]resumingClient, w.Clients)}
+	}
 	m.stale.Strict = w.Strict
 	m.stale.Sparse = w.Sparse
 	m.stale.OldestStart = w.OldestStart
@@ -94,8 +94,8 @@ func (m *Load) reset(c *Config) bool {
 	}
 	m.to, m.acked = 0, 0
 	m.windows = m.windows[:0]
-	m.ended, m.t0 = [2]int{}, 0
-	clear(m.resumed)
+	m.ended = [2]int{}
+	m.resume.begin(0)
 	for _, list := range [][]operationStats{m.byKind[:], m.readsByRole[:]} {
 		for i := range list {
 			list[i].reset()
@@ -148,8 +148,8 @@ func (m *Load) Record(o *workload.Operation) {
 		m.visible.Record(o)
 	}
 	ok := o.Outcome == bench.OK
-	if ok && m.t0 > 0 && o.Start >= m.t0 && m.resumed[o.Client-1] == 0 {
-		m.resumed[o.Client-1] = o.End
+	if m.resume.t0 > 0 {
+		m.resume.record(o)
 	}
 	if o.End >= m.from && (m.to == 0 || o.End < m.to) {
 		if ok {
@@ -219,9 +219,10 @@ func (m *Load) report(row *results.Trial) {
 	}
 	w := &m.byKind[writing]
 	row.Writes, row.WritesFailed = results.Number(w.answered()), results.Number(w.failed())
-	row.CommitP50, row.CommitP99 = w.quantile(0.5), w.quantile(0.99)
+	row.CommitP50 = w.report(row, "commit_p50_ms", 0.5)
+	row.CommitP99 = w.report(row, "commit_p99_ms", 0.99)
 	m.reportPaths(row)
-	row.ResumeP50, row.ResumeMost = m.resumeTimes()
+	m.resume.report(row, min(m.to, m.now))
 	row.Throughput = results.Number(float64(m.acked) / (float64(m.to-m.from) / 1e9))
 	var all check.Reads
 	for role := range protocols.Observer + 1 {
@@ -230,23 +231,52 @@ func (m *Load) report(row *results.Trial) {
 	reportReads(row, &m.byKind[reading], &all)
 	row.StaleTime = m.staleTime.mean(m.stale, m.cfg.Mode, m.to-m.from)
 	if m.visible != nil {
-		curve := m.visible.Lags(protocols.Follower).Curve()
-		row.LagMean = meanOf(curve)
-		row.LagP5, row.LagP50 = results.Number(curve.Quantile(0.05)), results.Number(curve.Quantile(0.5))
-		row.LagP95, row.LagMost = results.Number(curve.Quantile(0.95)), results.Number(curve.Quantile(1))
+		m.reportFollowerLags(row)
+	}
+}
+
+// reportFollowerLags fills the columns on how soon followers apply a write. A write that was still waiting at the end
+// takes longer than all that were applied.
+func (m *Load) reportFollowerLags(row *results.Trial) {
+	lags := m.visible.Lags(protocols.Follower)
+	if seen, waiting := lags.Count(); seen+waiting == 0 {
+		return
+	}
+	curve := lags.Curve()
+	var last metric.Point
+	if len(curve) > 0 {
+		last = curve[len(curve)-1]
+	}
+	quantile := func(column string, p float64) results.Number {
+		if last.Share < p {
+			atLeast(row, column, results.Number(last.At))
+		}
+		return results.Number(curve.Quantile(p))
+	}
+	row.LagP5 = quantile("apply_lag_p5_ms", 0.05)
+	row.LagP50 = quantile("apply_lag_p50_ms", 0.5)
+	row.LagP95 = quantile("apply_lag_p95_ms", 0.95)
+	row.LagMost = quantile("apply_lag_max_ms", 1)
+	row.LagMean = meanOf(curve)
+	if last.Share < 1 {
+		atLeast(row, "apply_lag_mean_ms", meanOf(append(curve, metric.Point{At: last.At, Share: 1})))
 	}
 }
 
 // reportReads fills the columns on the number, latency and staleness of reads.
 func reportReads(row *results.Trial, r *operationStats, all *check.Reads) {
 	row.Reads, row.ReadsFailed = results.Number(r.answered()), results.Number(r.failed())
-	row.ReadP50, row.ReadP99 = r.quantile(0.5), r.quantile(0.99)
+	row.ReadP50 = r.report(row, "read_p50_ms", 0.5)
+	row.ReadP99 = r.report(row, "read_p99_ms", 0.99)
 	row.Stale, row.VersionsMost, row.TimeP99, row.TimeMost = results.None, results.None, results.None, results.None
 	if n := results.Number(all.Completed); n > 0 {
 		row.Stale, row.VersionsMost, row.TimeMost = results.Number(all.Stale)/n, results.Number(all.MostBehind), Milliseconds(all.MostLate)
 	}
 	if all.Completed >= minForP99 {
 		row.TimeP99 = results.Number(all.Late(0.99))
+	} else if all.Completed > 0 {
+		lacks(row, states.FewRequests, "t_p99_ms")
+		atLeast(row, "t_p99_ms", results.Number(all.Late(0.95)))
 	}
 }
 
@@ -264,27 +294,4 @@ func (m *Load) reportPaths(row *results.Trial) {
 			*to[1] = results.Number(float64(caused[kind]) / float64(m.ended[kind]))
 		}
 	}
-}
-
-// resumeTimes returns the median and the maximum of the clients' resume times. A resume time lasts from t0
-// until one of the client's new operations succeeds.
-func (m *Load) resumeTimes() (median, most results.Number) {
-	if m.t0 == 0 {
-		return results.None, results.None
-	}
-	took := make([]float64, len(m.resumed))
-	for i, at := range m.resumed {
-		took[i] = math.Inf(1)
-		if at > 0 {
-			took[i] = float64(Milliseconds(at - m.t0))
-		}
-	}
-	s := metric.NewSample(took)
-	reached := func(x float64) results.Number {
-		if math.IsInf(x, 1) {
-			return results.None
-		}
-		return results.Number(x)
-	}
-	return reached(s.Median()), reached(s[len(s)-1])
 }

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/schedule"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -46,6 +47,8 @@ type meter interface {
 	wake(now Time) (next Time) // returns 0 if it needs no call
 
 	isDone(noMoreFaults bool) bool // false prolongs a trial that has no fixed length
+
+	// report fills the columns. If a value is not exact, it calls atLeast or lacks.
 	report(row *results.Trial)
 }
 
@@ -85,3 +88,31 @@ func (*baseMeter) report(*results.Trial)                  {}
 
 // Milliseconds converts a duration to the unit of the columns.
 func Milliseconds(t Time) results.Number { return results.Number(t) / 1e6 }
+
+// atLeast records the lower bound of a column whose measurement has not ended.
+func atLeast[N int | uint64 | results.Number](row *results.Trial, column string, least N) {
+	states.AddBound(&row.States, column, float64(least))
+}
+
+// lacks records why some columns have no exact value.
+func lacks(row *results.Trial, reason string, columns ...string) {
+	states.AddReason(&row.States, reason, columns...)
+}
+
+// lacksStart records that the fault has not come from which some columns count.
+func (c *cluster) lacksStart(row *results.Trial, columns ...string) {
+	if c.faults.Next() != 0 {
+		lacks(row, states.Unfinished, columns...)
+	} else {
+		lacks(row, states.NotBegun, columns...)
+	}
+}
+
+// reportTime fills a column with the time between two instants. If the end is still 0, it records a lower bound instead.
+func (c *cluster) reportTime(row *results.Trial, column string, field *results.Number, begin, end Time) {
+	if end == 0 {
+		atLeast(row, column, Milliseconds(max(0, c.now-begin)))
+	} else {
+		*field = Milliseconds(end - begin)
+	}
+}

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/workload"
+	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 
@@ -75,4 +76,20 @@ func (s *operationStats) quantile(p float64) results.Number {
 		return results.None
 	}
 	return Milliseconds(Time(s.latency.ValueAtQuantile(100 * rank / float64(n))))
+}
+
+// report returns a quantile for a column. If there is none, it records why.
+func (s *operationStats) report(row *results.Trial, column string, p float64) results.Number {
+	x := s.quantile(p)
+	switch all := s.answered() + s.failed(); {
+	case all == 0 || !math.IsNaN(float64(x)):
+	case p <= 0.95 || all >= minForP99:
+		lacks(row, states.FailedRequests, column)
+	default:
+		lacks(row, states.FewRequests, column)
+		if lower := s.quantile(0.95); lower > 0 {
+			atLeast(row, column, lower)
+		}
+	}
+	return x
 }

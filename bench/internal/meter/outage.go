@@ -56,3 +56,11 @@ func (l *longestOutage) longest(now Time) results.Number {
 	}
 	return Milliseconds(l.most)
 }
+
+// report fills the column outage_ms of a trial whose leader has stayed.
+func (l *longestOutage) report(row *results.Trial, now Time) {
+	row.OutageMS = l.longest(now)
+	if len(l.open) > 0 {
+		atLeast(row, "outage_ms", Milliseconds(max(l.most, now-l.open[0])))
+	}
+}

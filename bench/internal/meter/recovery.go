@@ -102,16 +102,20 @@ func (m *recoveryMeter) hasRecovered() bool {
 // report fills the meter's columns.
 func (m *recoveryMeter) report(row *results.Trial) {
 	if m.t0 == 0 {
+		m.lacksStart(row, recoveryColumns...)
 		return
 	}
-	if m.servedAt != 0 {
-		row.RecoverMS = Milliseconds(m.servedAt - m.t0)
+	if m.cfg.Probed || m.servedAt != 0 {
+		m.reportTime(row, "recover_ms", &row.RecoverMS, m.t0, m.servedAt)
 	}
-	if m.followedAt == 0 {
-		return
-	}
-	row.FollowMS = Milliseconds(m.followedAt - m.t0)
-	if m.cfg.showsMessages() && len(m.separated) > 0 {
-		row.FollowVotes, row.FollowMessages = results.Number(m.votes), results.Number(m.messages)
+	m.reportTime(row, "follow_ms", &row.FollowMS, m.t0, m.followedAt)
+	switch {
+	case !m.cfg.showsMessages() || len(m.separated) == 0:
+	case m.followedAt == 0:
+		atLeast(row, "follow_votes", m.votes)
+		atLeast(row, "follow_messages", m.messages)
+	default:
+		row.FollowVotes = results.Number(m.votes)
+		row.FollowMessages = results.Number(m.messages)
 	}
 }

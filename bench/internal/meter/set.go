@@ -39,14 +39,17 @@ type Set struct {
 	row   results.Trial
 }
 
-// Reset prepares the meters for a trial that starts at the given time.
+// Reset prepares the meters for a trial that starts at the given time. The caller resets the Probes first.
 func (s *Set) Reset(c *Config, view fault.View, faults *schedule.Schedule, start Time) {
 	s.cfg = c
 	s.cluster = cluster{view: view, faults: faults, probes: &s.Probes, from: start}
 	s.failover.reset(&c.System, &faults.Members, &faults.State, c.Servers)
 	s.cause.reset(c, &s.cluster, &s.failover)
-	if !c.HasFaults {
+	if c.FirstElection {
 		s.failover.beginFirstElection(start, c.FirstTerm)
+	}
+	if c.FirstElection && c.Observe == 0 {
+		s.cause.outage.begin(start, &s.Probes)
 	}
 	if s.all == nil {
 		s.all = s.newMeters()
@@ -133,7 +136,7 @@ func (s *Set) OnFault(now Time, e *faultstate.Event) {
 		m.onFault(now, &faultReport{e.Fault, s.before.leader, effect > spares, !s.cluster.faults.CountsForRecovery(e)})
 	}
 	s.cause.onFault(now, e, effect, s.before)
-	s.Load.t0 = s.cause.hitAt
+	s.Load.resume.follow(&s.cause)
 }
 
 // BeforePause records the status of servers that are about to pause, because a paused server does not answer.
@@ -173,6 +176,7 @@ func (s *Set) Poll(now Time, atLimit bool) {
 	s.availability.poll(now, s.cfg.Servers, s.cluster.view)
 	s.cause.atLimit = atLimit || s.availability.ended
 	s.cause.poll(now)
+	s.Load.resume.follow(&s.cause)
 	if s.availability.ended {
 		s.timeline.finish(now)
 	}
@@ -182,5 +186,6 @@ func (s *Set) Poll(now Time, atLimit bool) {
 func (s *Set) Finish() {
 	s.cause.atLimit = true
 	s.cause.poll(s.cluster.now)
+	s.Load.resume.follow(&s.cause)
 	s.timeline.finish(s.cluster.now)
 }

@@ -1,7 +1,10 @@
 package meter
 
 import (
+	"cmp"
+
 	"raftzab/bench/trace"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -67,7 +70,7 @@ func (e Election) Marks() (marks []trace.Mark) {
 
 // FailoverRow returns a row with the columns of the failover, and no others. It is valid until the next call.
 func (s *Set) FailoverRow() *results.Trial {
-	s.row = s.cause.row()
+	s.cause.report(&s.row)
 	return &s.row
 }
 
@@ -81,12 +84,13 @@ func (s *Set) Report(row *results.Trial) {
 	for _, m := range s.inUse {
 		m.report(row)
 	}
-	if faults.IsRolling() { // the sums of the trial would be too small
+	if faults.IsRolling() {
 		row.Outcome = results.Censored
-		for _, sum := range []*results.Number{&row.DownMS, &row.Up, &row.LeaderChanges, &row.Terms} {
-			*sum = results.None
-		}
 	}
+	row.States = cmp.Or(row.States, states.Complete)
+	states.Remove(&row.States, func(name string) bool {
+		return results.ColumnOf(name).Group == "columns" && !s.cfg.hasColumn(name)
+	})
 }
 
 // Moments returns the timeline, with one row per window and server. The given row identifies the trial.

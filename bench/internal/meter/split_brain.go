@@ -1,10 +1,12 @@
 package meter
 
 import (
+	"cmp"
 	"slices"
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -148,16 +150,23 @@ func (m *SplitBrain) isDone(noMoreFaults bool) bool {
 // report fills the meter's columns.
 func (m *SplitBrain) report(row *results.Trial) {
 	if m.splitAt == 0 {
+		m.lacksStart(row, splitBrainColumns...)
 		return
 	}
 	row.MinorityWrite = results.Unanswered
 	if w := &m.minority; w.repliedAt != 0 {
 		row.MinorityWrite, row.MinorityTook = outcomeNames[w.outcome], Milliseconds(w.repliedAt-w.sentAt)
+	} else if m.caughtUpAt == 0 {
+		atLeast(row, "minority_write_ms", Milliseconds(m.now-cmp.Or(w.sentAt, m.now)))
 	}
 	if w := &m.majority; w.repliedAt != 0 && w.outcome == bench.OK {
 		row.MajorityTook = Milliseconds(w.repliedAt - m.splitAt)
+	} else if m.caughtUpAt == 0 {
+		atLeast(row, "majority_write_ms", Milliseconds(m.now-m.splitAt))
 	}
 	if m.healedAt == 0 {
+		m.lacksStart(row, "level_ms", "minority_kept",
+			"minority_acknowledged", "minority_refused", "minority_unknown", "minority_unanswered")
 		return
 	}
 	sent := 0
@@ -169,10 +178,11 @@ func (m *SplitBrain) report(row *results.Trial) {
 	ok, refused, unknown := m.outcomes[bench.OK], m.outcomes[bench.Refused], m.outcomes[bench.Unknown]
 	row.MinorityAcks, row.MinorityRefuse, row.MinorityOpen = results.Number(ok), results.Number(refused), results.Number(unknown)
 	row.MinorityMute = results.Number(sent - ok - refused - unknown)
+	m.reportTime(row, "level_ms", &row.LevelMS, m.healedAt, m.caughtUpAt)
 	if m.caughtUpAt == 0 {
+		lacks(row, states.Unfinished, "minority_kept")
 		return
 	}
-	row.LevelMS = Milliseconds(m.caughtUpAt - m.healedAt)
 	// The key was written twice at most. A greater difference means that the versions of the system do not
 	// count the writes of a key. Consul uses positions in its log.
 	if writes := m.version - m.versionBefore; writes == 1 || writes == 2 {

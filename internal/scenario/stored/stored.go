@@ -5,9 +5,9 @@ import "encoding/json"
 
 // Settings has those fields of run.Settings that readers of results need. Times and distributions are texts.
 type Settings struct {
-	Timeouts, Warmup, Observe string
-	Columns                   []string
-	Cluster                   struct {
+	Timeouts, Warmup, Observe, Limit string
+	Columns                          []string
+	Cluster                          struct {
 		Voters, Observers, Spare, Behind int
 		Absent                           []int
 		Regions                          []string
@@ -59,6 +59,8 @@ type Node struct{ ID []int }
 // A Fault is a [[fault]] section.
 type Fault struct {
 	Kind, Target, From, To string
+	At, For, Phase         string
+	Ready, CaughtUp        bool
 	Groups                 [][]int
 }
 

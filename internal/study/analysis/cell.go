@@ -6,13 +6,13 @@
 //  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
 //     from the row with probes. Every other column comes from the row without them, unless the leader was
 //     replaced only with probes. See Cell.Select.
-//  2. A time that a censored trial did not reach counts as larger than all others. See Value.
-//  3. A trial whose fault never began is left out.
+//  2. An unfinished value is a Range. A statistic is computed from the lower ends and from the upper ends. It is exact
+//     if both agree. See Sample.
+//  3. A trial whose fault never came is left out, and counted.
 package analysis
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -64,7 +64,7 @@ func (c *Cell) Select(probed bool) []*results.Trial {
 		if other := differing[row.Trial]; other != nil && other.LeaderStayed == 0 {
 			withProbes = true
 		}
-		if (row.Probed == withProbes || !c.probed || !c.unprobed) && !row.LacksFault() {
+		if (row.Probed == withProbes || !c.probed || !c.unprobed) && row.LeftOut() == "" {
 			rows = append(rows, row)
 		}
 	}
@@ -91,73 +91,34 @@ func (c *Cell) Disagreeing() map[int]*results.Trial {
 	return rows
 }
 
-// Value returns the value of a numeric column in a row. It returns +Inf for a time that a censored trial did not
-// reach, or for a latency that falls on a failed request. It returns NaN if the trial has no value for another reason.
-func Value(row *results.Trial, column *results.Column) float64 {
-	x := Rank(row, column)
-	if math.IsInf(x, 1) && column.Unit != "ms" {
-		return math.NaN()
-	}
-	return x
-}
-
-// Rank is like Value, but for a comparison such as rounds > 1. It also returns +Inf for the counts of an election that
-// did not end. Otherwise a share would lose exactly the worst trials.
-func Rank(row *results.Trial, column *results.Column) float64 {
-	x := float64(row.Value(column.Name).(results.Number))
-	if math.IsNaN(x) && fallsOnFailure(row, column.Name) {
-		return math.Inf(1)
-	}
-	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
-		return x
-	}
-	if row.Declared == 1 && !results.SeenFromOutside(column.Name) {
-		return x
-	}
-	if row.Members > 0 && !column.Lasting && (row.LeaderStayed == 1 || row.Terms >= 0) {
-		return x // only a change of the members is unfinished
-	}
-	if column.Lasting || math.IsNaN(float64(row.ElectMS)) && (column.Unit == "ms" || !column.Observed) {
-		return math.Inf(1)
-	}
-	return x // the election ended, so NaN means that the system lacks this column
-}
-
-// leastForP99 is the number of operations that a trial needs for a 99th percentile.
-const leastForP99 = 1000
-
-// fallsOnFailure reports whether an empty quantile of the latency has enough operations, so that it must be a failed one.
-func fallsOnFailure(row *results.Trial, column string) bool {
-	switch reads, writes := row.Reads+row.ReadsFailed, row.Writes+row.WritesFailed; column {
-	case "read_p50_ms":
-		return reads > 0
-	case "commit_p50_ms":
-		return writes > 0
-	case "read_p99_ms":
-		return reads >= leastForP99
-	case "commit_p99_ms":
-		return writes >= leastForP99
-	}
-	return false
-}
-
 // Sample returns the values of a numeric column, one for each trial that measures it.
-func (c *Cell) Sample(column string) metric.Paired { return c.sample(column, false) }
+func (c *Cell) Sample(column string) Sample { return c.sample(column, false) }
 
 // ProbedSample is like Sample, but prefers the rows with probing clients for every column. Use it for
 // comparisons with live trials, because live trials always have probing clients.
-func (c *Cell) ProbedSample(column string) metric.Paired { return c.sample(column, true) }
+func (c *Cell) ProbedSample(column string) Sample { return c.sample(column, true) }
 
-func (c *Cell) sample(name string, probed bool) metric.Paired {
-	column := results.ColumnOf(name)
-	var values []float64
+func (c *Cell) sample(column string, probed bool) Sample {
+	var values []Range
 	var trials []int
-	for _, row := range c.Select(probed || column.Probes) {
-		if x := Value(row, &column); !math.IsNaN(x) {
-			values, trials = append(values, x), append(trials, row.Trial)
+	rows := c.Select(probed || results.ColumnOf(column).Probes)
+	if Measures(rows, column) {
+		for _, row := range rows {
+			if x := RangeOf(row, column); !x.IsAbsent() {
+				values = append(values, x)
+				trials = append(trials, row.Trial)
+			}
 		}
 	}
-	return metric.NewPaired(values, c.Units.Of(trials))
+	return NewSample(values, c.Units.Of(trials))
+}
+
+// Trials returns the number of trials that ran, apart from the failed ones.
+func (c *Cell) Trials() int {
+	if c.probed && c.unprobed {
+		return len(c.Rows) / 2
+	}
+	return len(c.Rows)
 }
 
 // Count returns the number of trials in which at least one row satisfies the function match.

@@ -13,7 +13,7 @@ type Ratio struct {
 	Cell   ID              `json:"-"`
 	A      results.Summary `json:"a"`
 	B      results.Summary `json:"b"`
-	Ratio  results.Number  `json:"ratio"` // median of B / median of A
+	Ratio  results.Number  `json:"ratio"` // median of B / median of A; None unless both are exact
 	Low    results.Number  `json:"ratio_low"`
 	High   results.Number  `json:"ratio_high"`
 	Paired bool            `json:"paired"` // trials with the same seed were resampled in pairs
@@ -52,33 +52,41 @@ func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID
 	return ratios, only
 }
 
-// compareColumn compares one column of two cells. It returns false if a cell has no values or only censored
-// values.
+// compareColumn compares one column of two cells. It returns false if a cell has no values.
 func compareColumn(a, b *Cell, column string, paired bool, seedA, seedB uint64) (Ratio, bool) {
 	x, y := a.Sample(column), b.Sample(column)
-	if x.Censored() == len(x.Sample) || y.Censored() == len(y.Sample) {
+	if x.N() == 0 || y.N() == 0 {
 		return Ratio{}, false
 	}
-	if !paired { // renumber the units of b, so that the cells are resampled independently
-		offset := slices.Max(x.Units) + 1
-		for i := range y.Units {
-			y.Units[i] += offset
-		}
+	if !paired {
+		y = y.withUnitsAfter(x)
 	}
-	ofMedians := func(s []metric.Sample) float64 { return s[1].Median() / s[0].Median() }
-	value := ofMedians([]metric.Sample{x.Sample, y.Sample})
+	r := Ratio{Cell: a.ID, Paired: paired, Ratio: results.None, KS: ksDistance(x, y)}
+	if ratio := y.Median().Over(x.Median()); !ratio.IsOpen() {
+		r.Ratio = results.Number(ratio.Low)
+	}
 	ofA, ofB, ofRatio := NoInterval, NoInterval, NoInterval
-	if min(len(x.Sample), len(y.Sample)) >= results.LeastForInterval {
-		ofA, ofB = x.MedianInterval(0.95, seedA), y.MedianInterval(0.95, seedB)
-		if !math.IsNaN(value) {
-			ofRatio = metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seedA, ofMedians)
+	if min(x.N(), y.N()) >= results.LeastForInterval {
+		ofA, ofB = x.MedianInterval(seedA), y.MedianInterval(seedB)
+		if !math.IsNaN(float64(r.Ratio)) {
+			ofRatio = contrast(y, x, func(y, x metric.Paired) metric.Interval {
+				ofMedians := func(s []metric.Sample) float64 { return s[1].Median() / s[0].Median() }
+				return metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seedA, ofMedians)
+			})
 		}
 	}
-	return Ratio{
-		Cell: a.ID, A: a.Summary(column, x.Sample, ofA), B: b.Summary(column, y.Sample, ofB),
-		Ratio: results.Number(value), Low: results.Number(ofRatio.Low), High: results.Number(ofRatio.High),
-		Paired: paired, KS: ksDistance(x, y),
-	}, true
+	r.A, r.B = a.Summary(column, x, ofA), b.Summary(column, y, ofB)
+	r.Low, r.High = results.Number(ofRatio.Low), results.Number(ofRatio.High)
+	return r, true
+}
+
+// contrast returns the interval of a statistic that rises with a and falls with b, wherever their unfinished values lie.
+func contrast(a, b Sample, of func(a, b metric.Paired) metric.Interval) metric.Interval {
+	interval := of(a.Upper, b.Lower)
+	if a.Open+b.Open > 0 {
+		interval.Low = of(a.Lower, b.Upper).Low
+	}
+	return interval
 }
 
 // NoInterval stands for the interval of a sample that is too small to have one.
@@ -86,14 +94,19 @@ var NoInterval = metric.Interval{Low: math.NaN(), High: math.NaN()}
 
 // Summary describes a sample of one column of the cell. The argument median is the confidence interval of the
 // sample's median.
-func (id ID) Summary(column string, x metric.Sample, median metric.Interval) results.Summary {
+func (c *Cell) Summary(column string, x Sample, median metric.Interval) results.Summary {
 	s := results.Summary{
-		Mode: id.Mode, Case: id.Case, System: id.System, Swept: id.Swept, Measure: column,
-		N: len(x), Censored: x.Censored(), Median: results.Number(x.Median()), Warning: MedianWarning(x),
-		Low: results.Number(median.Low), High: results.Number(median.High), P5: results.None, P95: results.None,
+		Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Measure: column,
+		N: x.N(), Censored: x.Censored, LeftOut: results.Number(max(0, c.Trials()+c.Failed-x.N())),
+		Median: results.Number(x.Median().Value()), Warning: x.MedianWarning(),
+		Low: results.Number(median.Low), High: results.Number(median.High),
+		P5: results.None, P95: results.None, AtLeast: results.None, AtMost: results.None,
 	}
-	if len(x) >= results.LeastForTails {
-		s.P5, s.P95 = results.Number(x.Quantile(0.05)), results.Number(x.Quantile(0.95))
+	if r := x.Median(); r.IsOpen() {
+		s.AtLeast, s.AtMost = results.Number(r.Low), results.Number(r.High)
+	}
+	if x.N() >= results.LeastForTails {
+		s.P5, s.P95 = results.Number(x.Quantile(0.05).Value()), results.Number(x.Quantile(0.95).Value())
 	}
 	return s
 }

@@ -19,6 +19,7 @@ var corrections = []struct {
 	{[]string{"detect_ms", "vote_ms"}, func(c *results.Cell, s *stored.Settings) bool {
 		return c.Protocol() == "zab" && s.Cluster.Observers+s.Cluster.Spare > 0
 	}},
+	{[]string{"resume_p50_ms", "resume_max_ms"}, func(_ *results.Cell, s *stored.Settings) bool { return s.Workload.Reads > 0 }},
 }
 
 // Corrections returns the number of corrections that this program has.

@@ -39,7 +39,7 @@ func (c *Cell) Dependence(replaced []results.Trial) (warnings []string) {
 func (c *Cell) compareFirstWithLater(column *results.Column) (warning string) {
 	var first, later metric.Sample
 	for _, row := range c.Select(true) {
-		switch x := Value(row, column); {
+		switch x := RangeOf(row, column.Name).Value(); {
 		case math.IsNaN(x) || math.IsInf(x, 0):
 		case row.Boot == results.Number(row.Trial):
 			first = append(first, x)
@@ -69,9 +69,9 @@ func (c *Cell) compareWithReplaced(column *results.Column, replaced []results.Tr
 	}
 	var reported, first metric.Sample
 	for _, row := range c.Select(true) {
-		x, y := Value(row, column), Value(row, column)
+		x, y := RangeOf(row, column.Name).Value(), RangeOf(row, column.Name).Value()
 		if attempt := firstAttempts[row.Trial]; attempt != nil {
-			y = Value(attempt, column)
+			y = RangeOf(attempt, column.Name).Value()
 		}
 		if !math.IsNaN(x+y) && !math.IsInf(x, 0) {
 			reported, first = append(reported, x), append(first, y)

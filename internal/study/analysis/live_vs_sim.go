@@ -53,10 +53,10 @@ func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
 
 // compareWithSimulated compares one column of two cells. It reports false if a cell has no values.
 func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.Compared, bool) {
-	side := func(c *Cell) (metric.Paired, results.Side) {
+	side := func(c *Cell) (Sample, results.Side) {
 		x := c.ProbedSample(column)
-		return x, results.Side{N: len(x.Sample), Censored: x.Censored(), Kept: c.Disturbed, Probed: c.probed,
-			Median: results.Number(x.Median()), Warning: MedianWarning(x.Sample)}
+		return x, results.Side{N: x.N(), Censored: x.Censored, Kept: c.Disturbed, Probed: c.probed,
+			Median: results.Number(x.Median().Value()), Warning: x.MedianWarning()}
 	}
 	a, l := side(live)
 	b, s := side(sim)
@@ -72,17 +72,18 @@ func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.
 	}
 	// If both medians are censored, their difference is unknown.
 	if min(l.N, s.N) >= results.LeastForInterval && (Finite(l.Median) || Finite(s.Median)) {
-		i := metric.MedianDifference(a, b, 0.95, seed)
+		i := contrast(a, b, func(a, b metric.Paired) metric.Interval { return metric.MedianDifference(a, b, 0.95, seed) })
 		c.Interval = &[2]results.Number{results.Number(i.Low), results.Number(i.High)}
 	}
 	return c, true
 }
 
 // ksDistance returns the Kolmogorov-Smirnov distance of two samples, with the unadjusted p-value. It returns
-// nil if a sample is too small or has trials that are not independent.
-func ksDistance(a, b metric.Paired) *results.KS {
+// nil if a sample is too small, or has trials that are unfinished or not independent.
+func ksDistance(x, y Sample) *results.KS {
+	a, b := x.Upper, y.Upper
 	n, m := len(a.Sample), len(b.Sample)
-	if min(n, m) < LeastForKS || a.Repeats() || b.Repeats() {
+	if min(n, m) < LeastForKS || x.Open+y.Open > 0 || a.Repeats() || b.Repeats() {
 		return nil
 	}
 	d := metric.KS(a.Sample, b.Sample)

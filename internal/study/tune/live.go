@@ -55,7 +55,7 @@ func (c *conditions) runLive(ctx context.Context, dir string, predicted *Outcome
 		return nil, err
 	}
 	cell := cells["silent"]
-	outages := cell.Sample("outage_ms").Sample
+	outages := cell.Sample("outage_ms").Upper.Sample
 	if len(outages) < len(cell.Rows) || math.IsInf(outages.Mean(), 0) {
 		return nil, exit.Errorf(exit.Environment, "--live: in some trials no write succeeded after the failure; do not use the recommendation before you have looked at the results in %s", dir)
 	}

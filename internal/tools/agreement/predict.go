@@ -101,7 +101,7 @@ func (c *cell) sample(rows *analysis.Cell) metric.Paired {
 	var values []float64
 	var trials []int
 	for _, row := range rows.Select(true) {
-		x := analysis.Value(row, &column)
+		x := analysis.RangeOf(row, column.Name).Value()
 		if math.IsNaN(x) {
 			x = math.Inf(1)
 		}

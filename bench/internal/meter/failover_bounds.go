@@ -1,0 +1,95 @@
+package meter
+
+import (
+	"slices"
+
+	"raftzab/internal/trial/states"
+	"raftzab/results"
+)
+
+// This file says what is certain about a failover when its trial ends too early. A count is a bound only if no later
+// event can lower it.
+
+// reportBounds records the states of an election that has no winner at the given time.
+func (m *failoverMeter) reportBounds(row *results.Trial, now Time) {
+	atLeast(row, "elect_ms", Milliseconds(now-m.t0))
+	if m.detectedAt == 0 {
+		atLeast(row, "detect_ms", Milliseconds(now-m.t0))
+		lacks(row, states.Unfinished, "vote_ms")
+	} else {
+		atLeast(row, "vote_ms", Milliseconds(max(0, m.earliestVictory(now)-m.detectedAt)))
+	}
+	lacks(row, states.Unfinished, "activate_ms", "leader", "best_leader")
+	if m.votes > 0 || m.system.showsMessages() {
+		atLeast(row, "votes", m.votes)
+	}
+	if m.system.showsMessages() {
+		atLeast(row, "messages", m.messages)
+		atLeast(row, "bytes", m.bytes)
+	}
+	switch m.system.Protocol {
+	case "raft":
+		m.reportLeastRounds(row)
+		atLeast(row, "votes_refused", m.refused)
+		lacks(row, states.Unfinished, "winner_votes")
+	case "zab":
+		m.reportLeastRounds(row)
+		if m.system.showsMessages() {
+			atLeast(row, "finalize_restarts", m.waitRestarts)
+		}
+		atLeast(row, "connect_retries", m.retries.refused)
+		lacks(row, states.Unfinished, "votes_unheard")
+	}
+}
+
+// mayActivate reports whether a server has won its present round, and so can become active without another vote.
+func (s *nodeState) mayActivate() bool { return s.electedAt != 0 && s.wonRound >= s.round }
+
+// earliestVictory returns the earliest time at which the future leader can have won.
+func (m *failoverMeter) earliestVictory(now Time) Time {
+	for i := range m.nodes {
+		if s := &m.nodes[i]; s.mayActivate() {
+			now = min(now, s.electedAt)
+		}
+	}
+	return now
+}
+
+// firstOpenRound returns the lowest round that the future leader can have won. A server that campaigns alone does not
+// raise it, because the others can still elect a leader in an earlier round.
+func (m *failoverMeter) firstOpenRound() uint64 {
+	var rounds []uint64
+	for _, id := range m.members.Voters {
+		rounds = append(rounds, m.nodes[id].round)
+	}
+	slices.Sort(rounds)
+	first := rounds[m.members.Majority()-1]
+	for i := range m.nodes {
+		if s := &m.nodes[i]; s.mayActivate() {
+			first = min(first, s.wonRound)
+		}
+	}
+	return first
+}
+
+// reportLeastRounds records the rounds that are over.
+func (m *failoverMeter) reportLeastRounds(row *results.Trial) {
+	first := m.firstOpenRound()
+	var over results.Trial
+	m.countRounds(&over, first)
+	if m.system.Protocol == "raft" && !m.termsDiffer && first > m.oldEpoch {
+		over.Rounds = results.Number(first - m.oldEpoch)
+	}
+	for i := range m.rounds { // a late vote can still decide a round that a server has not left
+		r := &m.rounds[i]
+		isInRound := func(s nodeState) bool { return s.round == r.number }
+		if r.number < first && !r.won && slices.ContainsFunc(m.nodes, isInRound) {
+			over.SplitRounds = max(0, over.SplitRounds-1)
+			over.SplitVotes = max(0, over.SplitVotes-1)
+		}
+	}
+	atLeast(row, "rounds", over.Rounds)
+	atLeast(row, "split_rounds", over.SplitRounds)
+	atLeast(row, "split_votes", over.SplitVotes)
+	lacks(row, states.Unfinished, "refused_rounds") // a second candidate can turn such a round into a split vote
+}

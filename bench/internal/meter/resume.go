@@ -1,0 +1,105 @@
+package meter
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"raftzab/bench"
+	"raftzab/bench/metric"
+	"raftzab/bench/workload"
+	"raftzab/internal/trial/states"
+	"raftzab/results"
+)
+
+// A resumeMeter measures when each client continues after a fault of the leader. A server can still answer reads before it
+// notices the fault. So a success counts only if no later request of its client fails before there is a leader again.
+type resumeMeter struct {
+	timeout Time             // of a request
+	clients []resumingClient // nil unless the scenario asks for the columns
+	t0      Time             // time of the fault, or 0
+	ledAt   Time             // when the cluster had a leader again, or 0
+}
+
+type resumingClient struct {
+	failedAt Time // start of its last failed request
+
+	// The field successes has the requests that began later, in the order of their ends. The first one counts. The others are
+	// kept because a request that times out ends after later ones.
+	successes []span
+}
+
+type span struct{ start, end Time }
+
+func (m *resumeMeter) begin(t0 Time) {
+	m.t0 = t0
+	m.ledAt = 0
+	for i, c := range m.clients {
+		m.clients[i] = resumingClient{successes: c.successes[:0]}
+	}
+}
+
+// follow takes over the fault and the end of its failover.
+func (m *resumeMeter) follow(cause *causeTracker) {
+	if m.clients == nil {
+		return
+	}
+	if cause.hitAt != m.t0 {
+		m.begin(cause.hitAt)
+	}
+	m.ledAt = cmp.Or(m.ledAt, cause.leaderlessUntil())
+}
+
+func (m *resumeMeter) isLeaderless(at Time) bool { return m.ledAt == 0 || at < m.ledAt }
+
+func (m *resumeMeter) record(o *workload.Operation) {
+	c := &m.clients[o.Client-1]
+	n := len(c.successes)
+	switch {
+	case o.Start < max(m.t0, c.failedAt):
+	case o.Outcome != bench.OK:
+		if m.isLeaderless(o.Start) {
+			c.failedAt = o.Start
+			c.successes = slices.DeleteFunc(c.successes, func(s span) bool { return s.start < o.Start })
+		}
+	case n == 0 || m.isLeaderless(c.successes[n-1].start):
+		if n > 1 && c.successes[n/2].end < o.End-2*m.timeout { // no request that is still open began before these
+			c.successes = slices.Delete(c.successes, 1, n/2)
+		}
+		c.successes = append(c.successes, span{o.Start, o.End})
+	}
+}
+
+// report fills the median and the maximum over the clients, which have sent requests until the given time.
+func (m *resumeMeter) report(row *results.Trial, end Time) {
+	if m.clients == nil {
+		return
+	}
+	if m.t0 == 0 {
+		lacks(row, states.NotBegun, "resume_p50_ms", "resume_max_ms")
+		return
+	}
+	var least, most []float64
+	for _, c := range m.clients {
+		at := end
+		if len(c.successes) > 0 {
+			at = min(end, c.successes[0].end)
+		}
+		took := float64(Milliseconds(max(0, at-m.t0)))
+		least = append(least, took)
+		if at == end || m.isLeaderless(end) { // a further request could have changed the time
+			took = math.Inf(1)
+		}
+		most = append(most, took)
+	}
+	quantile := func(column string, p float64) results.Number {
+		x := metric.NewSample(least).Quantile(p)
+		if x == metric.NewSample(most).Quantile(p) {
+			return results.Number(x)
+		}
+		atLeast(row, column, results.Number(x))
+		return results.None
+	}
+	row.ResumeP50 = quantile("resume_p50_ms", 0.5)
+	row.ResumeMost = quantile("resume_max_ms", 1)
+}

@@ -1,0 +1,155 @@
+package verdict
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/system/catalog"
+	"raftzab/results"
+)
+
+// rangeIn returns what is known of a column in a row.
+func rangeIn(t row, column string) analysis.Range {
+	if trial, ok := t.(*results.Trial); ok {
+		return analysis.RangeOf(trial, column)
+	}
+	if x, ok := t.Value(column).(results.Number); ok {
+		return analysis.Exact(float64(x))
+	}
+	return analysis.Absent
+}
+
+// rangeIn also reads the number of a swept key.
+func (f Field) rangeIn(t row) analysis.Range {
+	text, isText := t.Value(string(f)).(string)
+	if !isText {
+		return rangeIn(t, string(f))
+	}
+	if x, err := strconv.ParseFloat(text, 64); err == nil {
+		return analysis.Exact(x)
+	}
+	return analysis.Absent
+}
+
+func falseIfAbsent(truth analysis.Range) analysis.Range {
+	if truth.IsAbsent() {
+		return analysis.False
+	}
+	return truth
+}
+
+// test reports whether a row certainly meets the condition.
+func (c Condition) test(t row) bool { return c.truth(t) == analysis.True }
+
+// selects returns whether a row meets all conditions on trials: true, false or open.
+func (r *rowSelector) selects(t row) analysis.Range {
+	all := analysis.True
+	for _, w := range r.where {
+		if w.perTrial {
+			all = all.Combine(w.truth(t), math.Min)
+		}
+	}
+	return all
+}
+
+// selectCells returns the cells that r selects and that match e.combination.
+func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
+	fixed := r.fixedKeys()
+	combination := slices.DeleteFunc(slices.Clone(e.combination), func(s results.Setting) bool {
+		return slices.Contains(fixed, s.Key) && compares(e.operands, s.Key)
+	})
+	for _, i := range e.scope.matching(r.system, combination) {
+		c := &e.scope.Cells[i]
+		if !r.bare && catalog.IsModel(c.System, c.Mode) != r.model {
+			continue
+		}
+		row := c.keyRow()
+		if e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
+			continue
+		}
+		cells = append(cells, c)
+	}
+	return cells
+}
+
+// leftOut counts the trials that are not in a sample, as the fields of Value do.
+type leftOut struct{ unfinished, withoutFault, absent int }
+
+func (l leftOut) total() int { return l.unfinished + l.withoutFault + l.absent }
+
+// collectSample collects the values of a column from the rows that r selects.
+func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range) (analysis.Sample, error) {
+	if err := r.checkRegions(); err != nil {
+		return analysis.Sample{}, err
+	}
+	cells := e.selectCells(r)
+	switch {
+	case len(cells) == 0:
+		return analysis.Sample{}, &missingError{fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())}
+	case e.dry:
+		return analysis.NewSample([]analysis.Range{analysis.Exact(1)}, []int{0}), nil
+	}
+	var values []analysis.Range
+	var units []int
+	var left leftOut
+	for _, c := range cells {
+		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
+		cell := e.data.trialsOf(c)
+		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
+		measured := r.isMeasuredIn(cell)
+		counted := map[int]bool{}
+		var trials []int
+		for _, t := range e.data.rowsOf(c, &r) {
+			x, trial := of(t), int(t.Value("trial").(results.Number))
+			hasValue := measured && !x.IsAbsent()
+			if hasValue {
+				counted[trial] = true
+			}
+			switch selected := r.selects(t); {
+			case selected == analysis.False:
+			case !hasValue:
+				left.absent++
+			case selected.IsOpen():
+				left.unfinished++
+			default:
+				values = append(values, x)
+				trials = append(trials, trial)
+			}
+		}
+		if len(counted) < e.minTrials {
+			return analysis.Sample{}, e.data.tooFewTrials(c, len(counted), e.minTrials)
+		}
+		units = appendUnits(units, cell.Units.Of(trials), c.Mode)
+	}
+	if left.total() > e.leftOut.total() {
+		e.leftOut = left
+	}
+	if len(values) == 0 {
+		return analysis.Sample{}, &missingError{fmt.Sprintf("no trial is in %s%s", r, e.combinationText())}
+	}
+	return analysis.NewSample(values, units), nil
+}
+
+// isMeasuredIn applies analysis.Measures to the numeric columns of trials that r reads.
+func (r *rowSelector) isMeasuredIn(cell *analysis.Cell) bool {
+	lacks := func(column string) bool {
+		return results.ColumnOf(column).Numeric && !analysis.Measures(cell.Rows, column)
+	}
+	return r.reads || r.byRegion() || !slices.ContainsFunc(r.columns, lacks)
+}
+
+// appendUnits gives simulated trials even numbers, and all other trials odd numbers. So the bootstrap never pairs a
+// simulated trial with a live trial.
+func appendUnits(all, units []int, mode string) []int {
+	for _, unit := range units {
+		unit *= 2
+		if mode != "sim" {
+			unit++
+		}
+		all = append(all, unit)
+	}
+	return all
+}

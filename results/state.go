@@ -1,0 +1,78 @@
+package results
+
+import (
+	"math"
+	"slices"
+
+	"raftzab/internal/trial/states"
+)
+
+// A State says what is known of one value of a trial. The value lies between Low and High.
+//
+//   - An exact value has two equal ends. Both are +Inf for a latency that falls on a failed request.
+//   - An unfinished measurement has a lower bound, and High is usually +Inf.
+//   - If the trial has no value, both ends are NaN.
+type State struct {
+	Low, High float64
+	Reason    string // why the value is not an exact number, or ""; docs/data.md lists the reasons
+}
+
+// State returns the state of a column. For a column of texts, only the reason has a meaning.
+func (t *Trial) State(column string) State {
+	nan, inf := math.NaN(), math.Inf(1)
+	list := t.stateList()
+	if _, reason := states.Find(list, states.Trial); reason != "" {
+		return State{nan, nan, reason}
+	}
+	switch least, reason := states.Find(list, column); {
+	case !math.IsNaN(least):
+		return State{least, inf, reason}
+	case reason == states.FailedRequests:
+		return State{inf, inf, reason}
+	case reason == states.Unfinished, reason == states.FewRequests:
+		low, high := possibleValues(column)
+		return State{low, high, reason}
+	case reason != "":
+		return State{nan, nan, reason}
+	}
+	switch x := t.Value(column).(type) {
+	case Number:
+		if !x.isNone() {
+			return State{Low: float64(x), High: float64(x)}
+		}
+	case string:
+		if x != "" {
+			return State{Low: nan, High: nan}
+		}
+	}
+	if _, reason := states.Find(list, states.Election); reason != "" && slices.Contains(states.ElectionColumns, column) {
+		return State{nan, nan, reason}
+	}
+	return State{nan, nan, states.NotMeasured}
+}
+
+// LeftOut returns why statistics leave the trial out: "no_leader" or "no_fault". It returns "" if the trial counts.
+func (t *Trial) LeftOut() string {
+	_, reason := states.Find(t.stateList(), states.Trial)
+	return reason
+}
+
+func (t *Trial) stateList() string {
+	if t.States != "" {
+		return t.States
+	}
+	return deriveStates(t, &unknownCell)
+}
+
+// possibleValues returns the range of a column.
+func possibleValues(column string) (low, high float64) {
+	switch column {
+	case "best_leader", "leader_stayed", "minority_kept", "up":
+		return 0, 1
+	case "overlap_ms":
+		return math.Inf(-1), math.Inf(1)
+	}
+	return 0, math.Inf(1)
+}
+
+func (n Number) isNone() bool { return math.IsNaN(float64(n)) }

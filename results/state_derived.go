@@ -1,0 +1,225 @@
+package results
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"raftzab/bench/random"
+	"raftzab/internal/scenario/stored"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/states"
+)
+
+// Versions up to 1.3 did not record the states of values. This file derives them from the other columns of a row, and
+// from the settings of its cell. No other code guesses why a field is empty.
+
+// An oldCell has what the settings of a cell say about its rows.
+type oldCell struct {
+	has func(c *Column) bool // whether a finished trial has the column
+
+	// tellsStayed is true if the cell has faults and the column leader_stayed. An empty field then means an open election.
+	tellsStayed bool
+
+	// A trial that ran to its end has lasted at least so many ms after its last fault, and after its last repair.
+	afterFault, afterRepair float64
+}
+
+// unknownCell is for a row without its settings. Its unfinished times count as longer than all others.
+var unknownCell = oldCell{has: func(*Column) bool { return true }, afterFault: math.Inf(1), afterRepair: math.Inf(1)}
+
+// deriveStates returns the column "states" for a row that lacks it.
+func deriveStates(t *Trial, cell *oldCell) string {
+	list := states.Complete
+	switch {
+	case t.Outcome == Failed:
+		return list
+	case t.Outcome == Censored && t.Leader == 0:
+		states.AddReason(&list, states.NoLeader, states.Trial)
+		return list
+	case t.LacksFault():
+		states.AddReason(&list, states.NoFault, states.Trial)
+		return list
+	case t.LeaderStayed == 1:
+		states.AddReason(&list, states.LeaderStayed, states.Election)
+	}
+	deriveQuantiles(&list, t)
+	if t.Settled == Deadlock || (t.Up < 0.01 && t.DownMS > 0) {
+		states.AddBound(&list, "down_ms", float64(t.DownMS))
+	}
+	if t.Outcome != Censored && t.Terms.isNone() { // the trial has ended with its last measurement
+		return list
+	}
+	for i := range Columns {
+		c := &Columns[i]
+		if !cell.isUnfinished(t, c) {
+			continue
+		}
+		if least := cell.boundOf(c.Name); least > 0 {
+			states.AddBound(&list, c.Name, least)
+		} else {
+			states.AddReason(&list, states.Unfinished, c.Name)
+		}
+	}
+	return list
+}
+
+// deriveQuantiles adds the states of the empty quantiles of a workload.
+func deriveQuantiles(list *string, t *Trial) {
+	const leastForP99 = 1000
+	reads, writes := t.Reads+t.ReadsFailed, t.Writes+t.WritesFailed
+	for _, q := range [...]struct {
+		column                         string
+		value, requests, needed, lower Number
+	}{
+		{"read_p50_ms", t.ReadP50, reads, 1, None},
+		{"commit_p50_ms", t.CommitP50, writes, 1, None},
+		{"read_p99_ms", t.ReadP99, reads, leastForP99, t.ReadP50},
+		{"commit_p99_ms", t.CommitP99, writes, leastForP99, t.CommitP50},
+		{"t_p99_ms", t.TimeP99, t.Reads, Number(math.Inf(1)), None},
+	} {
+		switch {
+		case !q.value.isNone():
+		case q.requests >= q.needed:
+			states.AddReason(list, states.FailedRequests, q.column)
+		case q.requests > 0:
+			states.AddReason(list, states.FewRequests, q.column)
+			if q.lower > 0 {
+				states.AddBound(list, q.column, float64(q.lower))
+			}
+		}
+	}
+}
+
+// isUnfinished reports whether a column is empty because the trial has ended too early.
+func (cell *oldCell) isUnfinished(t *Trial, c *Column) bool {
+	var open bool
+	switch {
+	case c.Probes && !t.Probed, t.Declared == 1 && !SeenFromOutside(c.Name):
+	case c.Name == "outage_ms", strings.HasPrefix(c.Name, "resume_"):
+		open = t.Outcome == Censored || t.Cause >= 0 || cell.hasOpenElection(t)
+	case c.Name == "leader_stayed":
+		open = cell.tellsStayed
+	case slices.Contains(states.ElectionColumns, c.Name):
+		open = cell.hasOpenElection(t) || (c.Lasting && t.ElectMS >= 0 && t.Outcome == Censored)
+	case c.Lasting:
+		open = t.Outcome == Censored || (cell.tellsStayed && c.Name != "change_ms")
+	case c.Group == "observe":
+		open = t.Terms.isNone()
+	case c.Name == "minority_write":
+		open = t.Outcome == Censored
+	}
+	if !open || !cell.has(c) {
+		return false
+	}
+	x, isNumber := t.Value(c.Name).(Number)
+	return (isNumber && x.isNone()) || t.Value(c.Name) == ""
+}
+
+// hasOpenElection reports whether the trial has ended before its failover.
+func (cell *oldCell) hasOpenElection(t *Trial) bool {
+	switch {
+	case !t.ElectMS.isNone(), t.LeaderStayed == 1:
+		return false
+	case t.Terms.isNone(): // the trial has no observed window
+		return t.Outcome == Censored
+	}
+	return (cell.tellsStayed && t.LeaderStayed.isNone()) || (t.DetectMS >= 0 && t.Settled != Stable)
+}
+
+// boundOf returns the least value of an unfinished column, or 0.
+func (cell *oldCell) boundOf(column string) float64 {
+	switch column {
+	case "elect_ms", "detect_ms", "paper_ms", "outage_ms", "resume_p50_ms", "resume_max_ms", "change_ms", "majority_write_ms":
+		return cell.afterFault
+	case "join_ms", "follow_ms", "recover_ms", "level_ms":
+		return cell.afterRepair
+	case "rounds":
+		return 1
+	}
+	return 0
+}
+
+// deriveMissingStates completes the rows that lack the column "states".
+func (m *Manifest) deriveMissingStates(rows []Trial) {
+	var cells map[string]*Cell
+	var last *Trial
+	var cell *oldCell
+	for i := range rows {
+		t := &rows[i]
+		if t.States != "" {
+			continue
+		}
+		if cells == nil {
+			cells = m.cellsByID()
+		}
+		if last == nil || !inSameCell(t, last) {
+			cell = m.describeOldCell(cells[cellID(t.Mode, t.System, t.Case, t.Swept)])
+		}
+		last = t
+		t.States = deriveStates(t, cell)
+	}
+}
+
+func (m *Manifest) describeOldCell(c *Cell) *oldCell {
+	if c == nil {
+		return &unknownCell
+	}
+	s := stored.Decode(c.Settings)
+	cell := &oldCell{tellsStayed: len(s.Faults) > 0 && slices.Contains(m.Added, "leader_stayed")}
+	cell.has = func(column *Column) bool {
+		switch {
+		case catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(column.Name):
+			return false
+		case column.Added && !slices.Contains(m.Added, column.Name):
+			return false
+		case column.Group == "columns":
+			return slices.Contains(s.Columns, column.Name)
+		case column.Group == "observe":
+			return s.Observe != ""
+		case column.Group == "phase":
+			return s.Cluster.Behind > 0 || slices.ContainsFunc(s.Faults, func(f stored.Fault) bool { return f.Phase != "" })
+		}
+		return true
+	}
+	cell.afterFault, cell.afterRepair = timesLeft(&s)
+	return cell
+}
+
+// timesLeft returns how long a trial runs at least after its last fault, and after its last repair. Both are 0 if a
+// fault can come at any time.
+func timesLeft(s *stored.Settings) (afterFault, afterRepair float64) {
+	ms := func(text string) float64 {
+		d, _ := time.ParseDuration(text)
+		return float64(d) / float64(time.Millisecond)
+	}
+	var lastFault, lastRepair float64
+	first := math.Inf(1)
+	for _, f := range s.Faults {
+		var at random.Distribution
+		err := at.UnmarshalText([]byte(f.At))
+		most, isBounded := at.Most()
+		if err != nil || !isBounded || f.Ready || f.CaughtUp || f.Kind == "rolling-restart" {
+			return 0, 0
+		}
+		earliest, latest := float64(at.Least())/1e6, float64(most)/1e6
+		if f.Phase != "" {
+			latest += 2 * ms(s.Raft.Heartbeat)
+		}
+		if len(s.Faults) == 1 { // an observed window begins with this fault, whenever it comes
+			earliest = latest
+		}
+		first = min(first, earliest)
+		lastRepair = max(lastRepair, latest+ms(f.For))
+		if slices.Contains([]string{"stall", "flap", "chaos"}, f.Kind) {
+			latest += ms(f.For)
+		}
+		lastFault = max(lastFault, latest)
+	}
+	end := ms(s.Limit)
+	if s.Observe != "" {
+		end = min(end, first+ms(s.Observe))
+	}
+	return max(0, end-lastFault), max(0, end-lastRepair)
+}
