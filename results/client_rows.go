@@ -1,5 +1,12 @@
 package results
 
+import (
+	"math"
+	"strings"
+
+	"raftzab/internal/trial/states"
+)
+
 // A Reads is one row of a reads file. It describes the reads of one trial, for one server role.
 type Reads struct {
 	Scenario     string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`
@@ -152,4 +159,42 @@ func NewMoment(t *Trial) Moment {
 	m := newBlankRow[Moment]()
 	m.Scenario, m.Case, m.Mode, m.System, m.Swept, m.Trial, m.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return m
+}
+
+// State is like [Trial.State].
+func (r *Reads) State(column string) State {
+	switch column {
+	case "read_p50_ms", "read_p99_ms":
+		return quantileState(r.Value(column), column, Number(r.Reads+r.Refused+r.Unanswered))
+	case "visible_p50_ms", "visible_p99_ms":
+		return quantileState(r.Value(column), column, r.Visible+r.Invisible)
+	}
+	return quantileState(r.Value(column), column, Number(r.Reads))
+}
+
+// State is like [Trial.State].
+func (r *Region) State(column string) State {
+	if column == "read_p50_ms" || column == "read_p99_ms" {
+		return quantileState(r.Value(column), column, r.Reads+r.Failed)
+	}
+	return quantileState(r.Value(column), column, r.Reads)
+}
+
+// quantileState returns the state of a field in a row of reads. Such a row needs no column "states": only a quantile can be
+// unknown, and the number n of its measurements says why.
+func quantileState(value any, column string, n Number) State {
+	const leastForP99 = 1000
+	x, isNumber := value.(Number)
+	switch isP99 := strings.Contains(column, "_p99"); {
+	case isNumber && !x.isNone():
+		return State{Low: float64(x), High: float64(x)}
+	case !(n > 0) || !(isP99 || strings.Contains(column, "_p50")):
+	case isP99 && n < leastForP99:
+		return State{0, math.Inf(1), states.FewRequests}
+	case strings.HasPrefix(column, "read_"):
+		return State{math.Inf(1), math.Inf(1), states.FailedRequests}
+	case strings.HasPrefix(column, "visible_"):
+		return State{0, math.Inf(1), states.Unfinished}
+	}
+	return State{math.NaN(), math.NaN(), states.NotMeasured}
 }

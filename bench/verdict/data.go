@@ -17,6 +17,7 @@ type Cell struct {
 
 // A row is a row of a trials file, a reads file or a regions file.
 type row interface {
+	analysis.Row
 	Value(column string) any // see results.Trial.Value
 }
 

@@ -155,7 +155,7 @@ func systemIdentifier(system string) string {
 func newColumn(of rowSelector, name string, sample row) any {
 	of.columns = []string{name}
 	if _, number := sample.Value(name).(results.Number); number {
-		return Column{of, func(t row) analysis.Range { return rangeIn(t, name) }}
+		return Column{of, func(t row) analysis.Range { return analysis.RangeOf(t, name) }}
 	}
 	return Words{of, name}
 }
@@ -297,7 +297,7 @@ func (c *comparison) applyText(p ...any) (any, error) {
 			switch text, _ := t.Value(a.name).(string); {
 			case text != "" || want == "":
 				return analysis.Truth((text == want) == equal)
-			case rangeIn(t, a.name).IsOpen():
+			case analysis.RangeOf(t, a.name).IsOpen():
 				return analysis.Open
 			}
 			return analysis.Absent

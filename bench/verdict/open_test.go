@@ -38,3 +38,17 @@ func TestAVerdictMustHoldAtBothEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowTrialStaysInTheQuantilesOfARole(t *testing.T) {
+	var data Data
+	data.AddReads(
+		results.Reads{Mode: "sim", System: "raft", Trial: 0, Reads: 2000, P99: 10},
+		results.Reads{Mode: "sim", System: "raft", Trial: 1, Reads: 500, P99: results.None})
+	m, err := CompileMeasure("mean(by_role.read_p99_ms)", Scope{Reads: true, Cells: []Cell{{Mode: "sim", System: "raft"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, err := m.Value(&data, &Series{System: "raft"}, 1); err != nil || v.N != 2 || v.Bounds == nil {
+		t.Errorf("the mean is %+v (error %v), want a lower bound from two trials", v, err)
+	}
+}

@@ -11,22 +11,11 @@ import (
 	"raftzab/results"
 )
 
-// rangeIn returns what is known of a column in a row.
-func rangeIn(t row, column string) analysis.Range {
-	if trial, ok := t.(*results.Trial); ok {
-		return analysis.RangeOf(trial, column)
-	}
-	if x, ok := t.Value(column).(results.Number); ok {
-		return analysis.Exact(float64(x))
-	}
-	return analysis.Absent
-}
-
-// rangeIn also reads the number of a swept key.
+// rangeIn returns what is known of a column or a swept key in a row.
 func (f Field) rangeIn(t row) analysis.Range {
 	text, isText := t.Value(string(f)).(string)
 	if !isText {
-		return rangeIn(t, string(f))
+		return analysis.RangeOf(t, string(f))
 	}
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
 		return analysis.Exact(x)
@@ -99,10 +88,11 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
 		cell := e.data.trialsOf(c)
 		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
-		measured := r.isMeasuredIn(cell)
+		rows := e.data.rowsOf(c, &r)
+		measured := r.isMeasuredIn(rows)
 		counted := map[int]bool{}
 		var trials []int
-		for _, t := range e.data.rowsOf(c, &r) {
+		for _, t := range rows {
 			x, trial := of(t), int(t.Value("trial").(results.Number))
 			hasValue := measured && !x.IsAbsent()
 			if hasValue {
@@ -133,12 +123,15 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	return analysis.NewSample(values, units), nil
 }
 
-// isMeasuredIn applies analysis.Measures to the numeric columns of trials that r reads.
-func (r *rowSelector) isMeasuredIn(cell *analysis.Cell) bool {
-	lacks := func(column string) bool {
-		return results.ColumnOf(column).Numeric && !analysis.Measures(cell.Rows, column)
+// isMeasuredIn applies analysis.Measures to the numeric columns that r reads, in the rows that it selects.
+func (r *rowSelector) isMeasuredIn(rows []row) bool {
+	if r.reads || r.byRegion() { // one role or region can have enough requests, while another has too few
+		rows = slices.DeleteFunc(slices.Clone(rows), func(t row) bool { return r.selects(t) == analysis.False })
 	}
-	return r.reads || r.byRegion() || !slices.ContainsFunc(r.columns, lacks)
+	return len(rows) == 0 || !slices.ContainsFunc(r.columns, func(column string) bool {
+		_, isNumeric := rows[0].Value(column).(results.Number)
+		return isNumeric && !analysis.Measures(rows, column)
+	})
 }
 
 // appendUnits gives simulated trials even numbers, and all other trials odd numbers. So the bootstrap never pairs a

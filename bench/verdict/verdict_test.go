@@ -196,7 +196,7 @@ func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
 	for holds, want := range map[string]string{
 		`n(zab.elect_ms) == 160`:                             results.Holds,
 		`median(zab.elect_ms) > 1000000`:                     results.Holds,
-		`share(zab.rounds == 1) == 0.25`:                     results.Holds,
+		`share(zab.rounds == 1) == 0.25`:                     results.Undecided, // an unfinished election can be in its first round
 		`median(zab.elect_ms) > median(raft.elect_ms)`:       results.Holds,
 		`median(zab.elect_ms) > quantile(zab.elect_ms, 0.9)`: results.NotMeasured, // both values are censored
 	} {
@@ -453,8 +453,8 @@ func TestWrongRulesAreRefused(t *testing.T) {
 	}
 	watched := testScope()
 	watched.Watched, watched.Columns = true, []string{"terms", "settled"}
-	if _, problems := Compile(Rule{N: 1, Holds: "median(zab.elect_ms) > 1"}, watched); len(problems) != 1 {
-		t.Errorf("a trial that is watched to its end is ok without a leader, so elect_ms says nothing: %v", problems)
+	if _, problems := Compile(Rule{N: 1, Holds: "median(zab.elect_ms) > 1"}, watched); problems != nil {
+		t.Errorf("elect_ms is refused with observe: %v", problems)
 	}
 	if _, problems := Compile(Rule{N: 1, Holds: `share(zab.settled == "stable") == 1 && max(zab.terms) == 0`}, watched); problems != nil {
 		t.Error(problems)

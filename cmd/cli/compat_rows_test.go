@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -119,4 +120,24 @@ func columnValue[Row any](row *Row, column string) any {
 		}
 	}
 	return nil
+}
+
+// New columns must not keep verify and data from reproducing the files of a release.
+func TestReleasedResultsAreVerifiedAndRestored(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return len(r.unchanged) > 0 }, func(t *testing.T, r release) {
+		for _, name := range r.unchanged {
+			dir := r.copyFolder(t, "results/"+name)
+			r.mustStillRun(t, "verify", "--all", dir)
+			file := filepath.Join(dir, "trials-sim-raft.csv")
+			want := read(t, file)
+			if err := os.Remove(file); err != nil {
+				t.Fatal(err)
+			}
+			r.mustStillRun(t, "data", dir)
+			if !bytes.Equal(read(t, file), want) {
+				r.reportBreak(t, "raftzab data writes another %s", file)
+			}
+		}
+	})
 }

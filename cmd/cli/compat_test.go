@@ -50,6 +50,7 @@ type release struct {
 	evidence int      // number of folders with evidence, in found and results/failing
 	logs     bool     // the folder has logs.zip
 
+	unchanged  []string // the folders in results that no later correction touches
 	histograms []string // the files with histograms in results/requests
 	replaced   int      // number of replaced attempts in results/live
 	headings   int      // number of lines in headings.csv; if there are any, the figures in results keep their headings too
@@ -142,13 +143,14 @@ var releases = []release{
 		logs:     true,
 	},
 	{
-		commit:   "1148e9b3",
-		files:    193,
-		lines:    map[string]int{"commands.txt": 4, "keys.txt": 12, "columns.txt": 16, "scenarios.txt": 8},
-		folders:  6,
-		traced:   []string{"stop.toml", "--from", "1s"},
-		shards:   true,
-		commands: jsonOf1148e9b3,
+		commit:    "1148e9b3",
+		files:     193,
+		unchanged: []string{"elections", "partitions", "requests", "stop"},
+		lines:     map[string]int{"commands.txt": 4, "keys.txt": 12, "columns.txt": 16, "scenarios.txt": 8},
+		folders:   6,
+		traced:    []string{"stop.toml", "--from", "1s"},
+		shards:    true,
+		commands:  jsonOf1148e9b3,
 		exits: map[string]int{
 			"keys --schema":                      0,
 			"manual tutorial":                    0,

@@ -38,7 +38,7 @@ func TestSamplesFollowTheRulesForProbesAndCensoring(t *testing.T) {
 		for i := range c.rows {
 			cell.Add(&c.rows[i])
 		}
-		if got := fmt.Sprint(cell.Sample(c.column).Sample); got != c.want {
+		if got := fmt.Sprint(cell.Sample(c.column).Upper.Sample); got != c.want {
 			t.Errorf("%s: %s is %s, want %s", c.name, c.column, got, c.want)
 		}
 	}

@@ -79,7 +79,8 @@ func TestASummaryHasThePercentilesOfItsSample(t *testing.T) {
 		x = append(x, float64(i))
 	}
 	x = append(x, math.Inf(1))
-	s := ID{}.Summary("elect_ms", x, metric.Interval{Low: 40, High: 60})
+	values := metric.Paired{Sample: x}
+	s := new(Cell).Summary("elect_ms", Sample{Lower: values, Upper: values, Censored: 1}, metric.Interval{Low: 40, High: 60})
 	got := [...]results.Number{results.Number(s.N), results.Number(s.Censored), s.P5, s.Low, s.Median, s.High, s.P95}
 	if want := [...]results.Number{101, 1, 5, 40, 50, 60, 95}; got != want {
 		t.Errorf("n, censored, p5, low, median, high and p95 = %v, want %v", got, want)

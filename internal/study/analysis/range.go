@@ -24,16 +24,21 @@ var (
 // Exact returns the range of a known number.
 func Exact(x float64) Range { return Range{x, x} }
 
+// A Row is a row of a trials file, a reads file or a regions file.
+type Row interface {
+	State(column string) results.State
+}
+
 // RangeOf returns what is known of a numeric column in a row.
-func RangeOf(row *results.Trial, column string) Range {
+func RangeOf(row Row, column string) Range {
 	s := row.State(column)
 	return Range{s.Low, s.High}
 }
 
 // Measures reports whether some rows give a sample of a column. They give none if all have too few requests for it. If only
 // some have too few, these are the slow trials, and they stay in the sample.
-func Measures(rows []*results.Trial, column string) bool {
-	return slices.ContainsFunc(rows, func(row *results.Trial) bool {
+func Measures[R Row](rows []R, column string) bool {
+	return slices.ContainsFunc(rows, func(row R) bool {
 		s := row.State(column)
 		return s.Reason != states.FewRequests && !math.IsNaN(s.Low)
 	})
