@@ -35,6 +35,9 @@ type Side struct {
 	Probed   bool   `json:"probed"`         // the trials had probing clients; always true for a live cell with probes
 	Median   Number `json:"median_ms"`
 	Warning  string `json:"warning,omitempty"` // as in Summary
+
+	Bounds  *[2]Number `json:"bounds,omitempty"`   // of the median, as in Evidence
+	LeftOut int        `json:"left_out,omitempty"` // as in Summary
 }
 
 // KS is the result of a two-sample Kolmogorov-Smirnov test. Critical is the critical distance at the 5 %

@@ -11,6 +11,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
@@ -67,6 +68,9 @@ type Value struct {
 	Requests int     `json:",omitempty"`
 	Failed   float64 `json:",omitempty"`
 }
+
+// LeftOut returns the number of trials that ran, but are not in N.
+func (v Value) LeftOut() int { return v.Unfinished + v.WithoutFault + v.Absent }
 
 // ErrAbsent means that no trial of a series has the measured value.
 var ErrAbsent = errors.New("not measured")
@@ -213,6 +217,30 @@ func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
 		return x.trials()
 	}
 	return nil
+}
+
+// Ranges is like Trials and Sample, but gives the least and the greatest possible value of each trial, in any order.
+func (m *Measure) Ranges(d *Data, s *Series) (all []metric.Interval) {
+	var sample analysis.Sample
+	got, _ := m.runProgram(d, s, 0) // the methods Value and Sample report the errors
+	switch x := got.(type) {
+	case Column:
+		if x.operation == "" {
+			sample, _ = x.e.collectSample(x.rowSelector, x.value)
+		}
+	case Statistic:
+		if x.ranges != nil {
+			sample = *x.ranges
+		} else if x.trials != nil {
+			for _, value := range x.trials() {
+				sample.Values = append(sample.Values, analysis.Exact(value))
+			}
+		}
+	}
+	for _, r := range sample.Values {
+		all = append(all, metric.Interval(r))
+	}
+	return all
 }
 
 // Spreads reports whether the measure summarises the numbers of single trials, as a median does. The result is

@@ -88,6 +88,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
 		cell := e.data.trialsOf(c)
 		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
+		left.absent += cell.Failed
 		rows := e.data.rowsOf(c, &r)
 		measured := r.isMeasuredIn(rows)
 		counted := map[int]bool{}

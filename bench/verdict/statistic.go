@@ -68,6 +68,7 @@ type Statistic struct {
 	endOf      string           // text of x if the statistic is low(x) or high(x)
 
 	trials    func() metric.Sample // the value of each trial; nil for a count, a sum and a result of arithmetic
+	ranges    *analysis.Sample     // the same with both ends; nil for a statistic of requests
 	undefined string               // why the result of arithmetic means nothing, or ""
 
 	requests   int     // as in Value
@@ -215,6 +216,7 @@ func (c Column) newStatistic(name string, q float64, of func(metric.Sample) floa
 	}
 	if name != "n" && name != "sum" {
 		s.trials = func() metric.Sample { return p.Upper.Sample }
+		s.ranges = &p
 	}
 	if q == 0.5 {
 		s.median = &p

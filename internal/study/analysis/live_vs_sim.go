@@ -55,8 +55,12 @@ func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
 func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.Compared, bool) {
 	side := func(c *Cell) (Sample, results.Side) {
 		x := c.ProbedSample(column)
-		return x, results.Side{N: x.N(), Censored: x.Censored, Kept: c.Disturbed, Probed: c.probed,
-			Median: results.Number(x.Median().Value()), Warning: x.MedianWarning()}
+		s := results.Side{N: x.N(), Censored: x.Censored, Kept: c.Disturbed, Probed: c.probed,
+			Median: results.Number(x.Median().Value()), Warning: x.MedianWarning(), LeftOut: max(0, c.Trials()+c.Failed-x.N())}
+		if r := x.Median(); r.IsOpen() {
+			s.Bounds = &[2]results.Number{results.Number(r.Low), results.Number(r.High)}
+		}
+		return x, s
 	}
 	a, l := side(live)
 	b, s := side(sim)

@@ -10,13 +10,14 @@ import (
 // A Sample has the values of some trials twice: with each unfinished value at its least, and at its greatest.
 type Sample struct {
 	Lower, Upper metric.Paired
-	Open         int // number of the values that differ between the two
-	Censored     int // number of the values that are open, or that fall on a failed request
+	Values       []Range // in the order of the trials
+	Open         int     // number of the values that differ between the two
+	Censored     int     // number of the values that are open, or that fall on a failed request
 }
 
 // NewSample returns the sample in which values[i] belongs to units[i]. No value may be absent.
 func NewSample(values []Range, units []int) Sample {
-	var s Sample
+	s := Sample{Values: values}
 	ends := make([]float64, len(values))
 	for i, x := range values {
 		ends[i] = x.High
