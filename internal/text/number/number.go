@@ -44,7 +44,7 @@ func StoredEstimate(x, low, high results.Number) string {
 
 // ThreeDigits formats a number with three significant digits. It keeps all digits before the decimal point.
 func ThreeDigits(x float64) string {
-	if math.IsInf(x, 1) {
+	if math.IsInf(x, 0) {
 		return "censored"
 	}
 	text := strconv.FormatFloat(x, 'f', max(decimalsFor(x, 3), leastDecimals(x)), 64)

@@ -18,13 +18,23 @@ const (
 	High = ", high"
 )
 
-// BeyondLimit stands for a time that too many trials did not reach.
+// A number with unfinished or left-out trials has further columns, with these suffixes.
+const (
+	AtLeast  = ", at least"
+	AtMost   = ", at most"
+	Trials   = ", n"
+	Censored = ", censored"
+	LeftOut  = ", left out"
+)
+
+// BeyondLimit stands for a time that is longer than all others, such as that of a failed request.
 const BeyondLimit = "> limit"
 
 // A Cell has a number and its interval, or a text.
 type Cell struct {
 	Text, Interval string
-	IsNumber       bool // also true for the heading of a column with numbers
+	Trials         string // how many trials are open or left out, if any
+	IsNumber       bool   // also true for the heading of a column with numbers
 }
 
 // Cells returns the cells of a table. The first row has the headings, and columns without one have the labels of the rows.
@@ -59,15 +69,23 @@ func Cells(rows [][]string) [][]Cell {
 			continue
 		}
 		values, lows, highs := column(j), take(heading+Low, j), take(heading+High, j)
+		trials, censored, leftOut := column(-1), column(-1), column(-1)
+		hasBounds := slices.Contains(headings, heading+AtLeast)
+		if hasBounds {
+			take(heading+AtLeast, j) // The text of the number has both bounds.
+			take(heading+AtMost, j)
+			trials, censored, leftOut = take(heading+Trials, j), take(heading+Censored, j), take(heading+LeftOut, j)
+		}
 		digits, isNumber := decimals(values)
-		isNumber = isNumber && heading != ""
+		isNumber = (isNumber || hasBounds) && heading != ""
 		cells[0] = append(cells[0], Cell{Text: heading, IsNumber: isNumber})
 		for i, value := range values {
-			cell := Cell{Text: value, IsNumber: isNumber}
+			cell := Cell{Text: value, Trials: describeTrials(trials[i], censored[i], leftOut[i]), IsNumber: isNumber}
+			isOpen := hasBounds && rounded(value, 0, "") == ""
 			if isNumber {
 				cell.Text = rounded(value, digits, value)
 			}
-			if isNumber && lows[i]+highs[i] != "" && (lows[i] != value || highs[i] != value) {
+			if isNumber && !isOpen && lows[i]+highs[i] != "" && (lows[i] != value || highs[i] != value) {
 				cell.Interval = "[" + rounded(lows[i], digits, "?") + ", " + rounded(highs[i], digits, "?") + "]"
 			}
 			cells[i+1] = append(cells[i+1], cell)
@@ -75,6 +93,27 @@ func Cells(rows [][]string) [][]Cell {
 	}
 	return cells
 }
+
+// describeTrials returns a text such as "(3 of 20 open, 2 left out)", or "".
+func describeTrials(n, censored, leftOut string) string {
+	var parts []string
+	if censored != "" && censored != "0" {
+		parts = append(parts, censored+" of "+n+" open")
+	}
+	if leftOut != "" && leftOut != "0" {
+		if parts == nil {
+			parts = append(parts, "n = "+n)
+		}
+		parts = append(parts, leftOut+" left out")
+	}
+	if parts == nil {
+		return ""
+	}
+	return "(" + strings.Join(parts, ", ") + ")"
+}
+
+// details returns what follows the number.
+func (c Cell) details() string { return strings.TrimSpace(c.Interval + " " + c.Trials) }
 
 // decimals returns the number of decimals that gives all numbers three significant digits, or the smallest two if it is far below the largest. Whole
 // numbers get none. It also reports whether the texts are numbers, or stand for missing ones.
@@ -114,7 +153,7 @@ func Texts(rows [][]string) (texts [][]string) {
 	for _, row := range Cells(rows) {
 		var line []string
 		for _, cell := range row {
-			line = append(line, strings.TrimSpace(cell.Text+" "+cell.Interval))
+			line = append(line, strings.TrimSpace(cell.Text+" "+cell.details()))
 		}
 		texts = append(texts, line)
 	}
@@ -150,10 +189,10 @@ func TeX(rows [][]string) string {
 				cell.Text = "–"
 			}
 			texts = append(texts, escape.TeX(cell.Text))
-			intervals = append(intervals, `\scriptsize `+escape.TeX(cell.Interval))
+			intervals = append(intervals, `\scriptsize `+escape.TeX(cell.details()))
 		}
 		line(texts)
-		if slices.ContainsFunc(row, func(c Cell) bool { return c.Interval != "" }) {
+		if slices.ContainsFunc(row, func(c Cell) bool { return c.details() != "" }) {
 			line(intervals)
 		}
 	}
