@@ -146,16 +146,14 @@ func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 	}
 }
 
-func TestPhasesAddUpToTheMeanOfFinishedElections(t *testing.T) {
+func TestPhasesIncludeUnfinishedElections(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100, 300, inf}})
+	d.Trials[2].DetectMS = 400
+	d.Trials[2].States = "elect_ms>=1200 vote_ms>=800 activate_ms:unfinished"
 	p := panels(t, d, Figure{Name: "x", Mark: Phases, Measures: []string{"detect_ms", "vote_ms", "activate_ms"}})
-	var got []float64
-	for _, v := range p[0].Series[0].Points[0].Values {
-		got = append(got, v.X)
-	}
-	if !slices.Equal(got, []float64{100, 50, 50, 200}) || p[0].Series[0].Points[0].Values[3].Censored != 1 {
-		t.Errorf("phases and total = %v, with the total %+v; want [100 50 50 200] and one censored trial",
-			got, p[0].Series[0].Points[0].Values[3])
+	v := p[0].Series[0].Points[0].Values
+	if v[0].X != 200 || v[1].Bounds.Low != 300 || v[3].Bounds.Low != 1600.0/3 || v[3].N != 3 || v[3].Censored != 1 {
+		t.Errorf("phases and total = %+v; want 200 to detect, at least 300 to vote, and at least 533 in 3 trials", v)
 	}
 }
 

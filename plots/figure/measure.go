@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
+	"raftzab/internal/study/analysis"
 )
 
 // A measurer evaluates the expressions of a panel.
@@ -44,7 +46,7 @@ func (s *Source) measurer(f *Figure, l *layout, group []int, missing *gaps) (*me
 	labels := slices.Clone(m.labels)
 	switch f.Mark {
 	case Phases:
-		texts, labels = phaseMeasures(texts), append(labels, "", "")
+		texts, labels = phaseMeasures(texts), append(labels, "")
 	case Box:
 		texts, labels = quantileMeasures(texts[0], f.boxPercentiles())
 	}
@@ -80,16 +82,14 @@ func (s *Source) numberOf(text, label string) (number, error) {
 	return number{Measure: m, text: text, label: label, comparison: s.compare(m.Operands())}, nil
 }
 
-// phaseMeasures returns the expressions of a phases figure. The first expressions are the means of the
-// columns. The last two are the mean of the sum of the columns, and the total number of trials. The figure
-// shows the confidence interval of the sum. A trial that is censored in any column is excluded from all
-// means.
+// phaseMeasures returns the expressions of a phases figure: the means of the columns, and then the mean of their sum.
+// All means are of the same trials, which have a value or a bound in each column.
 func phaseMeasures(columns []string) (means []string) {
 	total := strings.Join(columns, " + ")
-	for _, c := range append(columns[:len(columns):len(columns)], total) {
-		means = append(means, fmt.Sprintf("mean(where(%s, %s < 1e300))", c, total))
+	for _, c := range columns {
+		means = append(means, fmt.Sprintf("mean(where(%s, %s > -1e300))", c, total))
 	}
-	return append(means, fmt.Sprintf("n(%s)", total))
+	return append(means, "mean("+total+")")
 }
 
 // boxPercentiles returns the percentiles that a box shows, from the lower whisker to the upper one.
@@ -131,12 +131,15 @@ func (m *measurer) measure(p placement, series *Series, name string) (point Poin
 		point.MeasuredX, point.Along = &x, p.x
 	}
 	if m.expected != nil {
-		if v, err := m.expected.Value(m.s.rows, p.series, 0); err == nil {
+		if v, err := m.expected.Value(m.s.rows, p.series, 0); err == nil && v.Bounds == nil {
 			point.Expected = &v.X
 		}
 	}
 	if m.f.Mark == Line || m.f.Mark == Dots || m.f.Mark == Bar {
-		point.Trials, point.Band = m.singleTrials(p.series, point.Values[0].N), m.percentiles(p.series, m.f.Band)
+		if v := point.Values[0]; v.Bounds == nil { // Otherwise only the fast trials would be seen.
+			point.Trials = m.singleTrials(p.series, v.N)
+		}
+		m.addBand(&point, p.series)
 	}
 	return point, nil
 }
@@ -156,6 +159,9 @@ func (m *measurer) value(x *number, p placement, name string) (verdict.Value, er
 // lacks returns err, and records it if it says that a number is missing. The run reports the cells without any trial.
 func (m *measurer) lacks(x *number, p placement, name string, err error) error {
 	if errors.Is(err, verdict.ErrAbsent) && p.measured > 0 && x.label != "" {
+		if p.counted == 0 {
+			err = errAllLeftOut
+		}
 		m.missing.add(x.label, name, cmp.Or(x.absent, err))
 	}
 	return err
@@ -164,7 +170,7 @@ func (m *measurer) lacks(x *number, p placement, name string, err error) error {
 // values returns the numbers of a point. A number that was not measured is NaN. If no number was measured, the error is
 // verdict.ErrAbsent.
 func (m *measurer) values(p placement, name string) (all []verdict.Value, err error) {
-	phases, some := m.f.Mark == Phases, false
+	some := false
 	for i := range m.numbers {
 		v, err := m.value(&m.numbers[i], p, name)
 		switch {
@@ -173,17 +179,17 @@ func (m *measurer) values(p placement, name string) (all []verdict.Value, err er
 		case err != nil:
 			return nil, err
 		default:
-			some = some || !phases || i < len(m.numbers)-1
+			some = true
 		}
 		all = append(all, v)
 	}
 	if !some {
 		return nil, verdict.ErrAbsent
 	}
-	if phases {
-		last := len(all) - 1
-		all[last-1].Censored = int(all[last].X) - all[last-1].N
-		all = all[:last]
+	if m.f.Mark == Phases { // The condition of the parts hides the trials without a sum.
+		for i := range all {
+			all[i].Absent = all[len(all)-1].Absent
+		}
 	}
 	return all, nil
 }
@@ -198,10 +204,13 @@ func (m *measurer) distribution(p placement, series *Series, name string) (err e
 	if err == nil && series.Steps == nil {
 		series.Sample, err = column.Sample(m.s.rows, p.series)
 	}
-	if err != nil || series.Steps == nil {
+	if err != nil {
 		return m.lacks(column, p, name, err)
 	}
 	series.Quantiles = map[float64]verdict.Value{}
+	if series.Steps == nil {
+		return m.describeTrials(p, series)
+	}
 	texts, _ := quantileMeasures(column.text, requestPercentiles)
 	for i, text := range texts {
 		quantile, err := m.s.compile(text)
@@ -215,28 +224,77 @@ func (m *measurer) distribution(p placement, series *Series, name string) (err e
 	return nil
 }
 
+// trialQuantiles are those that the CSV file of a cdf of trials has.
+var trialQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
+
+// describeTrials adds the quantiles and the lower bounds to a series that has its sample.
+func (m *measurer) describeTrials(p placement, series *Series) error {
+	count, err := m.s.compile("n(" + m.numbers[0].text + ")")
+	if err != nil {
+		return err
+	}
+	v, err := count.Value(m.s.rows, p.series, 0)
+	if err != nil {
+		return err
+	}
+	lower := series.Sample
+	if v.Censored > 0 {
+		lower, _ = m.ends(p.series)
+		series.Lower = lower
+	}
+	for _, q := range trialQuantiles {
+		v.X, v.Bounds = quantileOf(lower, series.Sample, q)
+		series.Quantiles[q] = v
+	}
+	return nil
+}
+
 // FewTrials is a threshold. If a point has fewer trials, the figure also shows each single trial.
 const FewTrials = 10
 
-// singleTrials returns the uncensored values of a point with n trials. It returns nil unless n is at least 2
+// singleTrials returns the exact values of a point with n trials. It returns nil unless n is at least 2
 // and less than FewTrials. A share has no single values, because they would all be 0 or 1.
 func (m *measurer) singleTrials(series *verdict.Series, n int) []float64 {
 	if n < 2 || n >= FewTrials || !m.numbers[0].Spreads() {
 		return nil
 	}
-	sample := m.numbers[0].Trials(m.s.rows, series)
-	return sample[:len(sample)-sample.Censored()]
-}
-
-// percentiles returns the given percentiles of the trials of a point.
-func (m *measurer) percentiles(series *verdict.Series, wanted []float64) (values []float64) {
-	if wanted == nil {
-		return nil
-	}
-	if sample := m.numbers[0].Trials(m.s.rows, series); len(sample) > 0 {
-		for _, p := range wanted {
-			values = append(values, sample.Quantile(p/100))
+	var exact []float64
+	for _, r := range m.numbers[0].Ranges(m.s.rows, series) {
+		if x := analysis.Range(r).Value(); !math.IsInf(x, 1) {
+			exact = append(exact, x)
 		}
 	}
-	return values
+	slices.Sort(exact)
+	return exact
+}
+
+// addBand adds the percentiles that the key band asks for.
+func (m *measurer) addBand(point *Point, series *verdict.Series) {
+	if m.f.Band == nil {
+		return
+	}
+	lower, upper := m.ends(series)
+	for i := 0; i < len(m.f.Band) && len(lower) > 0; i++ {
+		x, bounds := quantileOf(lower, upper, m.f.Band[i]/100)
+		point.Band = append(point.Band, x)
+		point.BandBounds[i] = bounds
+	}
+}
+
+// ends returns the least and the greatest possible values of the trials of a series.
+func (m *measurer) ends(series *verdict.Series) (lower, upper metric.Sample) {
+	for _, r := range m.numbers[0].Ranges(m.s.rows, series) {
+		lower = append(lower, r.Low)
+		upper = append(upper, r.High)
+	}
+	return metric.NewSample(lower), metric.NewSample(upper)
+}
+
+// quantileOf returns a quantile, as the fields X and Bounds of verdict.Value.
+func quantileOf(lower, upper metric.Sample, q float64) (x float64, bounds *metric.Interval) {
+	r := analysis.BoundsOf(lower, upper, func(s metric.Sample) float64 { return s.Quantile(q) })
+	if r.IsOpen() {
+		bounds = new(metric.Interval(r))
+	}
+	return r.Value(), bounds
 }

@@ -38,9 +38,10 @@ type Series struct {
 	Constant     bool                      `json:",omitempty"` // The key on the horizontal axis does not apply to the series.
 	Unforwarded  bool                      `json:",omitempty"` // The system cannot forward writes, so it ignores [writers].
 	Points       []Point                   `json:",omitempty"`
-	Sample       metric.Sample             `json:"-"`          // values of a cdf figure
+	Sample       metric.Sample             `json:"-"`          // values of a cdf figure, with unfinished ones at their greatest
+	Lower        metric.Sample             `json:"-"`          // the same with unfinished ones at their least; nil if none is censored
 	Steps        []latency.Step            `json:"-"`          // instead of Sample, if the values are those of single requests
-	Quantiles    map[float64]verdict.Value `json:"-"`          // some quantiles of these requests
+	Quantiles    map[float64]verdict.Value `json:"-"`          // some quantiles of the trials or requests
 	Key          string                    `json:",omitempty"` // raw scenario values that distinguish the series
 	Look         results.Look              `json:",omitzero"`  // set only if the system is not built in
 	Color        *color.RGBA               `json:",omitempty"` // colour from the style of the figure, or nil
@@ -57,6 +58,8 @@ type Point struct {
 	Expected *float64  `json:",omitempty"` // theoretical value
 	Trials   []float64 `json:",omitempty"` // uncensored values of single trials, if there are few (line and dots)
 	Band     []float64 `json:",omitempty"` // the two percentiles that the key band asks for; +Inf if censored
+
+	BandBounds [2]*metric.Interval `json:",omitzero"` // of the percentiles in Band that unfinished trials leave open
 
 	// If x is a measurement, these have its value and that of the key Panel.Along.
 	MeasuredX *verdict.Value `json:",omitempty"`

@@ -22,7 +22,12 @@ func (p *chart) drawBar(c draw.Canvas, s slot) {
 	v, fill := s.x.Values[0], p.barFillOf(s.s)
 	top := s.at(v.X)
 	switch {
-	case math.IsInf(v.X, 1):
+	case isOpen(v):
+		if least := leastOf(v); least > 0 {
+			fill.draw(c, s.left, s.right, s.y(0), s.y(least))
+		}
+		top = styleOf(s.s, p.systems).marker.drawOpen(c, v, s.at, plumb)
+	case isBeyondAll(v):
 		top.Y = c.Max.Y
 		drawCensored(c, fill.ink, top)
 	case isFinite(v):

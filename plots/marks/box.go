@@ -20,7 +20,10 @@ func (p *chart) drawBox(c draw.Canvas, s slot) {
 	style := styleOf(s.s, p.systems)
 	ink, v := draw.LineStyle{Color: style.line.Color, Width: 0.7}, s.x.Values
 	at := func(i int) vg.Point {
-		if math.IsInf(v[i].X, 1) {
+		if isOpen(v[i]) {
+			return s.at(v[i].Bounds.Low)
+		}
+		if isBeyondAll(v[i]) {
 			return vg.Point{X: s.at(0).X, Y: c.Max.Y}
 		}
 		return s.at(v[i].X)
@@ -46,7 +49,12 @@ func (p *chart) drawBox(c draw.Canvas, s slot) {
 	if isFinite(v[2]) {
 		style.marker.drawValue(c, at(2))
 	}
-	if math.IsInf(v[4].X, 1) || math.IsInf(v[3].X, 1) {
+	for i := range v {
+		if isOpen(v[i]) {
+			drawBound(c, ink.Color, nearestInside(c, at(i)), plumb)
+		}
+	}
+	if isBeyondAll(v[4]) || isBeyondAll(v[3]) {
 		drawCensored(c, ink.Color, vg.Point{X: s.at(0).X, Y: c.Max.Y})
 	}
 	markDisturbed(c, s.x, at(2))

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/bench/metric"
 	"raftzab/internal/trial/latency"
 	"raftzab/plots/figure"
 )
@@ -45,8 +46,8 @@ func (p *chart) heightOf(share float64) float64 {
 	return share
 }
 
-// drawCDFs draws the cumulative distribution of each series. A curve with censored trials or failed requests stays below 1
-// and continues horizontally to the right edge.
+// drawCDFs draws the cumulative distribution of each series. A curve with failed requests stays below 1, and continues
+// horizontally to the right edge. From the smallest bound of an unfinished trial on, a curve becomes an area.
 func drawCDFs(p *chart, published []cross) drawing {
 	var values, all, shares []float64
 	yName := "share of trials"
@@ -59,6 +60,8 @@ func drawCDFs(p *chart, published []cross) drawing {
 		}
 		if steps := p.stepsOf(s); steps != nil {
 			values = append(values, steps[0].Value, steps[len(steps)-1].Value)
+		} else if bound := smallestBound(s); bound > 0 {
+			values = append(values, bound, 1.1*bound)
 		}
 		if s.Steps != nil {
 			yName = "share of requests"
@@ -87,6 +90,7 @@ func drawCDFs(p *chart, published []cross) drawing {
 		ys, yName = scaleWithin(append(shares, 0.1, 1), "log", yLimits).withPadding(0.04, 0.02), yName+" above the value"
 		ys.cutLow = true
 	}
+	p.forEachSeries(func(s *figure.Series) { p.remarks.OpenShares = p.remarks.OpenShares || smallestBound(s) < xs.high })
 	legend := append(p.legend(lineAndMark), p.keys(published)...)
 	g := p.grid(legend, xs.label(p.axisName(), p.f.XLabel), cmp.Or(p.f.YLabel, yName), p.panelHeight())
 	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
@@ -96,6 +100,11 @@ func drawCDFs(p *chart, published []cross) drawing {
 		pl.Add(p.shading(xs), gridLines(true, true), axisBreaks(xs, ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(p.heightOf(b)))} }
+			for j := range p.panels[i].Series {
+				if s := &p.panels[i].Series[j]; smallestBound(s) < xs.high {
+					p.drawOpenShares(c, s, at)
+				}
+			}
 			for j := range p.panels[i].Series {
 				p.drawCDF(c, &p.panels[i].Series[j], at)
 			}
@@ -125,7 +134,11 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 		corners = []vg.Point{{X: c.Center().X, Y: line[0].Y}}
 	}
 	last := line[len(line)-1]
-	strokeInside(c, style.line, append(line, vg.Point{X: max(c.Max.X, last.X), Y: last.Y}))
+	known := c
+	if bound := smallestBound(s); !math.IsInf(bound, 1) {
+		known.Max.X = nearestInside(c, at(bound, 0)).X
+	}
+	strokeInside(known, style.line, append(line, vg.Point{X: max(c.Max.X, last.X), Y: last.Y}))
 	if len(corners) > maxMarkedSteps || s.Steps != nil && len(steps) > 0 {
 		corners = sparseMarkers(c, corners, s.Variant+slices.Index(shapes, style.marker.shape))
 	}
@@ -134,6 +147,40 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 			style.marker.draw(c, corner)
 		}
 	}
+}
+
+// smallestBound returns the value up to which the distribution of a series is known. It is +Inf if no trial is unfinished.
+func smallestBound(s *figure.Series) float64 {
+	for i, least := range s.Lower {
+		if least < s.Sample[i] {
+			return least
+		}
+	}
+	return math.Inf(1)
+}
+
+// drawOpenShares shades the area in which the curve of a series with unfinished trials can lie.
+func (p *chart) drawOpenShares(c draw.Canvas, s *figure.Series, at transform) {
+	from := smallestBound(s)
+	edge := func(sample metric.Sample) (line []vg.Point) {
+		add := func(x, share float64) { line = append(line, nearestInside(c, at(x, share))) }
+		below, _ := slices.BinarySearch(sample, from)
+		share := float64(below) / float64(len(sample))
+		add(from, share)
+		for _, step := range p.stepsOf(&figure.Series{Sample: sample}) {
+			if step.Value >= from {
+				add(step.Value, share)
+				share = step.Share
+				add(step.Value, share)
+			}
+		}
+		add(math.Inf(1), share)
+		return line
+	}
+	style, least, most := styleOf(s, p.systems), edge(s.Sample), edge(s.Lower)
+	slices.Reverse(most)
+	c.FillPolygon(style.bandFill(), slices.Concat(least, most))
+	c.StrokeLines(rangeLine(style.line.Color), least, most)
 }
 
 // sparseMarkers returns the three corners of a long curve that get a marker. Their heights differ slightly between series.

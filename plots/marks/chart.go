@@ -141,7 +141,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 			style.line.Color = darkGrey
 			style.marker = marker{darkGrey, circle, s.Mode == "live"}
 		}
-		if line && s.Points != nil && !slices.ContainsFunc(s.Points, func(x figure.Point) bool { return !math.IsInf(x.Values[0].X, 1) }) {
+		if line && s.Points != nil && !slices.ContainsFunc(s.Points, func(x figure.Point) bool { return !isBeyondAll(x.Values[0]) }) {
 			entries = append(entries, censoredKey(label, style.line.Color)) // The series has only arrows.
 			continue
 		}

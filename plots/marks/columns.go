@@ -44,7 +44,7 @@ func (p *chart) drawColumns(legend []legendEntry, drawSlot func(c draw.Canvas, s
 		if ys.log || ys.low < 0 {
 			ys = ys.withPadding(0.08, 0)
 		}
-		if slices.Contains(p.valuesOf(panel), math.Inf(1)) { // Leave room for the arrows.
+		if slices.Contains(p.valuesOf(panel), math.Inf(1)) || p.hasValue(hasOneBound) { // Leave room for the arrows.
 			ys = ys.withPadding(0, 0.1)
 		}
 		labels.applyTo(&pl.X, panel.Rows)

@@ -3,7 +3,6 @@ package marks
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,9 +14,6 @@ import (
 	"raftzab/plots/figure"
 )
 
-// tableQuantiles lists the quantiles that a table reports for a distribution.
-var tableQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
-
 // longTable returns the numbers of a figure as CSV, with one row per number.
 func (p *chart) longTable() []byte {
 	head := []string{"panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored"}
@@ -26,17 +22,14 @@ func (p *chart) longTable() []byte {
 		head = append(head, "x_low", "x_high", cmp.Or(p.panels[0].Along, "swept"))
 	}
 	rows := [][]string{p.withVersion(nil, head...)}
+	var values []verdict.Value
 	for _, panel := range p.panels {
 		for i := range panel.Series {
 			s := &panel.Series[i]
 			add := func(x, measure string, v verdict.Value, more ...string) {
 				row := slices.Concat([]string{panel.Title, s.Label, s.Mode, x, measure, number.FourDigits(v.X)}, endsOf(v), []string{strconv.Itoa(v.N), strconv.Itoa(v.Censored)}, more)
 				rows = append(rows, p.withVersion(s, row...))
-			}
-			for _, q := range tableQuantiles {
-				if s.Sample != nil {
-					add(panel.Axis, "p"+number.FourDigits(100*q), verdict.Value{X: s.Sample.Quantile(q), N: len(s.Sample), Censored: s.Sample.Censored()})
-				}
+				values = append(values, v)
 			}
 			for _, q := range slices.Sorted(maps.Keys(s.Quantiles)) {
 				add(panel.Axis, "p"+number.FourDigits(100*q), s.Quantiles[q])
@@ -59,12 +52,40 @@ func (p *chart) longTable() []byte {
 					add(at, name, v, more...)
 				}
 				for j, y := range x.Band {
-					add(at, panel.Axis+", p"+number.FourDigits(p.f.Band[j]), verdict.Value{X: y, N: x.Values[0].N, Censored: x.Values[0].Censored}, more...)
+					v := x.Values[0]
+					v.X, v.Bounds, v.Interval = y, x.BandBounds[j], nil
+					add(at, panel.Axis+", p"+number.FourDigits(p.f.Band[j]), v, more...)
 				}
 			}
 		}
 	}
+	if slices.ContainsFunc(values, func(v verdict.Value) bool { return isOpen(v) || v.LeftOut() > 0 }) {
+		rows[0] = append(rows[0], "at_least", "at_most", "left_out")
+		for i, v := range values {
+			least, most := boundFields(v)
+			rows[i+1] = append(rows[i+1], least, most, strconv.Itoa(v.LeftOut()))
+		}
+	}
 	return escape.CSV(rows)
+}
+
+// boundFields returns the bounds of a value. They are empty unless it is open.
+func boundFields(v verdict.Value) (least, most string) {
+	if !isOpen(v) {
+		return "", ""
+	}
+	return number.Ends(v.Bounds.Low, v.Bounds.High, 4)
+}
+
+// tableText returns the text of a value in a table.
+func tableText(v verdict.Value) string {
+	switch {
+	case isOpen(v):
+		return number.Bounded(v.Bounds.Low, v.Bounds.High, 3)
+	case isBeyondAll(v):
+		return tabular.BeyondLimit
+	}
+	return number.FourDigits(v.X)
 }
 
 // endsOf returns the two ends of a value's interval. They are empty if it has none.
@@ -109,21 +130,23 @@ func (p *chart) wideTable() [][]string {
 		}
 		return row
 	}
-	withInterval := p.partsWithIntervals()
+	withInterval := p.partsWith(func(v verdict.Value) bool { return v.Interval != nil })
+	incomplete := p.partsWith(func(v verdict.Value) bool { return isOpen(v) || v.Censored+v.LeftOut() > 0 })
 	for i := range p.panels {
 		for _, l := range lanesOf(&p.panels[i], false) {
 			row := []string{p.panels[i].Title, cmp.Or(p.panels[i].Rows[int(l.x.X)], l.s.Label), l.s.Label}
 			several = several || row[1] != row[2] && len(p.panels[i].Series) > 1
 			for _, v := range l.x.Values {
-				if text := number.FourDigits(v.X); math.IsInf(v.X, 1) {
-					row = append(row, tabular.BeyondLimit)
-				} else {
-					row = append(row, text)
-				}
+				row = append(row, tableText(v))
 			}
 			row = withFacts(p.withVersion(l.s, row...), l.s.Mode, strconv.Itoa(l.x.Disturbed))
 			for _, j := range withInterval {
 				row = append(row, endsOf(l.x.Values[j])...)
+			}
+			for _, j := range incomplete {
+				v := l.x.Values[j]
+				least, most := boundFields(v)
+				row = append(row, least, most, strconv.Itoa(v.N), strconv.Itoa(v.Censored), strconv.Itoa(v.LeftOut()))
 			}
 			rows = append(rows, row)
 		}
@@ -132,6 +155,11 @@ func (p *chart) wideTable() [][]string {
 	head := withFacts(p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...), "mode", "disturbed trials (!)")
 	for _, j := range withInterval {
 		head = append(head, p.panels[0].Parts[j]+tabular.Low, p.panels[0].Parts[j]+tabular.High)
+	}
+	for _, j := range incomplete {
+		for _, suffix := range []string{tabular.AtLeast, tabular.AtMost, tabular.Trials, tabular.Censored, tabular.LeftOut} {
+			head = append(head, p.panels[0].Parts[j]+suffix)
+		}
 	}
 	for _, row := range append([][]string{head}, rows...) {
 		if row[1] == row[2] {
@@ -148,12 +176,12 @@ func (p *chart) wideTable() [][]string {
 	return shown
 }
 
-// partsWithIntervals returns the positions of the measures that have an interval in some row.
-func (p *chart) partsWithIntervals() (positions []int) {
+// partsWith returns the positions of the measures whose value satisfies a function in some row.
+func (p *chart) partsWith(is func(verdict.Value) bool) (positions []int) {
 	p.forEachSeries(func(s *figure.Series) {
 		for _, x := range s.Points {
 			for j, v := range x.Values {
-				if v.Interval != nil && !slices.Contains(positions, j) {
+				if is(v) && !slices.Contains(positions, j) {
 					positions = append(positions, j)
 				}
 			}

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
 )
@@ -49,7 +50,9 @@ func (p *chart) colorScaleOf(i int) colorScale {
 	var values []float64
 	for j := range p.panels {
 		if p.panels[j].Axis == panel.Axis {
-			values = append(values, p.valuesOf(&p.panels[j])...)
+			for _, l := range lanesOf(&p.panels[j], false) {
+				values = append(values, l.x.Values[0].X) // Bounds get no colour.
+			}
 		}
 	}
 	_, limits := p.f.Limits()
@@ -136,7 +139,11 @@ func heatText(x figure.Point, neutral *float64) string {
 	v := x.Values[0]
 	label := shortNumber(v.X)
 	switch {
-	case math.IsInf(v.X, 1):
+	case isOpen(v) && neutral != nil: // A bound would suggest a winner.
+		label = number.Unknown
+	case isOpen(v):
+		label = number.Bounded(v.Bounds.Low, v.Bounds.High, 3)
+	case isBeyondAll(v):
 		label = "> limit"
 	case isUndecided(v, neutral):
 		label = "(" + label + ")"
@@ -147,12 +154,15 @@ func heatText(x figure.Point, neutral *float64) string {
 	return label
 }
 
+// openGrey fills a cell whose value is open.
+var openGrey = blend(white, black, 0.25)
+
 // heatRowHeight is the height of a row of cells.
 const heatRowHeight = 17
 
 func (p *chart) drawHeatmap() drawing {
 	var legend []legendEntry
-	if p.axisName() != "" {
+	if p.axisName() != "" && p.hasValue(func(v verdict.Value) bool { return !isOpen(v) }) {
 		legend = p.colorScaleOf(0).legend()
 	}
 	var rows int
@@ -201,6 +211,9 @@ func (p *chart) drawHeatmap() drawing {
 				for _, point := range s.Points {
 					const gap = 0.4
 					fill, r := colors.colorOf(point.Values[0].X), float64(row)
+					if isOpen(point.Values[0]) {
+						fill = openGrey
+					}
 					fillBox(c, fill, x(point.X-0.5)+gap, x(point.X+0.5)-gap, y(r-0.5)+gap, y(r+0.5)-gap)
 					if showsValues {
 						c.FillText(textStyle(small, inkOn(fill), text.XCenter, text.YCenter), vg.Point{X: x(point.X), Y: y(r) + 1}, heatText(point, panel.Neutral))

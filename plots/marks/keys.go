@@ -3,8 +3,6 @@ package marks
 import (
 	"fmt"
 	"image/color"
-	"math"
-	"slices"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -75,7 +73,8 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 			drawBound(c, darkGrey, at.Sub(direction.Scale(arrowLength/2)), direction)
 		}))
 	}
-	if p.isUpright() && slices.Contains(p.allValues(), math.Inf(1)) {
+	keys = append(keys, p.openKeys()...)
+	if p.isUpright() && p.hasValue(isBeyondAll) {
 		text := "beyond the time limit"
 		if p.hasFailedRequests() {
 			text = "failed requests"
@@ -89,14 +88,8 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 }
 
 // hasFailedRequests reports whether some of the requests behind a point have failed.
-func (p *chart) hasFailedRequests() (has bool) {
-	hasFailed := func(v verdict.Value) bool { return v.Requests > 0 && v.Failed > 0 }
-	p.forEachSeries(func(s *figure.Series) {
-		for _, x := range s.Points {
-			has = has || slices.ContainsFunc(x.Values, hasFailed)
-		}
-	})
-	return has
+func (p *chart) hasFailedRequests() bool {
+	return p.hasValue(func(v verdict.Value) bool { return v.Requests > 0 && v.Failed > 0 })
 }
 
 // censoredKey returns a legend entry whose picture is the arrow of a censored value.
@@ -104,7 +97,7 @@ func censoredKey(text string, ink color.Color) legendEntry {
 	return markKey(text, 5, func(c draw.Canvas, at vg.Point) { drawCensored(c, ink, at.Add(vg.Point{Y: 3.5})) })
 }
 
-// drawCensored draws the arrow for a value that most trials did not reach within the time limit.
+// drawCensored draws the arrow for a value that is greater than all numbers.
 func drawCensored(c draw.Canvas, ink color.Color, tip vg.Point) {
 	c.StrokeLine2(draw.LineStyle{Color: ink, Width: 1}, tip.X, tip.Y-7, tip.X, tip.Y)
 	marker{ink, triangleUp, true}.draw(c, vg.Point{X: tip.X, Y: tip.Y - 2})

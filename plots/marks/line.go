@@ -93,7 +93,7 @@ func drawLines(p *chart, published []cross) drawing {
 		if ys.log || l.mixed || slices.Min(p.valuesOf(&p.panels[i])) < ys.low+0.02*(ys.high-ys.low) { // Keep the axis from hiding a marker.
 			ys = ys.withPadding(0.04, 0)
 		}
-		if slices.Contains(p.valuesOf(&p.panels[i]), math.Inf(1)) { // Leave room for the arrows.
+		if slices.Contains(p.valuesOf(&p.panels[i]), math.Inf(1)) || p.hasValue(hasOneBound) { // Leave room for the arrows.
 			ys = ys.withPadding(0, 0.1)
 		}
 		ys.cutLow = ys.cutLow || ys.log && !ys.zero // Intervals and theoretical values can leave the panel.
@@ -233,7 +233,7 @@ func theoryPoints(s *figure.Series, at transform) (line []vg.Point) {
 func (l lineChart) drawBands(c draw.Canvas, s *figure.Series, at transform) {
 	var low, high []vg.Point
 	for _, x := range s.Points {
-		ends := x.Band
+		ends := bandOf(x)
 		if v := x.Values[0]; l.f.Band == nil && l.isLineOnly(s) && isFinite(v) && v.Interval != nil {
 			ends = []float64{v.Interval.Low, v.Interval.High}
 		}
@@ -255,10 +255,21 @@ func (l lineChart) drawBands(c draw.Canvas, s *figure.Series, at transform) {
 // drawLine draws the line of a series. It draws nothing for a series that is shown only as markers.
 func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform, ys scale) {
 	style := styleOf(s, l.systems).line
-	var line []vg.Point
+	var line, guide []vg.Point // The guide also leads through the bounds of open values.
+	var earlier [][]vg.Point   // An open value ends a line.
 	for _, x := range s.Points {
-		if v := x.Values[0]; isFinite(v) && (v.X > 0 || !ys.log) { // A logarithmic axis has no slope toward 0.
-			line = append(line, at(x.X, v.X))
+		v := x.Values[0]
+		if isOpen(v) {
+			earlier = append(earlier, line)
+			line = nil
+		}
+		y := placesOf(v)[0]
+		if math.IsNaN(y) || math.IsInf(y, 0) || (y <= 0 && ys.log) { // A logarithmic axis has no slope toward 0.
+			continue
+		}
+		guide = append(guide, at(x.X, y))
+		if !isOpen(v) {
+			line = append(line, at(x.X, y))
 		}
 	}
 	switch {
@@ -267,7 +278,12 @@ func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform, ys sc
 	case hasTheory(s) && !l.separateTheory:
 		strokeInside(c, style, theoryPoints(s, at))
 	case !l.mixed || s.Mode == "sim":
-		strokeInside(c, style, line)
+		if earlier != nil {
+			strokeInside(c, rangeLine(style.Color), guide)
+		}
+		for _, part := range append(earlier, line) {
+			strokeInside(c, style, part)
+		}
 	}
 }
 
@@ -280,8 +296,8 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform,
 		}
 		v := x.Values[0]
 		centre := at(x.X, v.X)
-		if x.Band != nil && l.isMarksOnly(s) {
-			fillBox(c, style.bandFill(), centre.X-2.5, centre.X+2.5, at(x.X, x.Band[0]).Y, at(x.X, x.Band[1]).Y)
+		if band := bandOf(x); band != nil && l.isMarksOnly(s) {
+			fillBox(c, style.bandFill(), centre.X-2.5, centre.X+2.5, at(x.X, band[0]).Y, at(x.X, band[1]).Y)
 		}
 		if s.Constant {
 			centre.X = c.Center().X
@@ -289,7 +305,10 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform,
 		switch {
 		case math.IsNaN(v.X):
 			continue
-		case math.IsInf(v.X, 1): // More than half of the trials are censored.
+		case isOpen(v):
+			column := centre.X
+			centre = style.marker.drawOpen(c, v, func(y float64) vg.Point { return vg.Point{X: column, Y: at(x.X, y).Y} }, plumb)
+		case isBeyondAll(v):
 			centre.Y = c.Max.Y
 			if isInside(c, centre) {
 				drawCensored(c, style.line.Color, centre)
@@ -302,7 +321,7 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform,
 		case !isInside(c, centre):
 			style.marker.drawValue(c, centre)
 		case !s.Constant && !l.isLineOnly(s):
-			if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
+			if v.Interval != nil && (v.Censored > 0 || !math.IsInf(v.Interval.High, 0)) {
 				if low, high := at(x.X, v.Interval.Low), at(x.X, v.Interval.High); high.Y-low.Y > 4 { // The marker would hide a shorter interval.
 					drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
 				}

@@ -40,6 +40,9 @@ func (l lineChart) spreadOverlapping(all []figure.Series, ys scale) {
 			if math.IsInf(v.X, 1) { // Arrows stand above all markers.
 				s.low, s.high = v.X, v.X
 			}
+			if bounds := boundsOf(v); bounds != nil {
+				s.low, s.high = ys.position(bounds[0])-radius, ys.position(slices.Max(bounds))+radius
+			}
 			if !all[i].Constant && x.MeasuredX == nil && !(l.mixed && l.isLineOnly(&all[i])) && !math.IsNaN(v.X) {
 				places[x.X] = append(places[x.X], s)
 			}

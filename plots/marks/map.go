@@ -11,6 +11,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/bench/verdict"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
 )
@@ -158,9 +160,9 @@ func newSection(p *figure.MapPanel) mapSection {
 	for _, series := range p.Series {
 		row := make([]*figure.Point, s.total)
 		for _, x := range series.Points {
-			if v := x.Values[0]; isFinite(v) {
+			if v := x.Values[0]; isFinite(v) || isOpen(v) {
 				row[int(x.X)] = &x
-				s.lost[int(x.X)] += 1 - v.X
+				s.lost[int(x.X)] += 1 - leastOf(v)
 			}
 		}
 		s.points = append(s.points, row)
@@ -234,7 +236,11 @@ func (m *partitionMap) drawBand(c draw.Canvas, s *mapSection, band []int, top vg
 		x := left + (vg.Length(i)+0.5)*mapColumn
 		drawGraph(c, s.panel.Partitions[j], vg.Point{X: x, Y: top - mapGraph/2 - 0.5})
 		for row := range s.points {
-			if point := s.points[row][j]; point != nil {
+			switch point := s.points[row][j]; {
+			case point == nil:
+			case isOpen(point.Values[0]):
+				drawOpenShare(c, point.Values[0], vg.Point{X: x, Y: middleOf(row)})
+			default:
 				drawShare(c, point.Values[0].X, point.Disturbed > 0, vg.Point{X: x, Y: middleOf(row)})
 			}
 		}
@@ -282,14 +288,23 @@ func drawShare(c draw.Canvas, share float64, disturbed bool, centre vg.Point) {
 	half := vg.Point{X: mapColumn/2 - 0.5, Y: mapRow/2 - 0.3}
 	c.SetColor(blend(white, black, 0.04+0.8*(1-min(max(share, 0), 1))))
 	c.Fill(vg.Rectangle{Min: centre.Sub(half), Max: centre.Add(half)}.Path())
-	ink, number := black, formatPercent(share)
+	ink, label := black, formatPercent(share)
 	if share < 0.45 {
 		ink = white
 	}
 	if disturbed {
-		number += caption.DisturbedSign
+		label += caption.DisturbedSign
 	}
-	c.FillText(textStyle(small, ink, text.XCenter, text.YCenter), vg.Point{X: centre.X, Y: centre.Y + 1}, number)
+	c.FillText(textStyle(small, ink, text.XCenter, text.YCenter), vg.Point{X: centre.X, Y: centre.Y + 1}, label)
+}
+
+// drawOpenShare draws the lower bound of a share as a percentage, without a box.
+func drawOpenShare(c draw.Canvas, v verdict.Value, centre vg.Point) {
+	label := number.Bounded(math.Floor(100*leastOf(v)), math.Inf(1), 2)
+	if label == number.Unknown {
+		label = "?"
+	}
+	c.FillText(textStyle(small, black, text.XCenter, text.YCenter), centre.Add(vg.Point{Y: 1}), label)
 }
 
 // formatPercent rounds a share to a whole percentage. It gives 100 only for a share of 1.

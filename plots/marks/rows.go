@@ -9,7 +9,9 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/bench/verdict"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
 )
@@ -19,11 +21,13 @@ func drawDots(p *chart) drawing {
 	return p.drawRows(append(p.legend(onlyMark), p.keys(nil)...), func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
 		style, v := styleOf(l.s, p.systems), l.x.Values[0]
 		centre := at(v.X)
-		if b := l.x.Band; b != nil {
+		if b := bandOf(l.x); b != nil {
 			fillBox(c, tintColor(style.line.Color, 0.75), at(b[0]).X, at(b[1]).X, centre.Y-2.5, centre.Y+2.5)
 		}
 		switch {
-		case math.IsInf(v.X, 1):
+		case isOpen(v):
+			centre = style.marker.drawOpen(c, v, at, level)
+		case isBeyondAll(v):
 			centre.X = c.Max.X
 			c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width("> limit"), Y: centre.Y + 1}, "> limit")
 		case isBound(v, xs):
@@ -70,19 +74,16 @@ func drawPhases(p *chart) drawing {
 		const half = 3.2
 		from, sum, y := 0.0, l.x.Values[len(l.x.Values)-1], at(0).Y
 		for i, v := range l.x.Values[:len(l.x.Values)-1] {
-			fillBox(c, fills[i], at(from).X, at(from+v.X).X, y-half, y+half)
-			from += v.X
+			fillBox(c, fills[i], at(from).X, at(from+leastOf(v)).X, y-half, y+half)
+			from += leastOf(v)
 		}
-		end := max(from, sum.X)
-		if sum.Interval != nil { // The interval stands above the bar, so that it hides no short phase.
+		end := max(from, leastOf(sum))
+		if sum.Interval != nil && isFinite(sum) { // The interval stands above the bar, so that it hides no short phase.
 			up := vg.Point{Y: half + 1.8}
 			drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, at(sum.Interval.Low).Add(up), at(sum.Interval.High).Add(up))
 			end = max(end, sum.Interval.High)
 		}
-		total := fmt.Sprintf("%.0f", sum.X)
-		if xs.seconds {
-			total = fmt.Sprintf("%.2f", sum.X/1000)
-		}
+		total := phasesTotal(sum, xs.seconds)
 		if l.x.Disturbed > 0 {
 			total += " " + caption.DisturbedSign
 		}
@@ -93,6 +94,18 @@ func drawPhases(p *chart) drawing {
 		}
 		c.FillText(rowStyle, vg.Point{X: left, Y: y + 1}, total)
 	})
+}
+
+// phasesTotal returns the text beside a stacked bar.
+func phasesTotal(sum verdict.Value, seconds bool) string {
+	unit, format := 1.0, "%.0f"
+	if seconds {
+		unit, format = 1000, "%.2f"
+	}
+	if !isFinite(sum) {
+		return number.Bounded(leastOf(sum)/unit, math.Inf(1), 3)
+	}
+	return fmt.Sprintf(format, sum.X/unit)
 }
 
 // fillBox fills the part of a rectangle that is on the canvas.
@@ -180,6 +193,9 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 		} else if xs.log {
 			xs = xs.withPadding(0.02, 0)
 			xs.cutLow = xs.cutLow || !xs.zero // An interval can leave the panel.
+		}
+		if p.hasValue(hasOneBound) || p.hasValue(isUnknown) { // Leave room for the signs.
+			xs = xs.withPadding(0, 0.08)
 		}
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-labelWidth)

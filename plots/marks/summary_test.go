@@ -18,6 +18,9 @@ func summaryData() *results.Data {
 	add := func(system string, probed bool, outcome results.Outcome, elect, outage float64) {
 		r := results.NewTrial()
 		r.Scenario, r.Mode, r.Case, r.System, r.Trial, r.Probed, r.Outcome, r.ElectMS, r.OutageMS = "counted", "sim", "crash", system, len(d.Trials), probed, outcome, results.Number(elect), results.Number(outage)
+		if outcome == results.Censored {
+			r.States = "elect_ms>=500"
+		}
 		d.Trials = append(d.Trials, r)
 	}
 	for i := range 21 {
@@ -37,7 +40,7 @@ func summaryData() *results.Data {
 func TestSummaryCountsCensoredButNotFailedTrials(t *testing.T) {
 	none := results.None
 	want := []results.Summary{
-		{Case: "crash", Mode: "sim", System: "raft", Measure: "elect_ms", N: 25, Censored: 4, Median: 112, Low: 108, High: 116, P5: 101.2, P95: none},
+		{Case: "crash", Mode: "sim", System: "raft", Measure: "elect_ms", N: 25, Censored: 4, Median: 112, Low: 108, High: 116, P5: 101.2, P95: none, LeftOut: 1},
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "elect_ms", N: 5, Median: 10, Low: none, High: none, P5: none, P95: none},
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "outage_ms", N: 5, Median: 3, Low: none, High: none, P5: none, P95: none},
 	}
@@ -53,6 +56,7 @@ func TestSummaryCountsCensoredButNotFailedTrials(t *testing.T) {
 		t.Fatalf("got %v", got)
 	}
 	for i := range want {
+		want[i].AtLeast, want[i].AtMost = none, none
 		if a, b := summaryText(got[i]), summaryText(want[i]); a != b {
 			t.Errorf("got  %s\nwant %s", a, b)
 		}

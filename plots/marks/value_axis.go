@@ -27,10 +27,10 @@ func (p *chart) axisName() string {
 func (p *chart) valuesOf(panel *figure.Panel) (all []float64) {
 	for _, s := range panel.Series {
 		for _, x := range s.Points {
-			all = append(append(all, x.Values[len(x.Values)-1].X), x.Trials...) // In a phases figure, the last value is the sum.
+			all = append(append(all, placesOf(x.Values[len(x.Values)-1])...), x.Trials...) // In a phases figure, the last value is the sum.
 			for _, v := range x.Values[:len(x.Values)-1] {
 				if p.f.Mark == figure.Box {
-					all = append(all, v.X)
+					all = append(all, placesOf(v)...)
 				}
 			}
 		}
@@ -60,14 +60,14 @@ func (p *chart) extentOf(panel *figure.Panel, log bool) (all []float64) {
 				all = append(all, v.Interval.High, v.Interval.High/3) // Leave room for the arrow.
 				continue
 			}
-			around := slices.Clone(x.Band)
-			if v.Interval != nil {
+			around := bandOf(x)
+			if v.Interval != nil && !isOpen(v) {
 				around = append(around, v.Interval.Low, v.Interval.High)
 			}
 			if x.Expected != nil && (!log || *x.Expected > v.X/10) {
 				around = append(around, *x.Expected)
 			}
-			all = append(append(all, v.X), slices.DeleteFunc(around, func(y float64) bool { return log && y <= 0 })...)
+			all = append(append(all, placesOf(v)...), slices.DeleteFunc(around, func(y float64) bool { return log && y <= 0 })...)
 		}
 	}
 	return all

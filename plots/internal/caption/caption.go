@@ -6,7 +6,8 @@
 //	conditions.go  the title, and the settings that all cells share; with places.go, load.go and clients.go
 //	fairness.go    the settings that differ between the systems
 //	marks.go       how to read this type of figure
-//	statistics.go  the number of trials, and which are censored or left out; tally.go counts them
+//	statistics.go  the number of trials; tally.go counts them
+//	incomplete.go  the trials that are unfinished or left out, or that began without a server
 //	origin.go      what was measured, and under which disturbances
 //
 // Further details go to the file of [Notes].
@@ -40,6 +41,7 @@ type Remarks struct {
 	Hidden       []string // for each end of an axis, how many values lie beyond it, such as "3 above"
 	Shifted      bool     // line: overlapping points were moved
 	Undecided    bool     // heat map: some values are in parentheses
+	OpenShares   bool     // cdf: unfinished trials turn a curve into an area
 	OnlyLive     bool     // timeline: it shows only real processes
 	FaultsDiffer bool     // rate: the trials had their faults at different times
 	Reads        int      // visibility: the number of reads

@@ -23,8 +23,8 @@ func captionOf(mark string, v verdict.Value, remarks Remarks) Caption {
 
 // Three of ten elections are censored.
 func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
-	for mark, n := range map[string]int{figure.Phases: 7, figure.Dots: 10} {
-		c := captionOf(mark, verdict.Value{N: n, Censored: 3}, Remarks{})
+	for _, mark := range []string{figure.Phases, figure.Dots} {
+		c := captionOf(mark, verdict.Value{N: 10, Censored: 3}, Remarks{})
 		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
 			if !strings.Contains(c.Text, want) {
 				t.Errorf("%s: %q is not in %s", mark, want, c.Text)

@@ -34,7 +34,7 @@ func (c *draft) addMark() {
 		c.addHeatmap(t)
 	case figure.Phases:
 		means := fmt.Sprintf("Means of %s elections, with 95 %% intervals of the sum", t.trials)
-		c.addStatistics(t, wording{statistics: means, censored: " and are left out"})
+		c.addStatistics(t, wording{statistics: means})
 	case figure.Timeline:
 		c.addTimeline()
 	case figure.Rate:
@@ -47,6 +47,9 @@ func (c *draft) addMark() {
 	default: // such as a table
 		c.addStatistics(t, wording{statistics: t.withIntervals()})
 	}
+	cells := c.irregularCells()
+	c.addLeftOutTrials(t, cells)
+	c.addLateServers(cells)
 }
 
 // keyNames has the words for keys that vary along a line.

@@ -14,10 +14,8 @@ import (
 	"raftzab/results"
 )
 
-// A wording has what a mark says of its statistics, of live beside simulated values, of arrows, and of censored trials.
-type wording struct{ statistics, bothModes, arrows, censored string }
-
-var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
+// A wording has what a mark says of its statistics, of live beside simulated values, and of arrows.
+type wording struct{ statistics, bothModes, arrows string }
 
 // addStatistics adds the sentences of a wording that apply.
 func (c *draft) addStatistics(t *tally, w wording) {
@@ -28,28 +26,9 @@ func (c *draft) addStatistics(t *tally, w wording) {
 	c.addIf(live && sim, w.bothModes)
 	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.Figure.Title), "real"), "Real processes")
 	c.addIf(t.arrows, w.arrows)
-	c.addIncomplete(t, w)
+	c.addUnfinished(t)
 	c.addFailures(t)
 	c.addModes(t)
-}
-
-// addIncomplete says how many trials are censored or left out.
-func (c *draft) addIncomplete(t *tally, w wording) {
-	which := "Some trials"
-	if t.censored >= 0.005 {
-		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
-	}
-	why := "reached the time limit"
-	if c.shows(latencyColumn) {
-		why += " or had too many failed requests"
-	}
-	c.addIf(t.censored > 0, which+t.ofSeries(t.censoredSeries)+" "+why+w.censored)
-	if t.unfinished > 0 {
-		c.addf("Trials that %s are left out, up to %s per value", why, number.Count(t.unfinished))
-	}
-	if t.withoutFault > 0 {
-		c.addf("Trials whose fault found no target are left out, up to %s per value", number.Count(t.withoutFault))
-	}
 }
 
 var meanLatency = regexp.MustCompile(`mean\((where\()?[\w.]*_latency_ms`)

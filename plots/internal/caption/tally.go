@@ -22,7 +22,7 @@ type tally struct {
 	censored       float64 // the highest share of censored trials
 	censoredSeries labels
 
-	unfinished, withoutFault int // the most trials that a value leaves out; see verdict.Value
+	unfinished, withoutFault, absent int // the most trials that a value leaves out; see verdict.Value
 
 	requests     int     // the fewest requests behind a statistic of single requests, or 0
 	failed       float64 // the highest share of them that failed
@@ -32,6 +32,8 @@ type tally struct {
 
 	// These say whether any value has an interval, has too few trials for one, is infinite, or shows single trials.
 	intervals, tooFew, arrows, singles bool
+
+	open bool // unfinished trials leave some value open
 }
 
 func tallyOf(f *figure.Figure, panels []figure.Panel) *tally {
@@ -46,11 +48,9 @@ func tallyOf(f *figure.Figure, panels []figure.Panel) *tally {
 
 func (t *tally) addSeries(s *figure.Series) {
 	t.series++
-	if s.Sample != nil {
-		t.addTrials(s, len(s.Sample), s.Sample.Censored())
-	}
 	if median, ok := s.Quantiles[0.5]; ok {
-		t.addTrials(s, median.N, 0)
+		t.trials.add(s.Mode, median.N)
+		t.addIncomplete(s, median)
 		t.addRequests(s, median)
 	}
 	for _, x := range s.Points {
@@ -61,7 +61,8 @@ func (t *tally) addSeries(s *figure.Series) {
 func (t *tally) addPoint(s *figure.Series, x figure.Point) {
 	for _, v := range x.Values {
 		t.addRequests(s, v)
-		if v.Interval != nil && t.mark == figure.Table {
+		t.addIncomplete(s, v)
+		if v.Interval != nil && v.Bounds == nil && t.mark == figure.Table {
 			t.intervals = true
 		}
 		if v.Warning == analysis.BetweenModes {
@@ -72,27 +73,22 @@ func (t *tally) addPoint(s *figure.Series, x figure.Point) {
 	if v.N == 0 {
 		return
 	}
-	if math.IsInf(v.X, 1) { // The arrow stands for the censored trials.
-		t.arrows = true
-		v.Censored = 0
-	}
-	t.addTrials(s, v.N, v.Censored)
-	t.unfinished = max(t.unfinished, v.Unfinished)
-	t.withoutFault = max(t.withoutFault, v.WithoutFault)
+	t.trials.add(s.Mode, v.N)
+	t.arrows = t.arrows || (math.IsInf(v.X, 1) && v.Bounds == nil)
 	t.singles = t.singles || x.Trials != nil
-	t.intervals = t.intervals || v.Interval != nil
+	t.intervals = t.intervals || (v.Interval != nil && v.Bounds == nil)
 	t.tooFew = t.tooFew || v.N < results.LeastForInterval
 }
 
-func (t *tally) addTrials(s *figure.Series, n, censored int) {
-	t.trials.add(s.Mode, n)
-	if censored > 0 {
+func (t *tally) addIncomplete(s *figure.Series, v verdict.Value) {
+	if v.Censored > 0 {
 		t.censoredSeries.add(s.Label)
+		t.censored = max(t.censored, float64(v.Censored)/float64(max(v.N, v.Censored)))
 	}
-	if t.mark == figure.Phases { // Its values leave out the censored trials.
-		n += censored
-	}
-	t.censored = max(t.censored, float64(censored)/float64(max(n, 1)))
+	t.open = t.open || v.Bounds != nil
+	t.unfinished = max(t.unfinished, v.Unfinished)
+	t.withoutFault = max(t.withoutFault, v.WithoutFault)
+	t.absent = max(t.absent, v.Absent)
 }
 
 func (t *tally) addRequests(s *figure.Series, v verdict.Value) {

@@ -1,0 +1,91 @@
+package caption
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
+	"raftzab/plots/figure"
+)
+
+var latencyColumn = regexp.MustCompile(`\b(commit|read|t)_p\d+_ms\b`)
+
+const arrowsAndSpans = "These trials leave some values open, so only their bounds are drawn"
+
+// openValues says how each mark shows the values that unfinished trials leave open.
+var openValues = map[string]string{
+	figure.Line:    arrowsAndSpans,
+	figure.Dots:    arrowsAndSpans,
+	figure.Bar:     arrowsAndSpans,
+	figure.Box:     "A percentile that these trials can change is drawn at its lower bound, with an arrow",
+	figure.Heatmap: "Grey: these trials leave the value open",
+	figure.Phases:  "These trials count with the time that they have reached, so a bar with ≥ shows lower bounds",
+	figure.Table:   "If these open trials can change a value, the table gives its bounds",
+	figure.Map:     "≥ and ?: these trials leave the value open",
+}
+
+// addUnfinished says how many trials have no exact value, and how the figure shows them.
+func (c *draft) addUnfinished(t *tally) {
+	which := "Some trials"
+	if t.censored >= 0.005 {
+		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
+	}
+	why := "reached the time limit"
+	if c.shows(latencyColumn) {
+		why = "had too few requests or too many failed requests"
+	}
+	c.addIf(t.censored > 0, which+t.ofSeries(t.censoredSeries)+" "+why)
+	c.addIf(t.open, openValues[t.mark])
+	c.addIf(c.Remarks.OpenShares, "Shaded: the area in which these trials can place the curve")
+}
+
+// irregularCells returns the cells of the figure with their rows. It returns nil if all trials began as planned.
+func (c *draft) irregularCells() (cells []*analysis.Cell) {
+	irregular := false
+	for i := range c.Data.Trials {
+		t := &c.Data.Trials[i]
+		irregular = irregular || t.LateServers != "" || t.LeftOut() != ""
+	}
+	if !irregular {
+		return nil
+	}
+	for i, cell := range analysis.Cells(c.Data) {
+		if slices.ContainsFunc(c.Placed, func(p figure.Placed) bool { return p.Cell == &c.Data.Manifest.Cells[i] }) {
+			cells = append(cells, cell)
+		}
+	}
+	return cells
+}
+
+// addLeftOutTrials says how many trials are not in n, and why.
+func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
+	withoutFault := t.withoutFault
+	for _, cell := range cells { // A cell in which all trials are left out has no value.
+		noLeader, noFault := cell.LeftOut()
+		withoutFault = max(withoutFault, noLeader+noFault)
+	}
+	add := func(n int, which string) {
+		c.addIf(n > 0, which+" are left out, up to "+number.Count(n)+" per value")
+	}
+	add(t.absent, "Trials without this measurement")
+	add(t.unfinished, "Trials that ended before a condition was decided")
+	add(withoutFault, "Trials whose first leader or fault never came")
+	c.addIf(t.unfinished+withoutFault > 0, "A longer time limit may include them")
+}
+
+// addLateServers names the servers without which trials began.
+func (c *draft) addLateServers(cells []*analysis.Cell) {
+	var systems labels
+	for _, cell := range cells {
+		if _, n := analysis.LateServers(cell); n > 0 {
+			systems.add(figure.SystemName(cell.System))
+		}
+	}
+	if names, n := analysis.LateServers(cells...); n > 0 {
+		c.addf("%s of the trials of %s began without %s, which did not follow the leader in time",
+			number.Count(n), strings.Join(systems, " and "), names)
+	}
+}
