@@ -76,7 +76,7 @@ var allowedImports = map[string][]string{
 	"plots/browser":   {"internal/tests/need"},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper": {"internal/text/tabular", "internal/scenario/stored", ".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric",
+	"plots/paper": {"internal/text/number", "internal/text/tabular", "internal/scenario/stored", ".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric",
 		"internal/study/analysis", "internal/system/catalog", "internal/text/escape", "internal/scenario/headline", "internal/files/owned",
 		"internal/study/store", "internal/text/typeset"},
 }

@@ -3,11 +3,13 @@ package paper
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -100,9 +102,9 @@ func (s *scenario) addMacros() {
 	}
 	for i, v := range s.verdicts() {
 		for j, n := range v.Numbers {
-			values := []macroValue{{"value", formatNumber(float64(n.Value), "censored")}, {"n", strconv.Itoa(n.N)}}
+			values := []macroValue{{"value", formatEvidence(&n)}, {"n", strconv.Itoa(n.N)}}
 			if n.Interval != nil {
-				values = append(values, macroValue{"low", formatNumber(float64(n.Interval[0]), "no bound")}, macroValue{"high", formatNumber(float64(n.Interval[1]), "no bound")})
+				values = append(values, macroValue{"low", formatNumber(float64(n.Interval[0]), noBound)}, macroValue{"high", formatNumber(float64(n.Interval[1]), noBound)})
 			}
 			s.macros.add(verdictKey(&v, i, j), values)
 		}
@@ -127,6 +129,9 @@ func (s *scenario) addFigureMacros(f *figureFiles) {
 			k.system = "live " + strings.TrimSuffix(k.system, ", real")
 		}
 		var values []macroValue
+		if text := openValue(f.rows[0], row); text != "" {
+			values = append(values, macroValue{"value", texNumber(text)})
+		}
 		for j := keyColumns; j < len(row); j++ {
 			if row[j] != "" {
 				values = append(values, macroValue{macroName(f.rows[0][j]), escape.TeX(row[j])})
@@ -134,6 +139,22 @@ func (s *scenario) addFigureMacros(f *figureFiles) {
 		}
 		s.macros.add(k, values)
 	}
+}
+
+// openValue returns the text of an open value in the CSV file of an image. It returns "" for other rows.
+func openValue(header, row []string) string {
+	field := func(name string) float64 {
+		if i := slices.Index(header, name); i >= 0 && i < len(row) {
+			if x, err := strconv.ParseFloat(row[i], 64); err == nil {
+				return x
+			}
+		}
+		return math.NaN()
+	}
+	if math.IsNaN(field("value")) && field("censored") > 0 {
+		return number.Bounded(field("at_least"), field("at_most"), 4)
+	}
+	return ""
 }
 
 // addTableMacros adds the numbers of a table. The columns without a heading name the row.
@@ -145,7 +166,7 @@ func (s *scenario) addTableMacros(f *figureFiles) {
 	for _, row := range f.rows[1:] {
 		for j := first; j < len(row); j++ {
 			if row[j] != "" {
-				s.macros.add(macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}, []macroValue{{"value", escape.TeX(row[j])}})
+				s.macros.add(macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}, []macroValue{{"value", texNumber(escape.TeX(row[j]))}})
 			}
 		}
 	}

@@ -27,7 +27,8 @@ func methodOf(main []*scenario, total int) string {
 	b.WriteString("\n\n")
 	writeSystems(&b, main)
 	fmt.Fprintf(&b, "\\paragraph{Statistics.} Intervals are 95\\,\\%% confidence intervals. Those of medians are percentile bootstraps, which need at least %d trials. ", results.LeastForInterval)
-	b.WriteString("A trial that reaches the time limit is \\emph{censored}: its time counts as longer than all others. Each caption states the number of trials.\n\n")
+	b.WriteString("A trial that reaches the time limit is \\emph{censored}: only a lower bound of its time is known. " +
+		"A statistic that such trials can change is given by its bounds. Each caption states the number of trials.\n\n")
 	b.WriteString("\\subsection{Settings}\n\n")
 	for _, s := range main {
 		s.writeSettings(&b)

@@ -32,7 +32,7 @@ func writeResults(t *testing.T, name string) string {
 	m.Verdicts = []results.Verdict{{Claim: "E4", Says: "a_b is < 5 %", Verdict: results.Limited, Limit: "only with check_quorum", Rule: "median(elect_ms, system = \"zab\") > 1",
 		Numbers: []results.Evidence{{Of: "median(elect_ms)", Value: 40, N: 6, Interval: &[2]results.Number{10, results.None}}}, Repeat: results.Bytes}}
 	swept := []string{"raft.check_quorum"}
-	w, err := f.Trials("sim", "raft", swept)
+	w, err := f.Trials("sim", "raft", swept, "states")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,6 +48,7 @@ func writeResults(t *testing.T, name string) string {
 				row.ElectMS = ms
 				if i == 6 {
 					row.Outcome = results.Censored
+					row.States = "elect_ms>=2000 outage_ms>=2000"
 				}
 				if probed {
 					row.ElectMS, row.OutageMS = ms+1000, ms+100
@@ -149,7 +150,8 @@ func TestNumbersMatchTheTrials(t *testing.T) {
 		t.Fatalf("Write omitted %q with the error %v, want neither", omitted, err)
 	}
 	const cell = `\raftzabset{some/crash - burn, raft.check_quorum=true/raft/`
-	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`, cell+`elect_ms/mean}{censored}`,
+	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`,
+		cell+`elect_ms/mean}{\ensuremath{\geq}\,315.7}`,
 		cell+`outage_ms/median}{140}`, cell+`outage_ms/n}{7}`)
 	contains(t, read(t, out, "medians.tex"), "\\textbf{raft} crash \\& burn, raft.check\\_quorum=true} \\\\*\nelect\\_ms & 7 & 1 & 40 [")
 	if tail := "elect_ms/p95}"; strings.Contains(read(t, out, "numbers", "some.tex"), tail) {

@@ -14,12 +14,13 @@ import (
 	"raftzab/internal/scenario/stored"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
-const mediansIntro = `Medians over trials, with 95\,\% bootstrap intervals where there are six trials or more; p5 and p95 where there are twenty. Censored trials are in n, above all
-others. Elections of simulated systems are of trials without probing clients, but of those with them where the scenario runs the same system live; outages are of trials with them.
+const mediansIntro = `Medians over trials, with 95\,\% bootstrap intervals where there are six trials or more; p5 and p95 where there are twenty. Censored trials are in n; a number that they can
+change is given by its bounds. Elections of simulated systems are of trials without probing clients, but of those with them where the scenario runs the same system live; outages are of trials with them.
 
 `
 
@@ -91,18 +92,21 @@ func withSummaries(stats []stat, k macroKey, summaries []results.Summary, probed
 		if i < 0 {
 			i, stats = len(stats), append(stats, stat{macroKey: key, warning: x.Warning})
 		}
-		add := func(name string, value results.Number, least int) {
+		add := func(name, text string, least int) {
 			if x.N >= least && stats[i].value(name) == "" {
-				stats[i].values = append(stats[i].values, macroValue{name, formatNumber(float64(value), "censored")})
+				stats[i].values = append(stats[i].values, macroValue{name, text})
 			}
 		}
-		add("n", results.Number(x.N), 0)
-		add("censored", results.Number(x.Censored), 0)
-		add("median", x.Median, 0)
-		add("low", x.Low, results.LeastForInterval)
-		add("high", x.High, results.LeastForInterval)
-		add("p5", x.P5, results.LeastForTails)
-		add("p95", x.P95, results.LeastForTails)
+		add("n", strconv.Itoa(x.N), 0)
+		add("censored", strconv.Itoa(x.Censored), 0)
+		if n := analysis.LeftOutOf(&x); n > 0 {
+			add("left_out", strconv.Itoa(n), 0)
+		}
+		add("median", texNumber(number.Median(&x, formatExact)), 0)
+		add("low", formatNumber(float64(x.Low), noBound), results.LeastForInterval)
+		add("high", formatNumber(float64(x.High), noBound), results.LeastForInterval)
+		add("p5", formatExact(float64(x.P5)), results.LeastForTails)
+		add("p95", formatExact(float64(x.P95)), results.LeastForTails)
 	}
 	slices.SortStableFunc(stats, func(a, b stat) int { return len(a.system) - len(b.system) }) // The plain name comes first.
 	return stats
@@ -135,8 +139,12 @@ func allMedians(all []*scenario) string {
 			if low := x.value("low"); low != "" {
 				median += fmt.Sprintf(" [%s, %s]", low, x.value("high"))
 			}
+			n := x.value("n")
+			if leftOut := x.value("left_out"); leftOut != "" {
+				n += " (" + leftOut + " left out)"
+			}
 			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", prose(analysis.Warned(x.measure, x.warning)),
-				x.value("n"), x.value("censored"), median, x.value("p5"), x.value("p95"))
+				n, x.value("censored"), median, x.value("p5"), x.value("p95"))
 		}
 		if rows.Len() > 0 {
 			fmt.Fprintf(&b, "\\subsection*{%s}\nSeed %d; commit %s.\n\n", prose(s.name), s.data.Manifest.Seed, prose(fmt.Sprintf("%.12s", s.data.Manifest.Commit)))
@@ -167,15 +175,18 @@ func systemName(c *results.Cell) string {
 	return catalog.NameIn(c.System, c.Mode)
 }
 
-// columnsOf returns the numeric columns that have a value in at least one trial.
+// columnsOf returns the numeric columns that have a value or a bound in at least one trial.
 func columnsOf(d *results.Data) (columns []string) {
 	for _, c := range results.Columns {
 		column := c.Name
 		if !c.Numeric || column == "leader" || slices.Contains(results.OnlyLive, column) {
 			continue
 		}
-		if slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return !math.IsNaN(float64(t.Value(column).(results.Number))) }) {
-			columns = append(columns, column)
+		for i := range d.Trials {
+			if !analysis.RangeOf(&d.Trials[i], column).IsAbsent() {
+				columns = append(columns, column)
+				break
+			}
 		}
 	}
 	return columns
@@ -189,35 +200,62 @@ func statsOf(k macroKey, cell *analysis.Cell, columns []string, probed bool, see
 		sample = cell.ProbedSample
 	}
 	for _, column := range columns {
-		x := sample(column).Upper
-		timed := column == "elect_ms" || results.ColumnOf(column).Lasting && catalog.Of(cell.System).Measures(column)
-		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // Skip the column: the system may not measure it.
+		x := sample(column)
+		if x.N() == 0 {
 			continue
 		}
 		var interval *metric.Interval
-		if slices.Contains(tableMeasures, column) && len(x.Sample) >= results.LeastForInterval {
-			interval = new(x.MedianInterval(0.95, seed))
+		if slices.Contains(tableMeasures, column) && x.N() >= results.LeastForInterval {
+			interval = new(x.MedianInterval(seed))
 		}
-		stats = append(stats, stat{macroKey{k.cell, k.system, column}, valuesOf(x.Sample, interval), analysis.MedianWarning(x.Sample)})
+		values := valuesOf(x, interval)
+		if n := cell.Trials() + cell.Failed - x.N(); n > 0 {
+			values = append(values, macroValue{"left_out", strconv.Itoa(n)})
+		}
+		stats = append(stats, stat{macroKey{k.cell, k.system, column}, values, x.MedianWarning()})
 	}
 	return stats
 }
 
 // valuesOf returns the statistics of a sample. The interval of the median can be nil.
-func valuesOf(sample metric.Sample, interval *metric.Interval) []macroValue {
-	n := len(sample)
-	list := []macroValue{{"n", strconv.Itoa(n)}, {"censored", strconv.Itoa(sample.Censored())}, {"median", formatNumber(sample.Median(), "censored")}, {"mean", formatNumber(sample.Mean(), "censored")}}
+func valuesOf(sample analysis.Sample, interval *metric.Interval) (list []macroValue) {
+	add := func(name, text string) { list = append(list, macroValue{name, text}) }
+	add("n", strconv.Itoa(sample.N()))
+	add("censored", strconv.Itoa(sample.Censored))
+	add("median", formatRange(sample.Median()))
+	add("mean", formatRange(sample.Bounds(metric.Sample.Mean)))
 	if interval != nil {
-		list = append(list, macroValue{"low", formatNumber(interval.Low, "censored")}, macroValue{"high", formatNumber(interval.High, "censored")})
+		add("low", formatNumber(interval.Low, noBound))
+		add("high", formatNumber(interval.High, noBound))
 	}
-	if n >= results.LeastForTails {
-		list = append(list, macroValue{"p5", formatNumber(sample.Quantile(0.05), "censored")}, macroValue{"p95", formatNumber(sample.Quantile(0.95), "censored")})
+	if sample.N() >= results.LeastForTails {
+		add("p5", formatRange(sample.Quantile(0.05)))
+		add("p95", formatRange(sample.Quantile(0.95)))
 	}
-	if metric.Supports(n, 0.99) {
-		list = append(list, macroValue{"p99", formatNumber(sample.Quantile(0.99), "censored")})
+	if metric.Supports(sample.N(), 0.99) {
+		add("p99", formatRange(sample.Quantile(0.99)))
 	}
 	return list
 }
+
+// noBound stands for the missing end of an interval.
+const noBound = "no bound"
+
+func formatRange(r analysis.Range) string {
+	if r.IsOpen() {
+		return texNumber(number.Bounded(r.Low, r.High, 4))
+	}
+	return formatNumber(r.Low, "censored")
+}
+
+func formatEvidence(n *results.Evidence) string {
+	return texNumber(number.Stored(n.Value, n.Bounds, formatExact))
+}
+
+func formatExact(x float64) string { return formatNumber(x, number.Unknown) }
+
+// texNumber replaces the signs of bounds with commands that work in text and in formulas.
+var texNumber = strings.NewReplacer("≥ ", `\ensuremath{\geq}\,`, "≤ ", `\ensuremath{\leq}\,`).Replace
 
 // formatNumber formats x with four significant digits and never rounds the integer part. If x is infinite or
 // NaN, it returns the argument fallback.

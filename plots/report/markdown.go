@@ -14,6 +14,7 @@ import (
 	"raftzab"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -262,7 +263,8 @@ func decidingNumber(m *Part) string {
 		}
 		return fmt.Sprintf("%.4g", float64(x))
 	}
-	text := fmt.Sprintf("%s: **%s**", of, short(n.Value, "censored"))
+	exact := func(float64) string { return short(n.Value, "") }
+	text := fmt.Sprintf("%s: **%s**", of, number.Stored(n.Value, n.Bounds, exact))
 	if n.Interval != nil {
 		text += fmt.Sprintf(" [%s, %s]", short(n.Interval[0], "no bound"), short(n.Interval[1], "no bound"))
 	}

@@ -21,9 +21,11 @@ import (
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario/outline"
+	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
+	"raftzab/plots/summary"
 	"raftzab/results"
 )
 
@@ -143,6 +145,11 @@ func readScenario(dir string) (*Scenario, error) {
 		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+escape.ShellPath(filepath.ToSlash(dir))+" makes it")
 	} else if err != nil {
 		return nil, err
+	}
+	if err == nil && (len(s.Summaries) == 0 || !analysis.Finite(s.Summaries[0].LeftOut)) { // Files up to 1.3 lack unfinished values.
+		if whole, err := results.Load(dir); err == nil {
+			s.Summaries = summary.Of(whole)
+		}
 	}
 	s.Confirmation, err = results.ReadConfirmation(dir)
 	if err != nil {

@@ -184,7 +184,7 @@ func TestMeasuresComeFromTheSummaryIfDataAreMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := read(t, dir, files)
-	want := [][]string{{"raft", "sim", "", "3", "elect_ms", "40", "1234.5", "25", "30.25", "9", "censored", "10"}, {"zab", "sim", "", "3", "elect_ms", "5", "0.125", "", "", "", "", "0"}}
+	want := [][]string{{"raft", "sim", "", "3", "elect_ms", "40", "1234.5", "25", "30.25", "9", "unknown", "10"}, {"zab", "sim", "", "3", "elect_ms", "5", "0.125", "", "", "", "", "0"}}
 	if got := byName(r, "small").measuresTable().Rows; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -41,7 +42,7 @@ func (s *Scenario) Tables() (all []*Table) {
 func (p *Part) Table() *Table {
 	t := &Table{Caption: "Numbers that decided", Head: []string{"number", "is", "95 % from", "to", "n"}}
 	for _, n := range p.Numbers {
-		row := []string{analysis.Warned(n.Of, n.Warning), formatEvidence(n.Value, "censored"), "", "", strconv.Itoa(n.N)}
+		row := []string{analysis.Warned(n.Of, n.Warning), number.Stored(n.Value, n.Bounds, number.FiveDigits), "", "", strconv.Itoa(n.N)}
 		if n.Interval != nil {
 			row[2], row[3] = formatEvidence(n.Interval[0], "no bound"), formatEvidence(n.Interval[1], "no bound")
 		}
@@ -117,13 +118,19 @@ func (s *Scenario) measuresTable() *Table {
 			case m.N < least:
 				return ""
 			case math.IsNaN(float64(x)):
-				return "censored"
+				return number.Unknown
 			}
 			return formatNumber(float64(x))
 		}
 		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), analysis.Warned(m.Measure, m.Warning), strconv.Itoa(m.N),
-			format(m.Median, 1), format(m.Low, results.LeastForInterval), format(m.High, results.LeastForInterval),
+			number.Median(&m, formatNumber), format(m.Low, results.LeastForInterval), format(m.High, results.LeastForInterval),
 			format(m.P5, results.LeastForTails), format(m.P95, results.LeastForTails), strconv.Itoa(m.Censored)))
+	}
+	if slices.ContainsFunc(s.Summaries, func(m results.Summary) bool { return m.LeftOut > 0 }) {
+		t.Head = append(t.Head, "left out")
+		for i, m := range s.Summaries {
+			t.Rows[i] = append(t.Rows[i], formatNumber(float64(m.LeftOut)))
+		}
 	}
 	return t
 }
@@ -148,11 +155,13 @@ func (s *Scenario) comparisonTable() *Table {
 	keys := s.sweptKeys()
 	t := &Table{Caption: "Live beside simulated, both with clients that write where the last column says so",
 		Head: slices.Concat([]string{"live", "simulated", "case"}, keys, []string{"measure", "n live", "n simulated", "median live, ms", "median simulated, ms", "difference, ms", "from", "to", "Kolmogorov-Smirnov distance", "critical at 5 %", "clients wrote in the simulation"})}
+	trials := func(x results.Side) string { return strconv.Itoa(x.N) + number.Incomplete(x.Censored, x.LeftOut) }
+	median := func(x results.Side) string { return number.Stored(x.Median, x.Bounds, formatNumber) }
 	for _, c := range s.Data.Run.Compared {
 		for _, m := range c.Measures {
 			measure := analysis.Warned(m.Measure, cmp.Or(m.Live.Warning, m.Simulated.Warning))
-			row := append(cellColumns(c.Live, c.Simulated, c.Case, c.Swept, keys), measure, strconv.Itoa(m.Live.N), strconv.Itoa(m.Simulated.N),
-				formatNumber(float64(m.Live.Median)), formatNumber(float64(m.Simulated.Median)), formatNumber(float64(m.Difference)))
+			row := append(cellColumns(c.Live, c.Simulated, c.Case, c.Swept, keys), measure, trials(m.Live), trials(m.Simulated),
+				median(m.Live), median(m.Simulated), formatNumber(float64(m.Difference)))
 			low, high, distance, critical := "", "", "", ""
 			if m.Interval != nil {
 				low, high = formatNumber(float64(m.Interval[0])), formatNumber(float64(m.Interval[1]))
