@@ -46,7 +46,7 @@ func printAdvice(out io.Writer, r *tune.Report) {
 		if o.MeasuredElections != nil {
 			elections = tune.FormatRateBeside(*o.MeasuredElections, *present.MeasuredElections)
 		}
-		failover := fmt.Sprintf("%s (95 %%: %s)", ms(o.FailoverMS.Value), ms(o.FailoverP95MS))
+		failover := fmt.Sprintf("%s (95 %%: %s)", o.FormatFailover(o.FailoverMS.Value), o.FormatFailover(o.FailoverP95MS))
 		return terminal.Column{Header: header, Texts: []string{failover, "over " + ms(o.SafePauseMS), elections}}
 	}
 	advice := "Keep the timeout of " + ms(present.TimeoutMS)

@@ -96,7 +96,7 @@ func printSettings(out io.Writer, r *tune.Report) {
 		} else if o.Recommended {
 			choice = "recommended"
 		}
-		texts := []string{tune.FormatMilliseconds(o.TimeoutMS), tune.FormatMilliseconds(o.FailoverMS.Value),
+		texts := []string{tune.FormatMilliseconds(o.TimeoutMS), o.FormatFailover(o.FailoverMS.Value),
 			tune.FormatRate(o.Elections.Value), tune.FormatRate(o.MostElections), formatDowntime(r, &o), change, choice}
 		if o.Excluded != "" {
 			clear(texts[2:6])
@@ -106,6 +106,12 @@ func printSettings(out io.Writer, r *tune.Report) {
 		}
 	}
 	terminal.PrintColumns(out, columns)
+	for _, o := range r.Settings {
+		if n := o.FailoverTrials; n.Unfinished+n.LeftOut > 0 {
+			fmt.Fprintf(out, "Failovers with a timeout of %s: %d finished, %d unfinished, %d left out.\n",
+				tune.FormatMilliseconds(o.TimeoutMS), n.Exact, n.Unfinished, n.LeftOut)
+		}
+	}
 }
 
 func printLatency(out io.Writer, all []tune.Latency) {

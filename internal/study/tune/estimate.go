@@ -54,55 +54,66 @@ func countOf(n float64) Estimate {
 type estimator struct {
 	*plan
 	*candidate
-	cells    map[string]*analysis.Cell
-	unstable bool
+	cells map[string]*analysis.Cell
+
+	unstable   bool
+	unmeasured bool // some cell has no trial with a failover
 }
 
-// seconds returns a time of a trial. A trial that reached its limit counts with that limit.
-func (e *estimator) seconds(x results.Number) float64 {
-	if math.IsNaN(float64(x)) {
-		e.unstable = true
-		return e.patience(e.setting).Seconds()
+// least returns the least possible value of a column in each trial that has one. An unfinished trial makes the
+// candidate unstable. So does a trial that is left out, because it had no leader.
+func (e *estimator) least(cell *analysis.Cell, column string, unit float64) (values []float64, n Trials) {
+	sample := cell.Sample(column)
+	for _, x := range sample.Values {
+		values = append(values, x.Low/unit)
 	}
-	return float64(x) / 1000
+	leftOut := cell.Count(func(t *results.Trial) bool { return t.LeftOut() != "" })
+	e.unstable = e.unstable || sample.Censored+leftOut > 0
+	return values, Trials{sample.N() - sample.Censored, sample.Censored, cell.Trials() + cell.Failed - sample.N()}
+}
+
+// failovers is like least, for a time in seconds that each trial should have. A candidate without any such time gets
+// the time limit, so that it never looks good.
+func (e *estimator) failovers(cell *analysis.Cell, column string) ([]float64, Trials) {
+	values, n := e.least(cell, column, 1000)
+	if values == nil {
+		e.unstable = true
+		e.unmeasured = true
+		values = []float64{e.patience(e.setting).Seconds()}
+	}
+	return values, n
 }
 
 // outage returns the time from a failure of the given kind until a write succeeds: its mean, and its 95th percentile
 // in the worst placement.
-func (e *estimator) outage(kind string) (mean Estimate, p95 float64) {
+func (e *estimator) outage(kind string) (mean Estimate, p95 float64, all Trials) {
 	for i, at := range e.placements {
-		var values []float64
-		for _, row := range e.cells[e.caseName(kind, i)].Select(true) {
-			values = append(values, e.seconds(row.OutageMS))
-		}
+		values, n := e.failovers(e.cells[e.caseName(kind, i)], "outage_ms")
 		mean = mean.plus(meanOf(values).times(exactly(at.weight)))
 		p95 = max(p95, metric.NewSample(values).Quantile(0.95))
+		all = Trials{all.Exact + n.Exact, all.Unfinished + n.Unfinished, all.LeftOut + n.LeftOut}
 	}
-	return mean, p95
+	return mean, p95, all
 }
 
 // untilWrite returns by how much the mean outage exceeds the time to a new leader in the first placement.
 // Trials with a pause have only that placement, and no writes.
 func (e *estimator) untilWrite(outage float64) float64 {
-	var values []float64
-	for _, row := range e.cells[e.caseName("power-off", 0)].Select(false) {
-		values = append(values, e.seconds(row.ElectMS))
-	}
+	values, _ := e.failovers(e.cells[e.caseName("power-off", 0)], "elect_ms")
 	return outage - meanOf(values).Value
 }
 
 // afterPause returns the probability that the i-th length of a pause causes an election, and the mean time from
 // the start of such a pause to the new leader. That time is NaN if there was no election.
 func (e *estimator) afterPause(i int) (probability Estimate, elect float64) {
-	rows := e.cells[e.caseName("pause", i)].Rows
-	var times []float64
-	for _, row := range rows {
-		if row.Outcome == results.Censored || !math.IsNaN(float64(row.ElectMS)) {
-			times = append(times, e.seconds(row.ElectMS))
-		}
+	cell := e.cells[e.caseName("pause", i)]
+	times, _ := e.least(cell, "elect_ms", 1000)
+	n := len(cell.Select(false))
+	if n == 0 {
+		return Estimate{1, 0, 1}, math.NaN()
 	}
-	limits := metric.ClopperPearson(len(times), len(rows), 0.95)
-	return Estimate{float64(len(times)) / float64(len(rows)), limits.Low, limits.High}, metric.Sample(times).Mean()
+	limits := metric.ClopperPearson(len(times), n, 0.95)
+	return Estimate{float64(len(times)) / float64(n), limits.Low, limits.High}, metric.Sample(times).Mean()
 }
 
 // fromNetwork returns the elections per day without any fault. If the simulation had none, the upper limit is
@@ -112,9 +123,9 @@ func (e *estimator) fromNetwork() Estimate {
 	if e.idle == 0 {
 		return Estimate{High: bound}
 	}
-	var changes []float64
-	for _, row := range e.cells[e.caseName("idle", 0)].Rows {
-		changes = append(changes, float64(row.LeaderChanges))
+	changes, _ := e.least(e.cells[e.caseName("idle", 0)], "leader_changes", 1)
+	if changes == nil {
+		return Estimate{High: bound}
 	}
 	n, mean := float64(len(changes)), meanOf(changes)
 	count := countOf(math.Round(mean.Value * n))
@@ -131,6 +142,8 @@ func (e *estimator) fromNetwork() Estimate {
 type response struct {
 	*candidate
 	unstable      bool
+	unmeasured    bool       // the outage after a silent failure is unknown
+	trials        Trials     // of that outage
 	silent, crash Estimate   // outage after a failure
 	slowFailover  float64    // 95th percentile of the outage after a silent failure
 	network       Estimate   // elections per day without any fault
@@ -142,10 +155,11 @@ type response struct {
 func (p *plan) respond(k *candidate, cells map[string]*analysis.Cell) *response {
 	e := &estimator{plan: p, candidate: k, cells: cells}
 	r := &response{candidate: k, network: e.fromNetwork()}
-	r.silent, r.slowFailover = e.outage("power-off")
+	r.silent, r.slowFailover, r.trials = e.outage("power-off")
+	r.unmeasured = e.unmeasured
 	r.crash = r.silent
 	if p.product.isZab() {
-		r.crash, _ = e.outage("crash")
+		r.crash, _, _ = e.outage("crash")
 	}
 	untilWrite := e.untilWrite(r.silent.Value)
 	for i := range k.pauses {

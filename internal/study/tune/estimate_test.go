@@ -9,6 +9,7 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/tests/need"
+	"raftzab/results"
 )
 
 // simulate runs scenarios beside the input files of c.
@@ -50,7 +51,7 @@ func countElections(t *testing.T, c *conditions, hours int, section string) Esti
 	d.head.WriteString(section)
 	d.addCase("all", &candidate{setting: c.present.setting}, placement{}, "warmup = '1m'\nobserve = '1h'\nlimit = '2h'\n")
 	d.addRun(hours)
-	changes := simulate(t, c, d.text())["all"].Sample("leader_changes").Sample
+	changes := simulate(t, c, d.text())["all"].Sample("leader_changes").Upper.Sample
 	return countOf(math.Round(changes.Mean() * float64(hours))).times(exactly(24 / float64(hours)))
 }
 
@@ -88,6 +89,24 @@ func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
 		if !(seen.Value > 0 && seen.Low <= bound) {
 			t.Errorf("%q: the simulation must have elections, and fewer than the limit", flags)
 		}
+	}
+}
+
+func TestUnfinishedFailoversGiveALowerBound(t *testing.T) {
+	cell := &analysis.Cell{}
+	for i, list := range []string{"complete", "outage_ms>=8999", "trial:no_fault"} {
+		row := results.NewTrial()
+		row.Trial, row.States = i, list
+		if i == 0 {
+			row.OutageMS = 1000
+		}
+		cell.Add(&row)
+	}
+	var e estimator
+	values, n := e.failovers(cell, "outage_ms")
+	text := (&Outcome{FailoverTrials: n}).FormatFailover(1000 * meanOf(values).Value)
+	if text != "≥ 4.99 s" || n != (Trials{1, 1, 1}) || !e.unstable {
+		t.Errorf("failover = %s of %+v, unstable: %t; want ≥ 4.99 s of one trial of each kind, and unstable", text, n, e.unstable)
 	}
 }
 

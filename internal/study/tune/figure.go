@@ -27,6 +27,9 @@ func (r *Report) figure() (map[string][]byte, error) {
 		if o.Excluded != "" {
 			label += "?"
 		}
+		if o.unmeasured || o.FailoverTrials.Unfinished > 0 {
+			label += " (" + o.FormatFailover(o.FailoverMS.Value) + ")"
+		}
 		t.Points = append(t.Points, marks.TradeOffPoint{Label: label, Elections: o.Elections.Value, MostElections: o.Elections.High,
 			Failover: o.FailoverMS.Value, Present: o.Present, Recommended: o.Recommended})
 		fmt.Fprintf(table, "%v,%v,%v,%v,%v,%.1f,%.4g,%.4g,%.4g,%.1f,%.1f,%.1f,%.4g,%.4g\n", o.TimeoutMS, o.HeartbeatMS, o.Present, o.Recommended, o.Unstable,

@@ -2,10 +2,8 @@ package tune
 
 import (
 	"maps"
-	"math"
 	"slices"
 
-	"raftzab/bench/metric"
 	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
@@ -20,11 +18,11 @@ type Latency struct {
 }
 
 // latency returns the medians over the trials, for each region that had the leader. It omits a region if
-// operations failed in most of its trials.
+// one of them is not exact.
 func (p *plan) latency(cells map[string]*analysis.Cell) []Latency {
 	byRegion := map[string][]*results.Trial{}
 	for i, at := range p.placements {
-		for _, row := range cells[p.calmest().caseName("latency", i)].Rows {
+		for _, row := range cells[p.calmest().caseName("latency", i)].Select(false) {
 			region := ""
 			if at.regions != nil && row.Leader >= 1 {
 				region = at.regions[int(row.Leader)-1]
@@ -35,19 +33,16 @@ func (p *plan) latency(cells map[string]*analysis.Cell) []Latency {
 	all := []Latency{}
 	for _, region := range slices.Sorted(maps.Keys(byRegion)) {
 		median := func(column string) float64 {
-			var values []float64
+			var values []analysis.Range
 			for _, row := range byRegion[region] {
-				if x := float64(row.Value(column).(results.Number)); !math.IsNaN(x) {
+				if x := analysis.RangeOf(row, column); !x.IsAbsent() {
 					values = append(values, x)
 				}
 			}
-			if 2*len(values) <= len(byRegion[region]) {
-				return math.NaN()
-			}
-			return metric.NewSample(values).Median()
+			return analysis.NewSample(values, make([]int, len(values))).Median().Value()
 		}
 		l := Latency{region, median("read_p50_ms"), median("read_p99_ms"), median("commit_p50_ms"), median("commit_p99_ms")}
-		if !math.IsNaN(l.ReadP99 + l.WriteP99) {
+		if analysis.Finite(results.Number(l.ReadMedian + l.ReadP99 + l.WriteMedian + l.WriteP99)) {
 			all = append(all, l)
 		}
 	}

@@ -1,8 +1,11 @@
 package tune
 
 import (
+	"math"
 	"slices"
 	"strings"
+
+	"raftzab/internal/text/number"
 )
 
 // A Report is the result of Run. docs/reference/json.md describes its JSON form.
@@ -36,7 +39,8 @@ type Input struct {
 
 // An Outcome holds the predictions for one setting.
 type Outcome struct {
-	setting setting
+	setting    setting
+	unmeasured bool // as in response
 
 	TimeoutMS   float64 `json:"timeout_ms"`
 	HeartbeatMS float64 `json:"heartbeat_ms"`
@@ -47,6 +51,7 @@ type Outcome struct {
 	FailoverMS Estimate `json:"failover_ms"` // mean time from a silent failure until a write succeeds
 	Elections  Estimate `json:"elections_per_day"`
 
+	FailoverTrials    Trials   `json:"failover_trials"`
 	FailoverP95MS     float64  `json:"failover_p95_ms"`
 	SafePauseMS       float64  `json:"safe_pause_ms"`              // a longer pause of the leader can cause an election
 	MeasuredElections *float64 `json:"measured_elections_per_day"` // without assumed stalls; nil if no cause is measured
@@ -62,6 +67,24 @@ type Outcome struct {
 	WorstRatio    float64 `json:"worst_ratio"` // downtime, divided by that of the present setting
 
 	Excluded string `json:"excluded"` // why the setting is not considered, or ""
+}
+
+// Trials counts the trials behind a number.
+type Trials struct {
+	Exact      int `json:"exact"`
+	Unfinished int `json:"unfinished"`
+	LeftOut    int `json:"left_out"`
+}
+
+// FormatFailover formats one of the outcome's failover times. With unfinished trials, it is a lower bound.
+func (o *Outcome) FormatFailover(ms float64) string {
+	switch {
+	case o.unmeasured:
+		return number.Unknown
+	case o.FailoverTrials.Unfinished > 0:
+		return number.Bounded(ms/1000, math.Inf(1), 3) + " s"
+	}
+	return FormatMilliseconds(ms)
 }
 
 // A Question names an unknown input that can change the advice.

@@ -8,13 +8,13 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/experiments"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -23,7 +23,8 @@ const predictionsFile = "predictions.json"
 
 // A prediction is the simulated result of a cell.
 type prediction struct {
-	Median      *float64 `json:"median_ms"` // nil if the median is censored
+	Median      *float64 `json:"median_ms"`      // nil if the median is censored
+	Open        string   `json:"open,omitempty"` // its bounds, if unfinished trials leave it open
 	Fingerprint string   `json:"fingerprint"`
 }
 
@@ -75,7 +76,9 @@ func (c *cell) simulate(ctx context.Context, trials int) (p prediction, err erro
 	if sum.Counts[results.Violated] > 0 {
 		return p, errors.New("an invariant was violated; for details, pass the cell's scenario file to raftzab run --mode sim")
 	}
-	if median := c.sample(rows).Median(); !math.IsInf(median, 1) {
+	median, open := medianOf(c.sample(rows))
+	p.Open = open
+	if !math.IsInf(median, 1) {
 		p.Median = &median
 	}
 	p.Fingerprint, err = c.fingerprint(ctx)
@@ -95,17 +98,14 @@ func (c *cell) fingerprint(ctx context.Context) (string, error) {
 }
 
 // sample returns the cell's quantity in the given trials. It uses the rows with probing clients, because live
-// trials have these clients too. A trial without a value counts as slower than all others: its writes failed.
-func (c *cell) sample(rows *analysis.Cell) metric.Paired {
-	column := results.ColumnOf(c.quantity)
-	var values []float64
-	var trials []int
-	for _, row := range rows.Select(true) {
-		x := analysis.RangeOf(row, column.Name).Value()
-		if math.IsNaN(x) {
-			x = math.Inf(1)
-		}
-		values, trials = append(values, x), append(trials, row.Trial)
+// trials have these clients too.
+func (c *cell) sample(rows *analysis.Cell) analysis.Sample { return rows.ProbedSample(c.quantity) }
+
+// medianOf returns the median of a sample, or +Inf if it is not exact. The text then says what is known.
+func medianOf(s analysis.Sample) (median float64, open string) {
+	r := s.Median()
+	if r.IsOpen() || r.IsAbsent() {
+		return math.Inf(1), number.Bounded(r.Low, r.High, 3)
 	}
-	return metric.NewPaired(values, rows.Units.Of(trials))
+	return r.Low, ""
 }

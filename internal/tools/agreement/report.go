@@ -16,6 +16,7 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/text/number"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )
@@ -34,6 +35,9 @@ type comparison struct {
 	measured
 	marks.Prediction
 	perfect float64 // the chance that a perfect prediction would be within the tolerance
+
+	openLive, openSimulated string // see medianOf
+	incomplete              string // the live trials that are censored or left out
 }
 
 // chanceOfPerfect takes a live sample as the truth. It returns how often the median of a new sample would be within the
@@ -92,13 +96,15 @@ func compare(dir string) (all []comparison, err error) {
 			return nil, fmt.Errorf("%s has no prediction; run make agreement", m.name)
 		}
 		live := m.sample(m.rows)
-		c := comparison{m, marks.Prediction{System: m.system, Simulated: math.Inf(1), Live: live.Median(),
-			Interval: analysis.NoInterval, Test: m.set == testSet}, chanceOfPerfect(live)}
+		c := comparison{measured: m, perfect: chanceOfPerfect(live.Upper), openSimulated: p.Open}
+		c.Prediction = marks.Prediction{System: m.system, Simulated: math.Inf(1), Interval: analysis.NoInterval, Test: m.set == testSet}
+		c.Live, c.openLive = medianOf(live)
+		c.incomplete = number.Incomplete(live.Censored, m.rows.Trials()+m.rows.Failed-live.N())
 		if p.Median != nil {
 			c.Simulated = *p.Median
 		}
-		if len(live.Sample) >= results.LeastForInterval {
-			c.Interval = live.MedianInterval(0.95, 1)
+		if live.N() >= results.LeastForInterval && c.openLive == "" {
+			c.Interval = live.MedianInterval(1)
 		}
 		all = append(all, c)
 	}
@@ -198,7 +204,7 @@ func cellsTable(all []comparison) [][]string {
 			c.name,
 			strings.TrimSpace(catalog.Of(c.system).Title + " " + c.Version), strconv.Itoa(c.voters), network,
 			fmt.Sprintf("%d-%d", c.timeout.Milliseconds(), 2*c.timeout.Milliseconds()), c.event, "`" + c.quantity + "`",
-			live, formatMS(c.Simulated), ratio, agrees, cause,
+			cmp.Or(c.openLive, live) + c.incomplete, cmp.Or(c.openSimulated, formatMS(c.Simulated)), ratio, agrees, cause,
 		})
 	}
 	return rows

@@ -85,7 +85,8 @@ func TestTablesCountAndOrderTheCells(t *testing.T) {
 		{inf, inf, 90, inf, false},
 		{25, 100, 90, 110, false},
 	} {
-		all = append(all, comparison{measured{cell: cells[i]}, marks.Prediction{Simulated: c.simulated, Live: c.live, Interval: metric.Interval{Low: c.low, High: c.high}}, 0.9})
+		p := marks.Prediction{Simulated: c.simulated, Live: c.live, Interval: metric.Interval{Low: c.low, High: c.high}}
+		all = append(all, comparison{measured: measured{cell: cells[i]}, Prediction: p, perfect: 0.9})
 		if all[i].agrees() != c.agrees {
 			t.Errorf("%v: agrees is %v", c, !c.agrees)
 		}
@@ -104,12 +105,12 @@ func TestTablesCountAndOrderTheCells(t *testing.T) {
 	}
 }
 
-func TestTrialsWithoutAValueCountAsSlowest(t *testing.T) {
+func TestTrialsWithFailedWritesCountAsSlowest(t *testing.T) {
 	rows := &analysis.Cell{}
 	for i, latency := range []results.Number{10, results.None, 30} {
-		rows.Add(&results.Trial{Trial: i, Outcome: results.OK, CommitP50: latency})
+		rows.Add(&results.Trial{Trial: i, Outcome: results.OK, CommitP50: latency, WritesFailed: 1})
 	}
-	if got := (&cell{quantity: "commit_p50_ms"}).sample(rows).Median(); got != 30 {
+	if got := (&cell{quantity: "commit_p50_ms"}).sample(rows).Median(); got != analysis.Exact(30) {
 		t.Errorf("the median is %v, want 30", got)
 	}
 }
