@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
+	"raftzab/cmd/internal/table"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/text/number"
@@ -204,14 +205,16 @@ func formatPoint(p *figure.Panel, point *figure.Point) string {
 	if v.Interval != nil {
 		v.Interval = &metric.Interval{Low: scale * v.Interval.Low, High: scale * v.Interval.High}
 	}
-	return number.Estimate(scale*v.X, v.Interval) + marksOf(point)
+	if v.Bounds != nil {
+		v.Bounds = &metric.Interval{Low: scale * v.Bounds.Low, High: scale * v.Bounds.High}
+	}
+	v.X *= scale
+	return table.FormatValue(v) + marksOf(point)
 }
 
-// marksOf returns the signs for the censored and the disturbed trials of a point.
+// marksOf returns the signs for the censored, the left-out and the disturbed trials of a point.
 func marksOf(point *figure.Point) (text string) {
-	if n := point.Values[0].Censored; n > 0 {
-		text += fmt.Sprintf(" (%d censored)", n)
-	}
+	text = number.Incomplete(point.Values[0].Censored, point.Values[0].LeftOut())
 	if point.Disturbed > 0 {
 		text += "!"
 	}
@@ -229,10 +232,12 @@ func compareProtocols(p *figure.Panel, positions []float64) string {
 			continue
 		}
 		finding := "neither is clearly better"
-		switch raft, zab := raft.Values[0].Interval, zab.Values[0].Interval; {
-		case raft.High < zab.Low:
+		switch raft, zab := raft.Values[0], zab.Values[0]; {
+		case raft.Bounds != nil || zab.Bounds != nil:
+			finding = "unfinished trials leave the order open"
+		case raft.Interval.High < zab.Interval.Low:
 			finding = "Raft is better"
-		case zab.High < raft.Low:
+		case zab.Interval.High < raft.Interval.Low:
 			finding = "Zab is better"
 		}
 		if values[finding] == nil {

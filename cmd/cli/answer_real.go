@@ -96,7 +96,7 @@ func formatReal(p *figure.Panel, point *figure.Point) string {
 	}
 	v := point.Values[0]
 	switch {
-	case !isFew(point), v.N == 1 && p.Milliseconds:
+	case !isFew(point), v.Bounds != nil, v.N == 1 && p.Milliseconds:
 		return fmt.Sprintf("%s n=%d", formatPoint(p, point), v.N)
 	case !p.Milliseconds:
 		return fmt.Sprintf("%.0f of %d trials%s", v.X*float64(v.N), v.N, marksOf(point))

@@ -100,6 +100,9 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 	}
 	for i, d := range sides {
 		for _, c := range analysis.Cells(d) {
+			if n := c.Trials() + c.Failed; n > 0 && c.Counted() == 0 {
+				fmt.Fprintf(errs, "%s: %s: has no row, because every trial is left out (%d); raftzab run shows why\n", dirs[i], c.ID, n)
+			}
 			if c.Disturbed > 0 {
 				fmt.Fprintf(errs, "%s: %s: ! other work on this machine disturbed %s, so times can be too long\n", dirs[i], c.ID, runner.FormatTrials(c.Disturbed))
 			}

@@ -25,6 +25,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/registry"
+	"raftzab/internal/text/number"
 	"raftzab/plots/spacetime"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -242,9 +243,20 @@ func (r *replayer) replayAsText(out io.Writer, cell *run.Cell) error {
 	if err != nil {
 		return err
 	}
+	outcome := string(row.Outcome)
+	if reason := row.LeftOut(); reason != "" {
+		outcome = "left out (" + reason + ")"
+	}
+	field := func(column string) string {
+		s := row.State(column)
+		if s.Low < s.High {
+			return number.Bounded(s.Low, s.High, 6)
+		}
+		return formatField(results.Number(s.Low))
+	}
 	fmt.Fprintf(out, "%s, trial %d, seed %d: %s; detect %v ms, vote %v ms, activate %v ms, elect %v ms, outage %v ms; leader %v; checksum %016x\n",
-		cell, r.trial, cell.Seed, row.Outcome, formatField(row.DetectMS), formatField(row.VoteMS), formatField(row.ActivateMS),
-		formatField(row.ElectMS), formatField(row.OutageMS), formatField(row.Leader), checksum)
+		cell, r.trial, cell.Seed, outcome, field("detect_ms"), field("vote_ms"), field("activate_ms"),
+		field("elect_ms"), field("outage_ms"), field("leader"), checksum)
 	if violation != nil {
 		return exit.Errorf(exit.Violated, "%s", violation.What)
 	}

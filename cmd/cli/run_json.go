@@ -7,6 +7,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
+	"raftzab/plots/summary"
 	"raftzab/results"
 )
 
@@ -46,9 +47,13 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	if d == nil || err != nil && !errors.Is(err, fs.ErrNotExist) { // summaries exist even if data files are missing
 		return o, err
 	}
+	hasRows := err == nil
 	cells, err := results.ReadSummaries(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return o, err
+	}
+	if hasRows && (len(cells) == 0 || !analysis.Finite(cells[0].LeftOut)) { // files up to 1.3 lack unfinished values
+		cells = summary.Of(d)
 	}
 	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),

@@ -14,6 +14,7 @@ import (
 	"raftzab/cmd/internal/table"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/unequal"
 	"raftzab/internal/text/terminal"
@@ -189,6 +190,7 @@ func printProducts(out io.Writer, dir string, expressions []string) {
 // printFaultWarnings says where faults did not act alike in all trials. Each message begins with the label.
 func printFaultWarnings(out io.Writer, m *runner.Measurement, label string) {
 	printShortWarmups(out, m, label)
+	printLateServers(out, m, label)
 	printIdleFaults(out, m, label)
 	printRefusals(out, m, label)
 	n, example := 0, ""
@@ -216,6 +218,20 @@ func printShortWarmups(out io.Writer, m *runner.Measurement, label string) {
 	if n > 0 {
 		terminal.PrintWrapped(out, fmt.Sprintf("%s: warmup is too short in %s, for instance in %s: clients or faults began before all servers followed a leader. "+
 			"Write a longer warmup, or remove the key so that each trial waits", label, runner.FormatTrials(n), example))
+	}
+}
+
+// printLateServers names the servers without which trials began.
+func printLateServers(out io.Writer, m *runner.Measurement, label string) {
+	var cells []*analysis.Cell
+	for _, c := range m.Cells {
+		if _, n := analysis.LateServers(c.Cell); n > 0 {
+			cells = append(cells, c.Cell)
+		}
+	}
+	if names, n := analysis.LateServers(cells...); n > 0 {
+		terminal.PrintWrapped(out, fmt.Sprintf("%s: %s began without %s, which did not follow the leader in time, for instance in %s. "+
+			"Check the links and the timeouts. See the column late_servers", label, runner.FormatTrials(n), names, cells[0].ID))
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/store"
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
@@ -117,6 +118,7 @@ func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 // printBriefVerdicts prints one line per verdict. All claims that need more trials share one line.
 func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 	var needTrials []string
+	isOpen := func(n results.Evidence) bool { return n.Bounds != nil }
 	for _, v := range all {
 		text := fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says)
 		switch {
@@ -127,7 +129,7 @@ func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 			continue
 		case v.Limit != "":
 			text += " Limit: " + v.Limit
-		case v.Verdict == results.NotMeasured:
+		case v.Verdict == results.NotMeasured, v.Verdict == results.Undecided && slices.ContainsFunc(v.Numbers, isOpen):
 			text += " Reason: " + v.Reason
 		}
 		terminal.PrintWrapped(out, text)
@@ -155,7 +157,7 @@ func printVerdicts(out io.Writer, all []results.Verdict) {
 			fmt.Fprintf(out, "  refuted: %s\n", oneLine(v.RefutedBy))
 		}
 		for _, n := range v.Numbers {
-			fmt.Fprintf(out, "  %s = %s", n.Of, analysis.Warned(formatFinite(n.Value, "censored"), n.Warning))
+			fmt.Fprintf(out, "  %s = %s", n.Of, analysis.Warned(number.Stored(n.Value, n.Bounds, number.FiveDigits), n.Warning))
 			if n.Interval != nil {
 				fmt.Fprintf(out, " [%s, %s]", formatFinite(n.Interval[0], "no bound"), formatFinite(n.Interval[1], "no bound"))
 			}

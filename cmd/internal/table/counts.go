@@ -12,12 +12,16 @@ import (
 )
 
 // A trialCount has the most trials that any estimate of a cell rests on, and the most that are censored.
-type trialCount struct{ n, censored int }
+type trialCount struct {
+	n, censored int
+	ran         int // with those that are left out
+}
 
 var latencyColumn = regexp.MustCompile(`\b(commit|read)_p\d+_ms\b`)
 
 func (t *trialCount) add(x measure, v *verdict.Value) {
 	t.n = max(t.n, v.N+v.Unfinished)
+	t.ran = max(t.ran, v.N+v.LeftOut())
 	// The failed requests behind a latency would seem to concern the other columns.
 	if x.required || !latencyColumn.MatchString(x.expression) {
 		t.censored = max(t.censored, v.Censored, v.Unfinished)
@@ -26,13 +30,8 @@ func (t *trialCount) add(x measure, v *verdict.Value) {
 
 func (t trialCount) hasCensored() bool { return t.censored > 0 }
 
-// total returns the number in the column n. It includes the trials in which the leader stayed.
-func (t trialCount) total(c runner.Cell) int {
-	if countStayed(c) > 0 {
-		return len(c.Select(false))
-	}
-	return t.n
-}
+// total returns the number in the column n. It includes the trials without a value, such as those in which the leader stayed.
+func (t trialCount) total(c runner.Cell) int { return max(t.n, c.Counted()) }
 
 // countStayed returns the number of trials that measured no election, because the leader stayed.
 func countStayed(c runner.Cell) (n int) {
@@ -46,18 +45,24 @@ func countStayed(c runner.Cell) (n int) {
 
 // countColumns returns the columns that count the trials of each cell. A count of 0 has no text.
 func countColumns(cells []runner.Cell, counts []trialCount) []terminal.Column {
-	columns := newColumns("n", "censored", "stayed", "no leader", "no fault", "outside", "violated", "failed")
+	columns := newColumns("n", "censored", "stayed", "no leader", "no fault", "left out", "outside", "violated", "failed")
 	for i, c := range cells {
 		total := ""
 		if n := counts[i].total(c); n > 0 {
 			total = formatTrialCount(n, c.Disturbed)
 		}
+		noLeader, noFault := c.LeftOut()
+		unexplained := 0
+		if len(c.Rows) == 0 { // summaries have no reasons
+			unexplained = counts[i].ran - counts[i].n
+		}
 		addRow(columns,
 			total,
 			unlessZero(counts[i].censored),
 			unlessZero(countStayed(c)),
-			unlessZero(c.Count(func(t *results.Trial) bool { return t.Leader == 0 })),
-			unlessZero(c.Count((*results.Trial).LacksFault)),
+			unlessZero(noLeader),
+			unlessZero(noFault),
+			unlessZero(unexplained),
 			unlessZero(c.Count(func(t *results.Trial) bool { return t.Outside > 0 })),
 			unlessZero(c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })),
 			unlessZero(c.Failed),

@@ -2,6 +2,7 @@ package table
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"raftzab/bench/metric"
@@ -42,7 +43,7 @@ func (e *estimator) estimates(x measure) (all []*verdict.Value, ok bool) {
 	if err != nil {
 		return nil, false
 	}
-	skipsObserved := !x.required && !e.isObservable(x)
+	skipsObserved := !x.required && !x.isObservable()
 	isTail := strings.HasPrefix(x.expression, "quantile")
 	all = make([]*verdict.Value, len(e.Cells))
 	for i, c := range e.Cells {
@@ -64,12 +65,13 @@ func (e *estimator) estimates(x measure) (all []*verdict.Value, ok bool) {
 	return all, true
 }
 
-// isObservable reports whether trials with the key observe have the measure.
-func (e *estimator) isObservable(x measure) bool {
-	watched := e.scope
-	watched.Watched = true
-	_, err := verdict.CompileMeasure(x.expression, watched)
-	return err == nil
+// isObservable reports whether the measure describes no single election. Trials with the key observe show the other
+// measures only on request.
+func (m measure) isObservable() bool {
+	return !slices.ContainsFunc(strings.FieldsFunc(m.expression, isOutsideName), func(name string) bool {
+		c := results.ColumnOf(name)
+		return c.Name != "" && !c.Observed
+	})
 }
 
 // hasNoMeaning reports whether an expression counts failures of a kind of operation that a cell does not have.
@@ -97,7 +99,10 @@ func storedMedian(text string, summaries []results.Summary) (verdict.Value, erro
 				}
 				return float64(x)
 			}
-			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored, Warning: s.Warning}
+			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored, Warning: s.Warning, Absent: analysis.LeftOutOf(&s)}
+			if !analysis.Finite(s.Median) {
+				v.Bounds = &metric.Interval{Low: float64(s.AtLeast), High: orCensored(s.AtMost)}
+			}
 			if s.N >= results.LeastForInterval {
 				v.Interval = &metric.Interval{Low: orCensored(s.Low), High: orCensored(s.High)}
 			}

@@ -18,13 +18,18 @@ func PrintLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
 	columns := newColumns("measure", "live ms", "simulated ms", "difference [95 %]", "relative", "KS distance (5 %)",
 		"n live", "n simulated")
-	median := func(s results.Side) string { return withModesSign(number.ThreeDigits(float64(s.Median)), s.Warning) }
+	median := func(s results.Side) string {
+		return withModesSign(number.Stored(s.Median, s.Bounds, number.ThreeDigits), s.Warning)
+	}
+	trials := func(s results.Side) string {
+		return formatTrialCount(s.N, s.Kept) + number.Incomplete(s.Censored, s.LeftOut)
+	}
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
 			texts := append([]string{m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
-			texts = append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N))
+			texts = append(texts, trials(m.Live), trials(m.Simulated))
 			addRow(columns, texts...)
 		}
 	}
@@ -57,7 +62,7 @@ significant at the 5 % level after correction for all comparisons in the table (
 
 // differenceColumns formats the difference, the relative difference and the Kolmogorov-Smirnov distance.
 func differenceColumns(m *results.Compared) []string {
-	difference, relative, distance := "", "", ""
+	difference, relative, distance := number.Unknown, "", ""
 	if analysis.Finite(m.Difference) {
 		difference = fmt.Sprintf("%+.1f", m.Difference)
 	}

@@ -102,6 +102,8 @@ func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
 
 // figureMeasures returns the measures that the figures of a scenario show.
 func figureMeasures(s *scenario.Scenario) (all []measure) {
+	// Without observe, the default columns describe the election.
+	observed := !slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Observe == 0 })
 	for _, f := range s.Figures() {
 		texts := f.Measures
 		if f.Y != "" {
@@ -116,7 +118,7 @@ func figureMeasures(s *scenario.Scenario) (all []measure) {
 			} else if !strings.Contains(text, "(") {
 				text = "median(" + text + ")"
 			}
-			m := measure{expression: text, heading: analysis.Heading(text), required: f.Mark != figure.Phases}
+			m := measure{expression: text, heading: analysis.Heading(text), required: f.Mark != figure.Phases || observed}
 			// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
 			if f.Y != "" && f.Where == "" && i < len(f.Labels) {
 				m.heading = analysis.LabelledHeading(text, f.Labels[i])

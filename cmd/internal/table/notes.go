@@ -3,6 +3,7 @@ package table
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -32,18 +33,33 @@ func hasModesSign(c terminal.Column) bool {
 	return slices.ContainsFunc(c.Texts, func(text string) bool { return strings.Contains(text, modesSign) })
 }
 
+// BoundsNote explains the texts of number.Bounded.
+const BoundsNote = `≥, "to", unknown: unfinished (open) trials can change the number, so only its bounds are shown. ` +
+	"A longer limit or observe can make it exact"
+
+var boundText = regexp.MustCompile(`^(≥|≤|unknown|\S+ to )`)
+
+// hasPrintedBound reports whether a column of estimates has a bound that is in the printed text.
+func hasPrintedBound(c terminal.Column, printed string) bool {
+	return results.ColumnOf(c.Name).Name == "" && slices.ContainsFunc(c.Texts, func(text string) bool {
+		return boundText.MatchString(text) && strings.Contains(printed, text)
+	})
+}
+
 // DisturbedNote explains the sign that follows a number from disturbed trials.
 const DisturbedNote = "!: other work on this machine disturbed trials, so times can be too long"
 
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
-	"censored":  "trials that reached the time limit, or whose latency falls on a failed request; their times count as longer than all others",
-	"no fault":  "trials whose fault found no target; they are left out",
-	"stayed":    "trials in which the leader stayed, so no election was measured",
-	"no leader": "trials without a leader before the fault or the clients, so nothing was measured",
-	"outside":   "trials in which a running server did not serve during the last third of observe",
-	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
-	"failed":    "trials that ended with an error, such as the exit of a server; they are not included in n",
+	"censored": "trials in n that ended before a measurement did, or whose latency falls on a failed request",
+	"no fault": "trials whose fault never came; they are not in n. Check the target of the fault, or write a longer limit",
+	"left out": "trials without these values; they are not in n. The data files have the reasons",
+	"stayed":   "trials in which the leader stayed, so no election was measured",
+	"no leader": "trials without a leader before the fault or the clients; they are not in n. " +
+		"Write a longer limit, or timeouts that suit the network",
+	"outside":  "trials in which a running server did not serve during the last third of observe",
+	"violated": "trials in which an invariant was violated; they are included in n",
+	"failed":   "trials that ended with an error, such as the exit of a server; they are not included in n",
 }
 
 // printNotes explains the signs in the printed text of a summary, and its data columns. If verbose is true, it also
@@ -54,6 +70,9 @@ func printNotes(out io.Writer, printed string, cells []runner.Cell, data []termi
 	}
 	if slices.ContainsFunc(data, hasModesSign) && strings.Contains(printed, modesSign) {
 		terminal.PrintWrapped(out, modesNote)
+	}
+	if slices.ContainsFunc(data, func(c terminal.Column) bool { return hasPrintedBound(c, printed) }) {
+		terminal.PrintWrapped(out, BoundsNote)
 	}
 	if strings.Contains(printed, " n=") {
 		fmt.Fprintln(out, "n=: only so many trials have this value")

@@ -3,6 +3,7 @@ package table
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 
@@ -22,7 +23,9 @@ import (
 // availability in each of them. Failed and disturbed trials need the table with one row per cell.
 func HasPartitions(m *runner.Measurement) bool {
 	return m.Scenario.AllPartitions != "" && m.Data != nil && len(m.Cells) > 0 && !slices.ContainsFunc(m.Cells, func(c runner.Cell) bool {
-		incomplete := func(t *results.Trial) bool { return t.Outcome != results.OK || t.Settled == "" }
+		incomplete := func(t *results.Trial) bool {
+			return t.Outcome == results.Violated || t.State("settled").Reason != "" || t.State("up").Reason != ""
+		}
 		return len(c.Rows) == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
 	})
 }
@@ -32,6 +35,7 @@ type partitionRow struct {
 	cell                     run.Cell // the first cell, without the value of the partition
 	always, sometimes, never int      // partitions, by how many of their trials ended stable
 	up, downMS               float64  // sums of their means
+	trials, open             int      // all trials, and those that ended during an outage
 }
 
 // partitionRows returns the rows of the table, in the order of the cells.
@@ -55,7 +59,12 @@ func partitionRows(m *runner.Measurement) (rows []*partitionRow) {
 		}
 		r.up += meanUp(c)
 		for _, t := range c.Rows {
-			r.downMS += float64(t.DownMS) / float64(len(c.Rows))
+			down := analysis.RangeOf(t, "down_ms")
+			r.downMS += down.Low / float64(len(c.Rows))
+			r.trials++
+			if down.IsOpen() {
+				r.open++
+			}
 		}
 	}
 	return rows
@@ -82,12 +91,19 @@ func PrintPartitions(out io.Writer, m *runner.Measurement) {
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
 		n := float64(r.always + r.sometimes + r.never)
+		down := number.ThreeDigits(r.downMS / n)
+		if r.open > 0 {
+			down = fmt.Sprintf("%s (%d of %d open)", number.Bounded(r.downMS/n, math.Inf(1), 3), r.open, r.trials)
+		}
 		addRow(data, strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never),
-			number.ThreeDigits(r.up/n), number.ThreeDigits(r.downMS/n))
+			number.ThreeDigits(r.up/n), down)
 	}
 	terminal.PrintTable(out, cellColumns(cells, false), data, false)
 	terminal.PrintWrapped(out, "always, some, never: partitions in which all, some or no trials ended "+
 		"with a stable leader. --verbose lists each partition")
+	if slices.ContainsFunc(data[len(data)-1].Texts, boundText.MatchString) {
+		terminal.PrintWrapped(out, "open: trials that ended during an outage, so the mean is a lower bound")
+	}
 	if slices.ContainsFunc(m.Cells, hasFewNumberings) {
 		terminal.PrintWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and "+
 			"each trial draws one set for all partitions. "+

@@ -6,12 +6,14 @@ import (
 	"io"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -51,17 +53,26 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 			name = ""
 		}
 		ratio := strings.ReplaceAll(number.StoredEstimate(r.Ratio, r.Low, r.High), "censored]", "no bound]")
+		if lacksMedian(r) {
+			ratio = number.Unknown
+		}
 		distance, p := formatDistance(r)
 		printRow(name, analysis.Label(r.A.Measure),
-			fmt.Sprint(r.A.N), number.StoredEstimate(r.A.Median, r.A.Low, r.A.High),
-			fmt.Sprint(r.B.N), number.StoredEstimate(r.B.Median, r.B.Low, r.B.High),
+			formatTrials(&r.A), formatMedian(&r.A),
+			formatTrials(&r.B), formatMedian(&r.B),
 			ratio, yesOrNo(r.Paired), cmp.Or(distance, "-"), cmp.Or(p, "-"))
 	}
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "Censored trials reached the time limit; they count as longer than all others. "+
-		"Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
+	if slices.ContainsFunc(all, isIncomplete) {
+		terminal.PrintWrapped(out, "Censored trials ended before the measurement did, or fall on a failed request. "+
+			"They are in n, and left-out trials are not.")
+	}
+	if slices.ContainsFunc(all, lacksMedian) {
+		terminal.PrintWrapped(out, BoundsNote+".")
+	}
+	_, err := fmt.Fprintf(out, "Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
 	return err
 }
 
@@ -74,13 +85,42 @@ func ratioRows(all []analysis.Ratio) [][]string {
 		distance, p := formatDistance(r)
 		rows = append(rows, []string{
 			r.Cell.String(), r.A.Measure,
-			fmt.Sprint(r.A.N), format(r.A.Median), format(r.A.Low), format(r.A.High),
-			fmt.Sprint(r.B.N), format(r.B.Median), format(r.B.Low), format(r.B.High),
+			fmt.Sprint(r.A.N), number.Median(&r.A, number.FiveDigits), format(r.A.Low), format(r.A.High),
+			fmt.Sprint(r.B.N), number.Median(&r.B, number.FiveDigits), format(r.B.Low), format(r.B.High),
 			format(r.Ratio), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)),
 			yesOrNo(r.Paired), distance, p,
 		})
 	}
+	if slices.ContainsFunc(all, isIncomplete) {
+		for _, side := range []string{"A", "B"} {
+			rows[0] = append(rows[0], "at least "+side, "at most "+side, "censored "+side, "left out "+side)
+		}
+		for i, r := range all {
+			rows[i+1] = slices.Concat(rows[i+1], boundFields(&r.A), boundFields(&r.B))
+		}
+	}
 	return rows
+}
+
+func boundFields(s *results.Summary) []string {
+	least, most := number.Ends(float64(s.AtLeast), float64(s.AtMost), 5)
+	return []string{least, most, fmt.Sprint(s.Censored), fmt.Sprint(analysis.LeftOutOf(s))}
+}
+
+func isIncomplete(r analysis.Ratio) bool {
+	return r.A.Censored+r.B.Censored > 0 || r.A.LeftOut+r.B.LeftOut > 0
+}
+
+func lacksMedian(r analysis.Ratio) bool {
+	return !analysis.Finite(r.A.Median) || !analysis.Finite(r.B.Median)
+}
+
+func formatTrials(s *results.Summary) string {
+	return fmt.Sprint(s.N) + number.Incomplete(s.Censored, analysis.LeftOutOf(s))
+}
+
+func formatMedian(s *results.Summary) string {
+	return number.Median(s, func(float64) string { return number.StoredEstimate(s.Median, s.Low, s.High) })
 }
 
 // formatDistance formats the Kolmogorov-Smirnov distance and its adjusted p-value. Both are empty if there is none.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
+	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 
@@ -93,7 +95,7 @@ func (s *summary) add(x measure) {
 	c.Texts = make([]string, len(values))
 	for i, v := range values {
 		if v != nil {
-			c.Texts[i] = withModesSign(number.Estimate(v.X, v.Interval), v.Warning)
+			c.Texts[i] = withModesSign(FormatValue(*v), v.Warning)
 			s.counts[i].add(x, v)
 		}
 	}
@@ -105,22 +107,38 @@ func (s *summary) add(x measure) {
 	}
 }
 
+// FormatValue formats an estimate with its interval, or the bounds of an open one.
+func FormatValue(v verdict.Value) string {
+	if v.Bounds != nil {
+		return number.Bounded(v.Bounds.Low, v.Bounds.High, 3)
+	}
+	return number.Estimate(v.X, v.Interval)
+}
+
 func (s *summary) addColumn(c terminal.Column, values []*verdict.Value) {
 	s.columns = append(s.columns, c)
 	s.values = append(s.values, values)
 }
 
-// mayUseMeans reports whether a mean may replace a median. Stored summaries and censored trials have no mean.
+// mayUseMeans reports whether a mean may replace a median. Stored summaries and censored trials have no exact mean.
 func (s *summary) mayUseMeans() bool {
 	return s.BuiltIn && s.Data != nil && !slices.ContainsFunc(s.counts, trialCount.hasCensored)
 }
 
-// markPartialSamples adds the number of trials to each estimate that only some trials of its cell have.
+// markPartialSamples adds the number of trials to each estimate that only some trials of its cell have. It adds
+// the number of open trials to a range, and to a bound for which the column "censored" has another number.
 func (s *summary) markPartialSamples() {
 	for i, cell := range s.Cells {
 		total := s.counts[i].total(cell)
 		for k, c := range s.columns {
-			if v := s.values[k][i]; v != nil && v.N > 0 && v.N < total {
+			v := s.values[k][i]
+			if v == nil {
+				continue
+			}
+			if v.Bounds != nil && (!math.IsInf(v.Bounds.High, 1) || v.Censored != s.counts[i].censored) {
+				c.Texts[i] += fmt.Sprintf(" (%d open)", v.Censored)
+			}
+			if v.N > 0 && v.N < total {
 				c.Texts[i] += fmt.Sprintf(" n=%d", v.N)
 			}
 		}
@@ -133,8 +151,12 @@ func commonTexts(cells []runner.Cell, name string) (texts []string) {
 	for _, c := range cells {
 		counts, common, n := map[string]int{}, "", 0
 		for _, row := range c.Select(results.ColumnOf(name).Probes) {
-			if text := fmt.Sprint(row.Value(name)); text != "" && text != "NaN" {
-				counts[text]++
+			switch reason := row.State(name).Reason; reason {
+			case "":
+				counts[fmt.Sprint(row.Value(name))]++
+				n++
+			case states.Unfinished:
+				counts[reason]++
 				n++
 			}
 		}

@@ -59,8 +59,10 @@ func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
 	late := []results.Trial{newRow(results.OK, false, 100, none, 2), newRow(results.Censored, true, 900, none, 5)}
 	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
 	wantLines(t, table(ok, ok, late), "system  n  censored  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  3  1  100  110  0.333",
-		"censored: trials that reached the time limit, or whose latency falls on a failed request; their")
-	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored n=1  censored n=1  censored n=1") // the other trials report no phases
+		"censored: trials in n that ended before a measurement did, or whose latency falls on a failed")
+	never[0].States = "elect_ms>=4000 rounds>=1"
+	wantLines(t, table(ok, ok, never), "raft  3  1  100  110  0 to 0.334 (1 open)")
+	wantLines(t, table(ok, never, never), "raft  3  2  ≥ 4000  110  0 to 0.667 (2 open)")
 	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
 	wantLines(t, table(live, live), "system  n  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  2  400  410  0")
 	unprobed := []results.Trial{newRow(results.OK, false, 400, none, none)}
@@ -72,8 +74,8 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1), newRow(results.Violated, true, none, none, none)}
 	failed := []results.Trial{newRow(results.Failed, true, none, none, none)}
 	spared := []results.Trial{newRow(results.OK, false, none, none, none)} // no fault hit the leader
-	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median time to a new leader (ms)  share with more than one round", "raft  2  2  1  100  0",
-		"violated: trials in which an invariant was violated; they are included in n if they were measured",
+	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median time to a new leader (ms)  share with more than one round", "raft  3  2  1  100 n=2  0 n=2",
+		"violated: trials in which an invariant was violated; they are included in n",
 		"failed: trials that ended with an error, such as the exit of a server; they are not included in n")
 	wantLines(t, table(failed), "system  failed", "raft  1")
 }
@@ -82,7 +84,7 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
 	idle := []results.Trial{newRow(results.Censored, false, results.None, results.None, results.None)}
 	idle[0].Leader = 0
-	wantLines(t, table(idle, idle), "no leader: trials without a leader before the fault or the clients, so nothing was measured")
+	wantLines(t, table(idle, idle), "system  no leader", "raft  2", "  longer limit, or timeouts that suit the network")
 }
 
 func TestSummaryMarksDisturbedTrials(t *testing.T) {
