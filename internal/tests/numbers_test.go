@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftzab/internal/text/number"
 )
 
 // The numbers in the manual come from the reference results. A table has a query (see tables_test.go). In a
@@ -95,7 +97,7 @@ func (s sources) updateNumbers(page string) (updated string, n int, errs []error
 		} else {
 			for i, f := range slices.Backward(found) {
 				_, decimals, _ := strings.Cut(rest[f[0]:f[1]], ".")
-				rest = rest[:f[0]] + formatNumber(values[i], len(decimals), rest[f[1]:]) + rest[f[1]:]
+				rest = rest[:f[0]] + formatColumn(columns[i], values[i], len(decimals), rest[f[1]:]) + rest[f[1]:]
 			}
 			n += len(columns)
 		}
@@ -104,13 +106,43 @@ func (s sources) updateNumbers(page string) (updated string, n int, errs []error
 	}
 }
 
+// formatColumn is like formatNumber, but rounds a bound outward.
+func formatColumn(column string, value float64, decimals int, following string) string {
+	const noise = 1e-9
+	switch scale := scaleBefore(following) * math.Pow10(decimals); {
+	case strings.HasSuffix(column, "at_least"):
+		value = math.Floor(value*scale+noise) / scale
+	case strings.HasSuffix(column, "at_most"):
+		value = math.Ceil(value*scale-noise) / scale
+	}
+	return formatNumber(value, decimals, following)
+}
+
+var longWhole = regexp.MustCompile(`(^| )\d{4,}`)
+
+// formatOpen formats the bounds of a number, with the thousands separators of the manual.
+func formatOpen(v *openValue, following string) string {
+	scale := scaleBefore(following)
+	return longWhole.ReplaceAllStringFunc(number.Bounded(scale*v.low, scale*v.high, 3), func(text string) string {
+		digits := strings.TrimSpace(text)
+		n, _ := strconv.Atoi(digits)
+		return strings.TrimSuffix(text, digits) + number.Count(n)
+	})
+}
+
+// scaleBefore returns the factor for a number that a text follows.
+func scaleBefore(following string) float64 {
+	if unit := unitAfter.FindStringSubmatch(following); unit != nil {
+		return map[string]float64{"%": 100, "s": 0.001}[unit[1]]
+	}
+	return 1
+}
+
 // formatNumber formats the absolute value of a number. The argument following is the text after the number,
 // which starts with the unit. Before "%", a share becomes a percentage. Before "s", milliseconds become
 // seconds.
 func formatNumber(value float64, decimals int, following string) string {
-	if unit := unitAfter.FindStringSubmatch(following); unit != nil {
-		value *= map[string]float64{"%": 100, "s": 0.001}[unit[1]]
-	}
+	value *= scaleBefore(following)
 	whole, fraction, _ := strings.Cut(strconv.FormatFloat(math.Abs(value), 'f', decimals, 64), ".")
 	for i := len(whole) - 3; i > 0; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]

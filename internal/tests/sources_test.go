@@ -16,6 +16,8 @@ import (
 	"strings"
 
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
+	"raftzab/internal/text/tabular"
 	"raftzab/results"
 )
 
@@ -68,11 +70,52 @@ func (s sources) selectValues(name string, conditions, columns []string) ([]floa
 		}
 		value, err := strconv.ParseFloat(rows[0][i], 64)
 		if err != nil || math.IsNaN(value) || math.IsInf(value, 0) {
+			if open := openValueOf(header, rows[0], column); open != nil {
+				return nil, open
+			}
 			return nil, fmt.Errorf("%w: %s is %q", errNoValue, column, rows[0][i])
 		}
 		values = append(values, value)
 	}
 	return values, nil
+}
+
+// An openValue is the error for a number that unfinished trials leave open.
+type openValue struct {
+	low, high float64
+	column    string // the column with the lower bound
+}
+
+func (v *openValue) Error() string {
+	return fmt.Sprintf(`the number is open (%s); write "at least", and name the column %s`, number.Bounded(v.low, v.high, 4), v.column)
+}
+
+// openValueOf returns the bounds of a column in a row, or nil.
+func openValueOf(header, row []string, column string) *openValue {
+	field := func(name string) float64 {
+		if i := slices.Index(header, name); i >= 0 {
+			if x, err := strconv.ParseFloat(row[i], 64); err == nil {
+				return x
+			}
+		}
+		return math.NaN()
+	}
+	least, most := column+tabular.AtLeast, column+tabular.AtMost
+	if prefix, ok := map[string]string{"value": "", "median": "median_"}[column]; ok {
+		least, most = prefix+"at_least", prefix+"at_most"
+	}
+	if math.IsNaN(field(least)) && math.IsNaN(field(most)) {
+		return nil
+	}
+	return &openValue{field(least), field(most), least}
+}
+
+// boundFields returns the fields at_least and at_most.
+func boundFields(bounds *[2]results.Number) []string {
+	if bounds == nil {
+		return []string{"", ""}
+	}
+	return []string{fmt.Sprint(bounds[0]), fmt.Sprint(bounds[1])}
 }
 
 // newMatcher returns a function that reports whether a row meets a condition.
@@ -148,21 +191,21 @@ func kindsTable(stable [][]string) [][]string {
 }
 
 func verdictTable(verdicts []results.Verdict) [][]string {
-	table := [][]string{{"claim", "says", "of", "value", "n", "low", "high"}}
+	table := [][]string{{"claim", "says", "of", "value", "n", "low", "high", "at_least", "at_most"}}
 	for _, v := range verdicts {
 		for _, d := range v.Numbers {
 			row := []string{v.Claim, v.Says, d.Of, fmt.Sprint(d.Value), fmt.Sprint(d.N), "", ""}
 			if d.Interval != nil {
 				row[5], row[6] = fmt.Sprint(d.Interval[0]), fmt.Sprint(d.Interval[1])
 			}
-			table = append(table, row)
+			table = append(table, append(row, boundFields(d.Bounds)...))
 		}
 	}
 	return table
 }
 
 func comparisonTable(all []results.Comparison) [][]string {
-	table := [][]string{{"case", "swept", "system", "measure", "mode", "value", "n"}}
+	table := [][]string{{"case", "swept", "system", "measure", "mode", "value", "n", "at_least", "at_most"}}
 	for _, c := range all {
 		var swept []string
 		for _, s := range c.Swept {
@@ -170,7 +213,8 @@ func comparisonTable(all []results.Comparison) [][]string {
 		}
 		for _, m := range c.Measures {
 			row := func(mode string, side results.Side) []string {
-				return []string{c.Case, strings.Join(swept, " "), c.Live, m.Measure, mode, fmt.Sprint(side.Median), fmt.Sprint(side.N)}
+				fields := []string{c.Case, strings.Join(swept, " "), c.Live, m.Measure, mode, fmt.Sprint(side.Median), fmt.Sprint(side.N)}
+				return append(fields, boundFields(side.Bounds)...)
 			}
 			table = append(table, row("live", m.Live), row("sim", m.Simulated))
 		}

@@ -33,6 +33,7 @@ import (
 //   - The numbers follow the label of the table or row. If the label contains "...", the numbers go there
 //     instead.
 //   - In a row, "a|b" in "from" or "where" means "a" for the first column and "b" for the second.
+//   - A number that unfinished trials leave open is shown by its bounds. Missing numbers beside it are "?".
 //   - A cell without a result stays empty. A row or column without any result is an error.
 var (
 	queryAndTable = regexp.MustCompile(`(?m)^<!-- (table "(?s:.*?))\n-->\n(?:\n(?:\|.*\n)+)?`)
@@ -107,8 +108,8 @@ func (s sources) formatCell(c clause) (string, error) {
 	for _, at := range found {
 		columns = append(columns, c.show[at[2]:at[3]])
 	}
-	values, err := s.selectValues(c.from, c.where, columns)
-	if err != nil {
+	_, err := s.selectValues(c.from, c.where, columns)
+	if _, isOpen := errors.AsType[*openValue](err); err != nil && !isOpen {
 		return "", err
 	}
 	text := c.show
@@ -117,7 +118,17 @@ func (s sources) formatCell(c clause) (string, error) {
 		if at[4] >= 0 {
 			decimals = int(text[at[4]] - '0')
 		}
-		text = text[:at[0]] + formatNumber(values[i], decimals, text[at[1]:]) + text[at[1]:]
+		shown, following := "?", text[at[1]:]
+		values, err := s.selectValues(c.from, c.where, columns[i:i+1])
+		switch open, isOpen := errors.AsType[*openValue](err); {
+		case isOpen:
+			shown = formatOpen(open, following)
+		case err == nil:
+			shown = formatColumn(columns[i], values[0], decimals, following)
+		case !errors.Is(err, errNoValue):
+			return "", err
+		}
+		text = text[:at[0]] + shown + following
 	}
 	return text, nil
 }
@@ -278,6 +289,20 @@ func TestAQueryWritesItsTable(t *testing.T) {
 		if got != exampleQuery+exampleTable+rest || n != 1 || errs != nil {
 			t.Errorf("with the table\n%s\ngot %d tables, the errors %v and\n%s", old, n, errs, got)
 		}
+	}
+}
+
+func TestPagesShowABoundAsABound(t *testing.T) {
+	s := sources{"times": {{"system", "value", "high", "at_least", "at_most"}, {"zab", "", "", "9996", ""}}}
+	got, err := s.formatCell(clause{from: "times", show: "{value} ms | {value.1} s | {high}"})
+	if want := "≥ 9,996 ms | ≥ 9.99 s | ?"; got != want || err != nil {
+		t.Errorf("cell = %q, %v; want %q", got, err, want)
+	}
+	if _, _, errs := s.updateNumbers("It takes <!-- times: value; zab -->1.0 s\n"); len(errs) != 1 {
+		t.Errorf("errors for a sentence that quotes an open number as exact = %v, want one", errs)
+	}
+	if got, _, _ := s.updateNumbers("At least <!-- times: at_least; zab -->1.0 s\n"); !strings.HasSuffix(got, ">9.9 s\n") {
+		t.Errorf("sentence = %q, want the bound rounded down to 9.9 s", got)
 	}
 }
 
