@@ -45,7 +45,7 @@ func deriveStates(t *Trial, cell *oldCell) string {
 		states.AddReason(&list, states.LeaderStayed, states.Election)
 	}
 	deriveQuantiles(&list, t)
-	if t.Settled == Deadlock || (t.Up < 0.01 && t.DownMS > 0) {
+	if t.DownMS > 0 && t.endsWithoutService() {
 		states.AddBound(&list, "down_ms", float64(t.DownMS))
 	}
 	if t.Outcome != Censored && t.Terms.isNone() { // the trial has ended with its last measurement
@@ -63,6 +63,17 @@ func deriveStates(t *Trial, cell *oldCell) string {
 		}
 	}
 	return list
+}
+
+// endsWithoutService reports whether no write succeeded in the last third of the observed window.
+func (t *Trial) endsWithoutService() bool {
+	switch t.Settled {
+	case Livelock: // with two new leaders, writes may have succeeded in between
+		return t.LeaderChanges < 2 || t.Up < 0.01
+	case "": // a declared program
+		return t.Up < 0.01
+	}
+	return t.Settled == Deadlock
 }
 
 // deriveQuantiles adds the states of the empty quantiles of a workload.
