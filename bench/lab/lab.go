@@ -25,17 +25,34 @@ type Setup struct {
 	Probed   bool         `json:"probed"`
 	Settings run.Settings `json:"settings"`       // same format as in a manifest
 	Basic    bool         `json:"basic,omitzero"` // see run.Cell.Basic
+
+	AwaitsLeader bool `json:"awaits_leader,omitzero"` // see run.Cell.AwaitsLeader
+
+	// ExactSeed repeats the Seed as text, because JavaScript rounds large numbers. It counts unless the page has another seed.
+	ExactSeed uint64 `json:"exact_seed,omitzero,string"`
+
+	// These fields count the actions of the page, which are the last faults and requests of the Settings. An action occurs at
+	// its time even if the trial is postponed.
+	AddedFaults   int `json:"added_faults,omitzero"`
+	AddedRequests int `json:"added_requests,omitzero"`
 }
 
 // Of returns the Setup of one trial of a cell.
 func Of(cell *run.Cell, trial int, probed bool) Setup {
-	return Setup{cell.System, cell.Seed, trial, probed, cell.Settings, cell.Basic}
+	return Setup{System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed, Settings: cell.Settings,
+		Basic: cell.Basic, AwaitsLeader: cell.AwaitsLeader && !cell.Basic, ExactSeed: cell.Seed}
+}
+
+func (s *Setup) cell() *run.Cell {
+	return &run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: s.Settings,
+		Basic: s.Basic, AwaitsLeader: s.AwaitsLeader}
 }
 
 // A World is a trial in progress.
 type World struct {
 	stepper *run.Stepper
 	members int
+	delay   protocols.Time
 	now     protocols.Time
 	events  []byte // JSON of the events in the current call of Run
 	err     error
@@ -46,6 +63,9 @@ const maxServers = 31
 
 // Open checks the Setup, fills in its defaults and begins the trial.
 func Open(s *Setup) (*World, error) {
+	if float64(s.Seed) == float64(s.ExactSeed) {
+		s.Seed = s.ExactSeed
+	}
 	x := &s.Settings
 	if x.Cluster.Voters < 1 || x.Cluster.Observers < 0 || x.Cluster.Spare < 0 || x.Cluster.Servers() > maxServers {
 		return nil, fmt.Errorf("lab: %d voters and %d observers; there can be 1 to %d servers", x.Cluster.Voters, x.Cluster.Observers, maxServers)
@@ -58,10 +78,17 @@ func Open(s *Setup) (*World, error) {
 		return nil, fmt.Errorf("lab: %s: %s", unsupported[0].Key, unsupported[0].Reason)
 	}
 	system.Complete(x)
-	w := &World{members: x.Cluster.Servers()}
-	w.stepper, err = run.NewStepper(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x, Basic: s.Basic}, s.Trial, s.Probed, w.onEvent, w.onLog)
+	cell, delay, err := s.withActionsOnTime()
+	if err != nil {
+		return nil, err
+	}
+	w := &World{members: x.Cluster.Servers(), delay: delay}
+	w.stepper, err = run.NewStepper(cell, s.Trial, s.Probed, w.onEvent, w.onLog)
 	return w, err
 }
+
+// DelayMS returns by how much a late leader postpones the clients and faults of the scenario.
+func (w *World) DelayMS() float64 { return float64(toMillis(w.delay)) }
 
 // A step is the JSON result of Run.
 type step struct {

@@ -10,14 +10,16 @@ import (
 // A Stepper runs a simulated trial in steps. Each call of Run continues the trial up to a given time. The
 // events are the same as in [Replay]. Unlike Replay, a Stepper can continue after all measurements are
 // complete.
-type Stepper struct{ steppable }
+type Stepper struct {
+	steppable
+	trial *resumableTrial
+}
 
 type steppable interface {
 	begin(trial int, probed bool) error
-	runUntil(until Time) (violation string, err error)
+	trialHandler() *trialHandler
 	checksum() uint64
 	nextWake(node NodeID) Time
-	setLogListener(func(node NodeID, after protocols.EntryID, entries []protocols.Entry))
 }
 
 // NewStepper begins a trial and passes its events to the function emit.
@@ -33,13 +35,26 @@ func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onL
 	if !ok {
 		return nil, fmt.Errorf("%s: its trials cannot be walked through", cell)
 	}
-	x.setLogListener(onLog)
-	return &Stepper{x}, x.begin(trial, probed)
+	h := x.trialHandler()
+	h.onLog = onLog
+	return &Stepper{x, &resumableTrial{trialHandler: h}}, x.begin(trial, probed)
 }
 
 // Run continues the trial up to the given time. It returns a description of the violated invariant, if there
 // is one.
-func (s *Stepper) Run(until Time) (violation string, err error) { return s.runUntil(until) }
+func (s *Stepper) Run(until Time) (violation string, err error) {
+	violation, err = catchPanic(s.trial.cell.System, func() error { return s.trial.runUntil(until) })
+	if v := s.trial.checks.Violation(); violation == "" && v != nil {
+		violation = v.Error()
+	}
+	return violation, err
+}
+
+// Postponed returns by how much the trial has postponed its clients and faults so far, and whether it may postpone them further.
+func (s *Stepper) Postponed() (delay Time, waits bool) {
+	t := s.trial
+	return t.base, t.gate.closed && t.gate.waits && !t.ended
+}
 
 // Checksum returns the checksum of all events so far, computed as in [Replay].
 func (s *Stepper) Checksum() uint64 { return s.checksum() }
@@ -47,16 +62,57 @@ func (s *Stepper) Checksum() uint64 { return s.checksum() }
 // Alarm returns the time of a server's next timer, or 0 if it has none.
 func (s *Stepper) Alarm(node NodeID) Time { return s.nextWake(node) }
 
-func (w *simWorker[M]) runUntil(until Time) (string, error) {
-	what, err := catchPanic(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, until) })
-	if v := w.checks.Violation(); what == "" && v != nil {
-		what = v.Error()
-	}
-	return what, err
+func (w *simWorker[M]) trialHandler() *trialHandler { return &w.handler }
+func (w *simWorker[M]) nextWake(node NodeID) Time   { return w.cluster.Alarm(node) }
+
+// A resumableTrial wakes and polls its handler at the same instants as trialHandler.run, wherever its steps end. A further call
+// could change the trial: the handler could notice a leader earlier, and transfer the leadership earlier.
+type resumableTrial struct {
+	*trialHandler
+	pollAt  Time // the next poll while resumes is true; otherwise the last one
+	wakeAt  Time // the last result of Wake
+	resumes bool // the last step has ended between two polls
+	ended   bool // the measurement has ended, so no poll follows
 }
 
-func (w *simWorker[M]) nextWake(node NodeID) Time { return w.cluster.Alarm(node) }
+func (t *resumableTrial) runUntil(until Time) error {
+	if t.cell.Basic { // nothing is measured, and released addresses of the lab must play as they did
+		t.ended = true
+		return t.sys.Run(t.trialHandler, until)
+	}
+	for {
+		if !t.resumes {
+			t.planPoll()
+		}
+		if t.ended || until < t.pollAt {
+			err := t.sys.Run(t, until)
+			t.resumes = true
+			return err
+		}
+		if err := t.sys.Run(t, t.pollAt); err != nil {
+			return err
+		}
+		t.poll(t.pollAt)
+		if t.pollAt == until {
+			return nil
+		}
+	}
+}
 
-func (w *simWorker[M]) setLogListener(f func(node NodeID, after protocols.EntryID, entries []protocols.Entry)) {
-	w.handler.onLog = f
+func (t *resumableTrial) planPoll() {
+	if t.continuesAt(t.pollAt) {
+		t.pollAt = t.nextPoll(t.pollAt)
+		return
+	}
+	t.ended = true
+	t.meters.Finish()
+}
+
+// Wake leaves out the call with which the system resumes.
+func (t *resumableTrial) Wake(now Time) Time {
+	if !t.resumes {
+		t.wakeAt = t.trialHandler.Wake(now)
+	}
+	t.resumes = false
+	return t.wakeAt
 }

@@ -158,24 +158,36 @@ func (h *trialHandler) resetSequences() {
 // run runs the trial until all measurements are complete. It stops earlier at the time limit, or when ctx is
 // canceled.
 func (h *trialHandler) run(ctx context.Context) error {
-	for t := h.base; t < h.limit() && !h.isDone() && ctx.Err() == nil; {
-		next := t + runStep
-		if !h.meters.Election().Begun { // the trial cannot end before the next fault
-			next = max(next, h.base+h.schedule.Next())
-		}
-		t = h.meters.NextPoll(min(next, h.limit()))
+	for t := h.base; h.continuesAt(t) && ctx.Err() == nil; {
+		t = h.nextPoll(t)
 		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
-		h.now = t
-		h.schedule.State.NoticeFailedDisks(h.sys)
-		h.meters.Poll(t, t == h.limit())
+		h.poll(t)
 		if h.err != nil {
 			return h.err
 		}
 	}
 	h.meters.Finish()
 	return nil
+}
+
+func (h *trialHandler) continuesAt(t Time) bool { return t < h.limit() && !h.isDone() }
+
+// nextPoll returns the time up to which the system runs after the poll at t.
+func (h *trialHandler) nextPoll(t Time) Time {
+	next := t + runStep
+	if !h.meters.Election().Begun { // the trial cannot end before the next fault
+		next = max(next, h.base+h.schedule.Next())
+	}
+	return h.meters.NextPoll(min(next, h.limit()))
+}
+
+// poll looks at the servers after the system has run up to t.
+func (h *trialHandler) poll(t Time) {
+	h.now = t
+	h.schedule.State.NoticeFailedDisks(h.sys)
+	h.meters.Poll(t, t == h.limit())
 }
 
 func (h *trialHandler) isDone() bool {

@@ -400,7 +400,7 @@ class Page {
     for (const s of this.setup.systems) make("code", {}, d, `${s} ${this.runs[s].checksum(this.t)}`);
     make("p", {}, d, t("scenario"));
     for (const s of this.setup.systems) {
-      const file = new Blob([this.setup.scenario(s, this.seen + 1000)], { type: "text/plain" });
+      const file = new Blob([this.setup.scenario(s, this.seen + 1000, this.runs[s].delay)], { type: "text/plain" });
       make("a", { href: URL.createObjectURL(file), download: `lab-${s}.toml` }, d, t("file", s));
     }
     make("button", { type: "button", name: "close", onclick: () => d.close() }, d, t("close"));

@@ -33,9 +33,9 @@ class Run {
   }
 
   open(request) {
-    const { world, protocol, voters, observers } = ask("open", JSON.stringify(request));
+    const { world, protocol, voters, observers, delay } = ask("open", JSON.stringify(request));
     if (this.world) raftzab.close(this.world);
-    Object.assign(this, { request, world, protocol, voters, observers, epoch: protocol === "raft" ? "term" : "epoch" });
+    Object.assign(this, { request, world, protocol, voters, observers, delay, epoch: protocol === "raft" ? "term" : "epoch" });
     this.held = 100 + mean(request.settings.Network.Delay); // ms: a message that needs longer was sent again after a loss or a cut
   }
 

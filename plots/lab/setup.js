@@ -112,8 +112,8 @@ class Setup {
     return [...parts, `at=${at}`].join("&");
   }
 
-  // request is what raftzab.open reads for one system.
-  request(system) {
+  // request is what raftzab.open reads for one system. The actions are earlier by delay.
+  request(system, delay = 0) {
     const r = structuredClone(this.worlds[system]), s = r.settings;
     if (this.story) this.story.settings(s, system);
     for (const k in this.knobs) knobs[k].set(s, this.knobs[k]);
@@ -124,16 +124,19 @@ class Setup {
     s.Requests = s.Requests || [];
     for (const a of this.actions[system]) {
       if (a.first.match(/\d+/g).some((id) => id < 1 || id > serverCount(s))) throw new Error(`#${write(a)}`);
-      if (requests[a.name]) s.Requests.push({ At: `${a.at}ms`, ...requests[a.name](a.first, a.second) });
-      else s.Faults.push({ At: `constant(${a.at}ms)`, ...faults[a.name](a.first, a.second), ...(a.end && { For: `${tenth(a.end - a.at)}ms` }) });
+      const at = +(a.at - delay).toFixed(6);
+      if (requests[a.name]) s.Requests.push({ At: `${at}ms`, ...requests[a.name](a.first, a.second) });
+      else s.Faults.push({ At: `constant(${at}ms)`, ...faults[a.name](a.first, a.second), ...(a.end && { For: `${tenth(a.end - a.at)}ms` }) });
     }
+    r.added_requests = this.actions[system].filter((a) => requests[a.name]).length;
+    r.added_faults = this.actions[system].length - r.added_requests;
     return r;
   }
 
-  // scenario is a TOML file with the same run of one system.
-  scenario(system, until) {
-    const { seed, trial, settings } = this.request(system), { Raft, Zab, Faults, Requests, Nodes, Links, Probe, Workload, ...rest } = settings, actions = this.actions[system];
-    const lines = ['title = "A run of raftzab lab"', 'question = "What happens in this run?"', `seed = ${seed}`];
+  // scenario is a TOML file with the same run of one system. A late leader has postponed that run by delay.
+  scenario(system, until, delay = 0) {
+    const { seed, exact_seed, trial, settings, awaits_leader } = this.request(system, delay), { Raft, Zab, Faults, Requests, Nodes, Links, Probe, Workload, ...rest } = settings, actions = this.actions[system];
+    const lines = ['title = "A run of raftzab lab"', 'question = "What happens in this run?"', `seed = ${+exact_seed === seed ? exact_seed : seed}`];
     const sections = ["", "[[run]]", 'mode = "sim"', `systems = ["${system}"]`, `trials = ${trial + 1}`];
     const put = (head, object, left = [null, undefined, ""]) => {
       const body = Object.entries(object).filter(([, v]) => !left.includes(v)).map(([k, v]) => `${key(k)} = ${toml(k, v)}`);
@@ -141,8 +144,9 @@ class Setup {
     };
     if (actions.length) {
       const begin = Math.min(until, ...actions.filter((a) => faults[a.name]).map((a) => a.at)); // of the observation
-      Object.assign(rest, { Observe: `${Math.ceil(until - begin)}ms`, Warmup: "0s" });
+      Object.assign(rest, { Observe: `${Math.ceil(until - begin)}ms`, Warmup: delay ? rest.Warmup : "0s" });
     }
+    if (delay && awaits_leader) delete rest.Warmup;
     for (const [k, v] of Object.entries({ ...rest, Timeouts: "given" })) {
       if (v && typeof v === "object" && !Array.isArray(v)) put(`[${key(k)}]`, v);
       else if (v !== null && v !== "") lines.push(`${key(k)} = ${toml(k, v)}`);

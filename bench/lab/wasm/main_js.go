@@ -27,7 +27,7 @@ func main() {
 			worlds[last] = w
 			protocol := s.System
 			return json.Marshal(map[string]any{"world": last, "protocol": protocol, "voters": s.Settings.Cluster.Voters,
-				"observers": s.Settings.Cluster.Observers + s.Settings.Cluster.Spare})
+				"observers": s.Settings.Cluster.Observers + s.Settings.Cluster.Spare, "delay": w.DelayMS()})
 		}),
 		"run": jsFunc(func(args []js.Value) ([]byte, error) {
 			w := worlds[args[0].Int()]

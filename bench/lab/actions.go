@@ -1,0 +1,75 @@
+package lab
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"raftzab/bench/random"
+	"raftzab/bench/run"
+	"raftzab/protocols"
+)
+
+// withActionsOnTime returns the cell of a Setup, and by how much its trial is postponed. The actions in the cell are earlier
+// by that time. If an action comes while the trial waits for its leader, the trial does not wait.
+func (s *Setup) withActionsOnTime() (cell *run.Cell, delay protocols.Time, err error) {
+	faults := len(s.Settings.Faults) - s.AddedFaults
+	requests := len(s.Settings.Requests) - s.AddedRequests
+	if min(faults, requests, s.AddedFaults, s.AddedRequests) < 0 {
+		return nil, 0, errors.New("lab: the numbers of added faults and requests do not fit the settings")
+	}
+	if s.Basic {
+		return s.cell(), 0, nil
+	}
+	cell = s.cell()
+	cell.Settings.Faults = cell.Settings.Faults[:faults]
+	cell.Settings.Requests = cell.Settings.Requests[:requests]
+	delay, err = s.delayOf(cell)
+	if err != nil || s.AddedFaults+s.AddedRequests == 0 {
+		return cell, delay, err
+	}
+	cell = s.cell()
+	if delay > 0 && advanceActions(&cell.Settings, faults, requests, delay) {
+		if withActions, err := s.delayOf(cell); err != nil || withActions == delay {
+			return cell, delay, err
+		}
+	}
+	cell = s.cell()
+	cell.AwaitsLeader = false
+	return cell, 0, nil
+}
+
+// delayOf simulates the start of the trial in a cell, and returns by how much it is postponed.
+func (s *Setup) delayOf(cell *run.Cell) (protocols.Time, error) {
+	const step = protocols.Time(100 * time.Millisecond)
+	stepper, err := run.NewStepper(cell, s.Trial, s.Probed, nil, nil)
+	violation := ""
+	for until := step; err == nil; until += step {
+		if delay, waits := stepper.Postponed(); !waits || violation != "" {
+			return delay, nil
+		}
+		violation, err = stepper.Run(until)
+	}
+	return 0, err
+}
+
+// advanceActions makes the faults and requests from the given indexes on earlier by d. It reports whether all of them still
+// follow the warm-up.
+func advanceActions(x *run.Settings, firstFault, firstRequest int, d protocols.Time) bool {
+	x.Faults = slices.Clone(x.Faults)
+	x.Requests = slices.Clone(x.Requests)
+	for i := firstFault; i < len(x.Faults); i++ {
+		at := x.Faults[i].At.Least() - d
+		if at < x.Warmup.Time() {
+			return false
+		}
+		x.Faults[i].At = random.Always(at)
+	}
+	for i := firstRequest; i < len(x.Requests); i++ {
+		x.Requests[i].At -= run.Duration(d)
+		if x.Requests[i].At < x.Warmup {
+			return false
+		}
+	}
+	return true
+}

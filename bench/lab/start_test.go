@@ -1,0 +1,82 @@
+package lab_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/lab"
+	"raftzab/bench/random"
+	"raftzab/bench/run"
+	"raftzab/bench/trace"
+	"raftzab/experiments"
+	"raftzab/protocols"
+)
+
+const lateLeader = `
+run = [{mode = "sim", systems = ["raft", "zab"], trials = 1}]
+fault = [{at = "2s", kind = "crash", target = "leader"}]
+cluster.voters = 3
+raft.election_timeout = "2s-4s"
+`
+
+func lateCells(t *testing.T, keys string) []run.Cell {
+	t.Helper()
+	s, err := experiments.LoadText("late.toml", []byte(lateLeader+keys), experiments.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s.Cells
+}
+
+func TestAPostponedTrialIsTheMeasuredOneWithAnySteps(t *testing.T) {
+	for _, keys := range []string{"", "cluster.leader = 'node:1'", "cluster.leader = 'node:2'\nwarmup = '1s'", "cluster.leader = 'node:3'",
+		"observe = '1s'\nworkload = {clients = 2, rate = 20}"} {
+		for _, cell := range lateCells(t, keys) {
+			var end float64
+			_, want, _, err := run.Replay(&cell, 0, false, func(e *trace.Event) { end = max(end, float64(e.At)/1e6) })
+			if err != nil {
+				t.Fatal(err)
+			}
+			w := open(t, &cell)
+			var sums []string
+			for until := 0.0; until < end+1000; until += 0.7 {
+				sums = append(sums, runUntil(t, w, until).Checksum)
+			}
+			if !slices.Contains(sums, fmt.Sprintf("%016x", want)) {
+				t.Errorf("%s with %q never has the checksum of the measured trial", cell.System, keys)
+			}
+		}
+	}
+}
+
+func TestAnActionInAPostponedTrialOccursAtItsTime(t *testing.T) {
+	for _, at := range []protocols.Time{500e6, 1500e6, 2900e6, 9000e6} {
+		s := lab.Of(&lateCells(t, "")[0], 0, false)
+		isolate := run.FaultSpec{At: random.Always(at), Kind: fault.Isolate, Target: fault.Target{Who: fault.Fixed, Node: 1}}
+		s.Settings.Faults = append(s.Settings.Faults, isolate)
+		s.AddedFaults = 1
+		w, err := lab.Open(&s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		runUntil(t, w, float64(at)/1e6-0.001)
+		events := runUntil(t, w, float64(at)/1e6).Events
+		if len(events) == 0 || events[0].Kind != "fault" {
+			t.Errorf("the events at %v are %v, want the fault", at, events)
+		}
+		if at == 9000e6 && w.DelayMS() == 0 {
+			t.Error("a late action has changed the start of the trial")
+		}
+	}
+}
+
+func TestALargeSeedSurvivesJavaScript(t *testing.T) {
+	cell := lateCells(t, "seed = 9007199254740993")[0]
+	s := lab.Of(&cell, 0, false)
+	s.Seed = uint64(float64(s.Seed))
+	if _, err := lab.Open(&s); err != nil || s.Seed != cell.Seed {
+		t.Errorf("seed %d, error %v; want the seed %d", s.Seed, err, cell.Seed)
+	}
+}
