@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/live"
@@ -97,6 +98,7 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 			err = errors.Join(err, w.close())
 		}
 	}()
+	defer panics.Recover(&err)
 	w.handler.configure(cell, meter.System{Protocol: w.protocol})
 	w.handler.safety = cell.newSafetyMeter()
 	w.enter(admission.Preparing)
@@ -210,13 +212,15 @@ func (w *liveWorker) between(d Time, f func(now Time)) error {
 }
 
 // stop collects the servers' notes and then stops the servers.
-func (w *liveWorker) stop() error {
+func (w *liveWorker) stop() (err error) {
+	defer func() { err = errors.Join(err, w.close()) }()
+	defer panics.Recover(&err)
 	var notes []string
 	if w.serverNotes != nil {
 		notes = w.serverNotes()
 	}
 	w.cell.stats.addBoot(w.cell, notes)
-	return w.close()
+	return nil
 }
 
 func (w *liveWorker) close() error {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/trial/disturbance"
 	"raftzab/internal/trial/schedstat"
@@ -161,7 +162,8 @@ type pooledCluster struct {
 	firstTrials map[*pooledCell]int // for each cell, its first trial on these servers
 }
 
-func (p *pooledCluster) Attempt(cell int, t pool.Trial) (pool.Outcome, error) {
+func (p *pooledCluster) Attempt(cell int, t pool.Trial) (_ pool.Outcome, err error) {
+	defer panics.Recover(&err)
 	c := p.run.cells[cell]
 	if _, known := p.firstTrials[c]; !known {
 		p.firstTrials[c] = t.Number

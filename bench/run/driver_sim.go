@@ -2,12 +2,14 @@ package run
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"time"
 
 	"raftzab/bench/baseline/etcdraft"
 	"raftzab/bench/check"
 	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
@@ -164,14 +166,17 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	return row, w.checksum(), violation, nil
 }
 
-// simulate runs a trial, and describes a panic in it. If the checks have forgotten a record too early, the
+// simulate runs a trial, and describes the panic of a replica. If the checks have forgotten a record too early, the
 // same trial runs again with wider margins.
 func (w *simWorker[M]) simulate(trial int, probed bool) (panicked string, err error) {
 	for {
 		if err := w.begin(trial, probed); err != nil {
 			return "", err
 		}
-		panicked, err = catchPanic(w.handler.cell.System, func() error { return w.handler.run(w.guard.ctx) })
+		panicked, err = panics.Catch(w.handler.cell.System, func() error { return w.handler.run(w.guard.ctx) })
+		if errors.Is(err, panics.ErrHarness) && (w.checks.Violation() != nil || w.checks.Incomplete()) {
+			err = nil // the panic may be only a consequence
+		}
 		if err != nil || !w.checks.Incomplete() {
 			return panicked, err
 		}
@@ -230,18 +235,7 @@ func (w *simWorker[M]) checksum() uint64 {
 func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) {
 	marks = w.handler.meters.Election().Marks()
 	if w.checks.Violation() == nil {
-		catchPanic(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
+		panics.Catch(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
 	}
 	return w.handler.config.Protocol, marks
-}
-
-// catchPanic calls f and returns its error. If f panics, catchPanic returns the panic's message and stack
-// trace as a string. A failed assertion in a replica causes such a panic.
-func catchPanic(system string, f func() error) (what string, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			what = registry.DescribePanic(system, p)
-		}
-	}()
-	return "", f()
 }

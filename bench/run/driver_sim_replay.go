@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/trace"
 	"raftzab/results"
 )
 
 // Replay runs one trial of a simulated cell and passes every event to emit.
 func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	defer panics.Recover(&err)
 	w, err := openRecorder(cell, emit)
 	if err != nil {
 		return row, 0, nil, err
@@ -24,7 +26,8 @@ const recordTail = Time(1_000_000_000)
 
 // Record runs one trial of a simulated cell and returns its trace. The trace marks the phases of the measured
 // election. Recording continues for one second after the end of the trial.
-func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error) {
+func Record(cell *Cell, trial int, probed bool) (_ *trace.Trace, _ *Violation, err error) {
+	defer panics.Recover(&err)
 	s := &cell.Settings
 	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers + s.Cluster.Spare}}

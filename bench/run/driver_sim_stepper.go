@@ -3,6 +3,7 @@ package run
 import (
 	"fmt"
 
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/trace"
 	"raftzab/protocols"
 )
@@ -43,9 +44,9 @@ func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onL
 // Run continues the trial up to the given time. It returns a description of the violated invariant, if there
 // is one.
 func (s *Stepper) Run(until Time) (violation string, err error) {
-	violation, err = catchPanic(s.trial.cell.System, func() error { return s.trial.runUntil(until) })
+	violation, err = panics.Catch(s.trial.cell.System, func() error { return s.trial.runUntil(until) })
 	if v := s.trial.checks.Violation(); violation == "" && v != nil {
-		violation = v.Error()
+		return v.Error(), nil
 	}
 	return violation, err
 }

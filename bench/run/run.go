@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/random"
 	"raftzab/internal/trial/limit"
 	"raftzab/internal/trial/safety"
@@ -174,6 +175,7 @@ func (r *runner) workers(system *System, jobs int) {
 }
 
 func (r *runner) work(system *System) (err error) {
+	defer panics.Recover(&err)
 	w, err := system.openWorker(r.ctx, r.cell)
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.cell, err)
@@ -199,7 +201,7 @@ func (r *runner) work(system *System) (err error) {
 func (r *runner) measure(w worker, trial int) (*TrialResult, error) {
 	result := &TrialResult{}
 	for _, probed := range r.cell.Passes() {
-		row, checksum, violation, err := w.runPass(trial, probed)
+		pass, violation, err := r.measurePass(w, trial, probed)
 		if r.ctx.Err() != nil {
 			return nil, nil // an interrupted trial has no row
 		}
@@ -214,14 +216,25 @@ func (r *runner) measure(w worker, trial int) (*TrialResult, error) {
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
 			return result, fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
 		}
-		pass := w.clientRows(&row)
-		pass.Rows = append(pass.Rows, row)
 		result.add(&pass)
-		if checksum != 0 {
-			result.Checksum = combineChecksums(result.Checksum, trial, probed, checksum)
+		if pass.Checksum != 0 {
+			result.Checksum = combineChecksums(result.Checksum, trial, probed, pass.Checksum)
 		}
 	}
 	return result, nil
+}
+
+// measurePass returns the rows of one pass, and the checksum of its events.
+func (r *runner) measurePass(w worker, trial int, probed bool) (pass TrialResult, violation *Violation, err error) {
+	defer panics.Recover(&err)
+	row, checksum, violation, err := w.runPass(trial, probed)
+	if err != nil || r.ctx.Err() != nil {
+		return pass, violation, err
+	}
+	pass = w.clientRows(&row)
+	pass.Rows = append(pass.Rows, row)
+	pass.Checksum = checksum
+	return pass, violation, nil
 }
 
 // stopAt records that a trial has too much work. The workers finish their trials and start no further ones.

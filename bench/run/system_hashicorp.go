@@ -17,6 +17,7 @@ import (
 	"raftzab/bench/baseline/hashicorpnode"
 	"raftzab/bench/check"
 	"raftzab/bench/internal/meter"
+	"raftzab/bench/internal/panics"
 	"raftzab/bench/trace"
 	"raftzab/internal/trial/limit"
 	"raftzab/results"
@@ -145,11 +146,18 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 	h := &w.handler
 	w.cfg.Trial = trial
 	w.guard.reset(&h.base)
-	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
+	err = hashicorp.Trial(w.cfg, func(sys bench.System) (err error) {
+		defer panics.Recover(&err)
 		h.resetSequences()
 		h.prepare(sys, trial, probed, 0)
 		return h.run(w.guard.ctx)
 	})
+	if errors.Is(err, panics.ErrHarness) {
+		if h.checks.Violation() == nil {
+			return row, 0, nil, err
+		}
+		err = nil
+	}
 	row, violation = h.resultRow(), h.newReadViolation(trial, probed)
 	if errors.Is(err, hashicorp.ErrPanic) {
 		violation, err = &Violation{h.cell, trial, probed, err.Error()}, nil

@@ -128,3 +128,15 @@ func TestAPostponedTrialKnowsItsLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestAPostponedTrialHasItsTimeline(t *testing.T) {
+	const keys = "timeouts = 'defaults'\nobserve = '5s'\nprobe = {interval = '100ms', timeline = '500ms'}\n"
+	for _, system := range []string{"etcd", "hashicorp"} {
+		for _, leader := range []string{"", "cluster.leader = 'node:1'"} {
+			r := runOneTrial(t, &loadFaults(t, system, 1, keys+leader, `{at = "5s", kind = "crash", target = "leader"}`).Cells[0])
+			if windows := len(r.Moments) / 3; r.Breaches != nil || windows != 18 {
+				t.Errorf("%s with %q has %d windows and the violations %v, want 18 and none", system, leader, windows, r.Breaches)
+			}
+		}
+	}
+}

@@ -87,7 +87,7 @@ Exit codes:
   1    an invariant was violated, or results differ from earlier ones
   2    wrong usage, or an error in a scenario
   3    this machine can run none of the trials or lacks a system named by a flag, memory runs out, or
-       results cannot be written
+       results cannot be written; or raftzab has a bug
   130  interrupted; finished trials are kept`,
 		Version:       texts.Version,
 		SilenceUsage:  true,

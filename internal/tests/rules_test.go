@@ -37,7 +37,7 @@ var floors = [][]string{
 	{"internal/system/catalog", "internal/trial/faultstate", "bench/internal/zkmodel", "internal/trial/tcp"},
 	{"results", "internal/system/declared", "bench/internal/schedule"},
 	{"internal/study/unequal", "internal/scenario/outline", "internal/system/registry", "internal/trial/disturbance", "bench/internal/pool"},
-	{"internal/study/analysis", "internal/study/stamp", "plots/internal/canvas", "internal/text/number"},
+	{"internal/study/analysis", "internal/study/stamp", "bench/internal/panics", "plots/internal/canvas", "internal/text/number"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "bench/internal/clientconn", "internal/trial/safety", "bench/node", "bench/workload", "bench/live/lan",
 		"bench/live/wal", "bench/live/wire"},

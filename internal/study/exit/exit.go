@@ -17,7 +17,7 @@ const (
 	OK          = 0   // all invariants held
 	Violated    = 1   // an invariant was violated, or results differ
 	Usage       = 2   // a flag or a scenario is wrong
-	Environment = 3   // this machine lacks something, or results cannot be written
+	Environment = 3   // this machine lacks something, results cannot be written, or raftzab has a bug
 	Interrupted = 130 // the user pressed Ctrl-C; finished trials are kept
 )
 
