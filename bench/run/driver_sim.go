@@ -135,7 +135,8 @@ func (w *simWorker[M]) withFigure16(newReplica factory[M], s *Settings, isElecti
 func (w *simWorker[M]) withTimerObserver(newReplica factory[M], leaderTerm func(M) (uint64, bool)) factory[M] {
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
 		return &meter.TimerObserver[M]{Replica: newReplica(id, r, rng), LeaderTerm: leaderTerm,
-			OnLeaderMessage: func() { w.handler.meters.Timers.Start(w.cluster.Now(), id) }}
+			OnLeaderMessage: func() { w.handler.meters.Timers.Start(w.cluster.Now(), id) },
+			OnTransfer:      func() { w.handler.meters.Timers.Skip(id) }}
 	}
 }
 

@@ -100,6 +100,7 @@ func (c *Cluster[M]) collectRequest(h *host[M], e *event[M]) {
 	}
 	if isLast := k.head == len(k.waiting) || k.waiting[k.head].kind != submit; isLast && len(b.requests) > 0 {
 		b.work.Requests += len(b.requests)
+		c.cause = causeOfBatch(b.requests)
 		h.node.Submit(h.clock.localTime(c.now), b.requests, &c.out)
 		b.requests = b.requests[:0]
 		c.carryOut(h)

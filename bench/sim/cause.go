@@ -34,5 +34,15 @@ func (a cause) nextHop() cause {
 
 func causeOf(r *bench.Request) cause { return cause{1, r.Op} }
 
+// causeOfBatch returns the cause of a step that handles several requests. A write comes first, because most reads send nothing.
+func causeOfBatch(requests []bench.Request) cause {
+	for i := range requests {
+		if requests[i].Op != kv.Get {
+			return causeOf(&requests[i])
+		}
+	}
+	return causeOf(&requests[0])
+}
+
 // Caused returns how many messages between nodes were caused by reads and by writes so far.
 func (c *Cluster[M]) Caused() (reads, writes uint64) { return c.caused[kv.Get], c.caused[kv.Put] }

@@ -47,6 +47,8 @@ type Load struct {
 	acked       int                                    // number of successful operations in the measured period
 	windows     []windowCounts                         // the time series, which starts with the measured period
 	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
+	lastEnd     [2]Time                                // when the last read and the last write finished
+	overlaps    int                                    // operations during which one of the other kind finished
 	resume      resumeMeter
 }
 
@@ -95,6 +97,8 @@ func (m *Load) reset(c *Config) bool {
 	m.to, m.acked = 0, 0
 	m.windows = m.windows[:0]
 	m.ended = [2]int{}
+	m.lastEnd = [2]Time{}
+	m.overlaps = 0
 	m.resume.begin(0)
 	for _, list := range [][]operationStats{m.byKind[:], m.readsByRole[:]} {
 		for i := range list {
@@ -170,6 +174,10 @@ func (m *Load) Record(o *workload.Operation) {
 		kind = reading
 	}
 	m.ended[kind]++
+	m.lastEnd[kind] = o.End
+	if o.Start < m.lastEnd[1-kind] {
+		m.overlaps++
+	}
 	if o.Due < m.from {
 		return
 	}
@@ -294,4 +302,20 @@ func (m *Load) reportPaths(row *results.Trial) {
 			*to[1] = results.Number(float64(caused[kind]) / float64(m.ended[kind]))
 		}
 	}
+	if m.sharesMessages() {
+		row.ReadMessages = results.None
+		row.WriteMessages = results.None
+		lacks(row, states.SharedMessages, "read_messages", "write_messages")
+	}
+}
+
+// sharesMessages reports whether reads have needed messages while writes were under way. A message can then serve both, or
+// answer a read because a write has committed. A few such operations do not change the means.
+func (m *Load) sharesMessages() bool {
+	if m.cfg.Mode == protocols.ReadLocal || m.cfg.Mode == protocols.ReadLeader {
+		return false
+	}
+	const localHops = 2 // the request and its answer
+	reads := &m.byKind[reading]
+	return reads.hops > localHops*reads.counted && 100*m.overlaps > min(m.ended[reading], m.ended[writing])
 }

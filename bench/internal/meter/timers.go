@@ -46,6 +46,9 @@ func (m *Timers) Start(now Time, node NodeID) {
 	}
 }
 
+// Skip records that a server campaigns although its timer has not expired, as in a transfer of the leadership.
+func (m *Timers) Skip(node NodeID) { m.running[node] = false }
+
 func (m *Timers) observe(now Time, node NodeID, e *protocols.Event) {
 	switch {
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Leader:
@@ -77,18 +80,23 @@ func (m *Timers) report(row *results.Trial) {
 	}
 }
 
-// A TimerObserver wraps a replica and reports each message from a current leader.
+// A TimerObserver wraps a replica and reports each message from a current leader, and each message that starts a campaign.
 type TimerObserver[M protocols.Message] struct {
 	protocols.Replica[M]
 	LeaderTerm      func(m M) (term uint64, leads bool) // returns m's term and whether only a leader sends m
 	OnLeaderMessage func()
+	OnTransfer      func()
 }
 
 func (o *TimerObserver[M]) Receive(now Time, from NodeID, m M, out *protocols.Output[M]) {
 	if term, leads := o.LeaderTerm(m); leads && term >= o.Replica.Status().Epoch {
 		o.OnLeaderMessage()
 	}
+	earlier := len(out.Events)
 	o.Replica.Receive(now, from, m, out)
+	if slices.ContainsFunc(out.Events[earlier:], func(e protocols.Event) bool { return e.Kind == protocols.RoundBegan }) {
+		o.OnTransfer()
+	}
 }
 
 // Transfer calls Transfer of the wrapped replica, if the replica supports leadership transfer.

@@ -20,6 +20,25 @@ var corrections = []struct {
 		return c.Protocol() == "zab" && s.Cluster.Observers+s.Cluster.Spare > 0
 	}},
 	{[]string{"resume_p50_ms", "resume_max_ms"}, func(_ *results.Cell, s *stored.Settings) bool { return s.Workload.Reads > 0 }},
+	{[]string{"read_messages", "write_messages"}, mixesMessages},
+	{[]string{"timer_min_ms", "timer_refusal_ms"}, transfersLeadership},
+}
+
+// mixesMessages reports whether the messages of writes could count for reads, or the reverse.
+func mixesMessages(c *results.Cell, s *stored.Settings) bool {
+	w := &s.Workload
+	overlap := w.Reads > 0 && w.Reads < 1 && (w.Clients > 1 || w.Rate > 0)
+	batches := slices.ContainsFunc([]string{s.CPU.Request, s.CPU.Entry, s.CPU.IO}, func(cost string) bool { return cost != "" && cost != "0s" })
+	readsSend := slices.Contains([]string{"readindex", "lease", "sync"}, w.ReadMode)
+	return c.Mode == "sim" && overlap && (batches || readsSend)
+}
+
+// transfersLeadership reports whether a transfer could count as an expired timer.
+func transfersLeadership(c *results.Cell, s *stored.Settings) bool {
+	transfers := func(f stored.Fault) bool {
+		return slices.Contains([]string{"transfer", "chaos", "rolling-restart"}, f.Kind)
+	}
+	return c.Mode == "sim" && c.Protocol() == "raft" && (s.Cluster.Leader != "" || slices.ContainsFunc(s.Faults, transfers))
 }
 
 // Corrections returns the number of corrections that this program has.

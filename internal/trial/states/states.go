@@ -36,6 +36,8 @@ const (
 	NotBegun     = "not_begun"    // the event from which the column counts did not occur
 	NotMeasured  = "not_measured" // the system or the scenario has no such value; this reason needs no item
 
+	SharedMessages = "shared_messages" // the messages of reads cannot be told from those of writes
+
 	// The whole trial is left out.
 	NoLeader = "no_leader" // the cluster had no leader for the first fault or client
 	NoFault  = "no_fault"  // a fault never found its target
