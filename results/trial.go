@@ -169,7 +169,7 @@ type Trial struct {
 	WarmupShort    Number    `csv:"warmup_short" asked:"added" is:"observed" label:"warm-ups that were too short" doc:"1 if the first client or fault came before all running servers had followed one leader, else 0. Empty if raftzab does not [check it](../measurement.md#the-start-of-a-trial)"`
 
 	Refusals        string `csv:"refusals" asked:"changes" is:"added,observed,window" label:"reasons of refusals" doc:"why changes were finally refused, in the product's words, separated by semicolons"`
-	SessionsExpired Number `csv:"sessions_expired" asked:"columns" is:"observed,window" summary:"48" label:"expired sessions" doc:"stock clients of zookeeper: sessions that their clients found expired. With faults, such clients always have this column, and with [workload] also resume_p50_ms and resume_max_ms."`
+	SessionsExpired Number `csv:"sessions_expired" asked:"columns" is:"observed,window" summary:"48" label:"expired sessions" doc:"stock clients of zookeeper: sessions that their clients found expired. It is a lower bound if a client has not reconnected by the end. With faults, such clients always have this column, and with [workload] also resume_p50_ms and resume_max_ms."`
 
 	LateServers string `csv:"late_servers" asked:"added" is:"observed" label:"servers that were missing" doc:"running servers that did not follow the leader when the trial [began without them](../measurement.md#the-start-of-a-trial), separated by spaces"`
 	States      string `csv:"states" asked:"added" is:"observed" doc:"[what is known](../data.md#missing-values) of the values that are not exact: lower bounds such as elect_ms>=4000, and reasons such as election:leader_stayed. Otherwise complete."`

@@ -294,7 +294,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	machine := stopWatching()
-	expired, err := w.closeLibrary()
+	sessions, err := w.closeLibrary()
 	if err != nil {
 		return row, err
 	}
@@ -306,7 +306,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	row = h.resultRow()
-	row.SessionsExpired = expired
+	w.cell.Settings.reportSessions(&row, sessions)
 	machine.report(&row)
 	if stats := w.cell.stats; trial >= 0 {
 		stats.update(func() {

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/internal/stock"
+	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 
@@ -44,15 +45,23 @@ func (w *liveWorker) openLibrary() error {
 	return nil
 }
 
-// closeLibrary ends the clients of the library, if there are any. It returns the column sessions_expired.
-func (w *liveWorker) closeLibrary() (results.Number, error) {
+// closeLibrary ends the clients of the library, if there are any. The result is nil if they have no sessions.
+func (w *liveWorker) closeLibrary() (*stock.Sessions, error) {
 	if w.library == nil {
-		return results.None, nil
+		return nil, nil
 	}
-	expired, err := w.library.Close()
+	sessions, err := w.library.Close()
 	w.library, w.handler.sendByLibrary = nil, nil
-	if expired < 0 {
-		return results.None, err
+	return sessions, err
+}
+
+// reportSessions fills the column sessions_expired.
+func (s *Settings) reportSessions(row *results.Trial, sessions *stock.Sessions) {
+	if sessions == nil {
+		return
 	}
-	return results.Number(expired), err
+	row.SessionsExpired = results.Number(sessions.Expired)
+	if sessions.Unknown > 0 && s.hasColumn("sessions_expired") {
+		states.AddBound(&row.States, "sessions_expired", float64(sessions.Expired))
+	}
 }

@@ -80,10 +80,10 @@ func (c *etcdClients) Submit(client int, r bench.Request) {
 	c.calls.Encode(EtcdCall{client, r}) // fails only if the program has ended, which Close reports
 }
 
-func (c *etcdClients) Close() (expired int, err error) {
+func (c *etcdClients) Close() (*Sessions, error) {
 	c.input.Close()
 	<-c.ended
-	return -1, c.wait()
+	return nil, c.wait()
 }
 
 // wait waits for the end of the program. It returns an error if the program has failed.

@@ -34,8 +34,14 @@ type Clients interface {
 	// Submit begins a read or write, and does not wait for its result.
 	Submit(client int, r bench.Request)
 
-	// Close ends the clients. It returns how many of their sessions have expired, or -1 if they have no sessions.
-	Close() (expired int, err error)
+	// Close ends the clients. The result is nil if they have no sessions.
+	Close() (*Sessions, error)
+}
+
+// Sessions says what clients know of their sessions. A client learns of an expiry only when it reaches a server again.
+type Sessions struct {
+	Expired int
+	Unknown int // clients that have not reconnected
 }
 
 // ConnectTimeout limits the first connection of a client.

@@ -38,7 +38,6 @@ func ZooKeeper(cfg Config) (Clients, error) {
 		}
 		c.conns = append(c.conns, conn)
 	}
-	lacksSession := func(conn *zk.Conn) bool { return conn.State() != zk.StateHasSession }
 	for begin := time.Now(); slices.ContainsFunc(c.conns, lacksSession); time.Sleep(time.Millisecond) {
 		if time.Since(begin) > ConnectTimeout {
 			c.Close()
@@ -47,6 +46,8 @@ func ZooKeeper(cfg Config) (Clients, error) {
 	}
 	return c, nil
 }
+
+func lacksSession(conn *zk.Conn) bool { return conn.State() != zk.StateHasSession }
 
 func (c *zookeeperClients) serverAt(address string) lan.NodeID {
 	return lan.NodeID(slices.Index(c.servers, address) + 1)
@@ -81,12 +82,18 @@ func (c *zookeeperClients) Submit(client int, r bench.Request) {
 	}()
 }
 
-func (c *zookeeperClients) Close() (expired int, err error) {
-	expired = int(c.expired.Load())
+func (c *zookeeperClients) Close() (*Sessions, error) {
+	var sessions Sessions
+	for _, conn := range c.conns {
+		if lacksSession(conn) {
+			sessions.Unknown++
+		}
+	}
+	sessions.Expired = int(c.expired.Load())
 	var closing sync.WaitGroup
 	for _, conn := range c.conns {
 		closing.Go(conn.Close)
 	}
 	closing.Wait()
-	return expired, nil
+	return &sessions, nil
 }
