@@ -40,7 +40,7 @@ type Settings struct {
 	Writers  Side        `toml:"writers" json:",omitzero" doc:"the servers that get the writes of [workload], and the network delay to them"`
 	Readers  Side        `toml:"readers" json:",omitzero" doc:"keys of [writers], for the reads of [workload]"`
 	Faults   []FaultSpec `toml:"fault" doc:"faults that occur during a trial, in any order"`
-	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes in simulated trials. They need observe. raftzab replay shows their answers."`
+	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes in simulated trials. They need observe. raftzab replay shows their answers, but cannot repeat a trial of hashicorp."`
 
 	// Params holds the parameters of a system that a program has registered, as a JSON object.
 	Params json.RawMessage `json:",omitempty"`

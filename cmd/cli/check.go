@@ -29,7 +29,7 @@ func checkCommand() *cobra.Command {
 		Short: "Validate scenarios; show cells, trials and expected time",
 		Long: `Validate scenarios and show what each would run: its cells, the number of trials, and the expected time. A cell is one
 system in one mode and case, with one value of each swept key. For each file with measurements, check shows what was read.
-All errors in all files are reported at once.
+All errors in all files are reported at once. A warning names each figure or rule with a column that a system cannot measure.
 
 The expected time comes from earlier results with the same settings, or from less than a second of simulation.
 

@@ -134,6 +134,8 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.checkTimeouts(facts)
 	v.checkModel()
 	v.checkPlannedOutage()
+	v.checkAnswers(s)
+	v.checkLiveMeasures(x.originOf(path+".mode", -1))
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
 	}

@@ -51,13 +51,23 @@ func (x *expansion) checkStyle() {
 	}
 }
 
-// warnOfGaps warns of the figures that will lack values.
+// warnOfGaps warns of the figures and rules that will lack values.
 func (x *expansion) warnOfGaps() {
 	source := figure.NewSource(x.f.scenario.withoutTrials(), figure.File{})
 	for i := range x.doc.Figures {
 		f := &x.doc.Figures[i]
 		for _, p := range source.Foresee(f) {
 			x.f.r.warn(x.originOf(element("figure", i)+"."+p.Key, -1), "figure "+f.Name+": "+p.Text)
+		}
+		for _, p := range source.Unmeasured(f) {
+			x.f.r.advise(x.originOf(element("figure", i)+"."+p.Key, -1), "figure "+f.Name+" "+p.Text)
+		}
+	}
+	for i, v := range x.doc.Verdicts {
+		for _, rule := range []struct{ key, text string }{{"holds", v.Holds}, {"limited", v.Limited}, {"refuted", v.Refuted}} {
+			for _, text := range source.UnmeasuredInRule(rule.text) {
+				x.f.r.advise(x.originOf(join(element("verdict", i), rule.key), -1), "the rule "+text)
+			}
 		}
 	}
 }

@@ -57,6 +57,9 @@ func (r *report) add(at origin, format string, args ...any) {
 
 func (r *report) warn(at origin, text string) { r.addOnce(&r.warnings, at, text) }
 
+// advise records a remark that only raftzab check prints.
+func (r *report) advise(at origin, text string) { r.addOnce(&r.advice, at, text) }
+
 func (r *report) addOnce(list *Problems, at origin, text string) {
 	r.record(list, at, truncate(text, 400))
 }

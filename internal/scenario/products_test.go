@@ -14,7 +14,7 @@ func TestTimeoutsThatAProductRejectsOrRoundsAreReported(t *testing.T) {
 		{"hashicorp", `raft = { election_timeout = "9ms-18ms" }`, "no T below 10ms", ""},
 		{"zookeeper", `zab = { tick = "10h", init_limit = 100 }`, "at most 24 days", ""},
 	} {
-		text := fmt.Sprintf("title = \"T\"\nquestion = \"Q?\"\nseed = 1\n%s\n[cluster]\nvoters = 3\n[[run]]\nmode = \"live\"\nloopback = true\nsystems = [%q]\ntrials = 1\n", c.settings, c.system)
+		text := fmt.Sprintf("title = \"T\"\nquestion = \"Q?\"\nobserve = \"1s\"\nworkload.clients = 1\n%s\n[cluster]\nvoters = 3\n[[run]]\nmode = \"live\"\nloopback = true\nsystems = [%q]\ntrials = 1\n", c.settings, c.system)
 		s, err := LoadText("x.toml", []byte(text), Options{})
 		if (err == nil) != (c.refused == "") || err != nil && !strings.Contains(err.Error(), c.refused) {
 			t.Errorf("%s, %s: error = %v, want %q in it (no error if empty)", c.system, c.settings, err, c.refused)

@@ -71,7 +71,7 @@ func (f *source) compileRules(o Options) {
 	if len(f.r.errors) == 0 && !f.fromManifest && x.hasStyle() {
 		x.checkStyle()
 	}
-	if len(f.r.errors) == 0 && !f.fromManifest && x.doc.Figures != nil {
+	if len(f.r.errors) == 0 && !f.fromManifest {
 		x.warnOfGaps()
 	}
 	for i, v := range x.doc.Verdicts {

@@ -1,6 +1,9 @@
 package scenario
 
-import "raftzab/bench/fault"
+import (
+	"raftzab/bench/fault"
+	"raftzab/bench/run"
+)
 
 // checkRequests checks the [[request]] sections. Each request is either a write or a read. Written values
 // must be unique, so that a read identifies the write that it saw.
@@ -28,5 +31,17 @@ func (v *validator) checkRequests() {
 			v.fail(path+".write", "%d is what %s writes too; write another value, so that reads tell them apart", r.Write, element("request", first))
 		}
 		writerOf[r.Write] = i
+	}
+}
+
+// checkAnswers says where the answers to single requests appear.
+func (v *validator) checkAnswers(system *run.System) {
+	switch {
+	case len(v.s.Requests) == 0 || v.world.Mode != run.Sim:
+	case system.Reproducible:
+		v.r.advise(v.originOf("request"), "the results of a run do not have the answers; raftzab replay shows them")
+	default:
+		v.r.warn(v.originOf("request"), "the answers of "+system.Name+" appear nowhere, because raftzab replay cannot repeat its trials; "+
+			"write a [workload], or choose raft, zab or etcd")
 	}
 }

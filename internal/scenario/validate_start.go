@@ -78,3 +78,11 @@ func (v *validator) whyLeaderIsFixed(w run.World, s *run.System) string {
 	}
 	return ""
 }
+
+// checkLiveMeasures warns of a live run whose trials end as soon as they begin.
+func (v *validator) checkLiveMeasures(at origin) {
+	if v.world.Mode == run.Live && len(v.s.Faults) == 0 && v.s.Observe == 0 {
+		v.r.advise(at, `live trials begin after the first election, so they measure nothing here; `+
+			`add a [[fault]], or a [workload] with observe`)
+	}
+}

@@ -85,7 +85,8 @@ type Live struct {
 	Reads      []protocols.ReadMode
 	Faults     []fault.Kind // process faults; all live systems also have the network faults
 	Runtime    Runtime
-	Simulation string // simulated counterpart, if the results have no simulated cell of the same system
+	Hides      []string // columns that other live products have, and this one lacks
+	Simulation string   // simulated counterpart, if the results have no simulated cell of the same system
 
 	// Revision counts the corrections to the measurement. Increase it after a change that makes stored trials
 	// wrong. The command "make reference" then measures the cells of this system again.

@@ -60,8 +60,9 @@ var systems = []*System{
 	},
 	{
 		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"}, Lacks: consulServerLacks,
-		About:     "the server Consul",
-		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram, FaultRevision: 1},
+		About: "the server Consul",
+		Live: &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram, FaultRevision: 1,
+			Hides: []string{"votes", "minority_kept"}},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true, SparseVersions: true,
 		Look: Look{Indigo, 1.2, []float64{2, 1, 5, 1}, "bow tie"},

@@ -1,0 +1,42 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestCheckNamesWhatARunCannotMeasure(t *testing.T) {
+	const (
+		crash   = "fault = [{at = '2s', kind = 'crash', target = 'leader'}]\n"
+		clients = "observe = '1s'\nworkload.clients = 1\n"
+		request = "observe = '1s'\nrequest = [{at = '1s', to = 'leader', write = 1}]\n"
+	)
+	figure := func(measure, where string) string {
+		return fmt.Sprintf("figure = [{name = 'f', mark = 'bar', measures = ['%s'], where = '%s'}]", measure, where)
+	}
+	rule := func(holds string) string {
+		return fmt.Sprintf("claims = ['H1']\nverdict = [{claim = 'H1', main = true, says = 's', n = 1, holds = '%s'}]", holds)
+	}
+	const all, onlyRaft = `system == "raft" || system == "hashicorp"`, `system == "raft"`
+	for _, c := range []struct{ mode, keys, want string }{
+		{"live", crash + figure("mean(messages)", all), "figure f lacks messages for live hashicorp: its live servers"},
+		{"live", crash + figure("share(bytes > 1)", all), "lacks bytes for live hashicorp"},
+		{"live", crash + figure("mean(messages)", onlyRaft), ""},
+		{"live", crash + figure("mean(raft.messages)", all), ""},
+		{"sim", crash + figure("mean(messages)", all), ""},
+		{"sim", clients + figure("mean(apply_lag_p50_ms)", all), "lacks apply_lag_p50_ms for sim hashicorp"},
+		{"live", clients + figure("mean(apply_lag_p50_ms)", all), "for live raft; live hashicorp: only simulated"},
+		{"live", crash + rule("mean(raft.bytes) > 1 || mean(hashicorp.bytes) > 1"), "the rule lacks bytes for live hashicorp"},
+		{"live", crash + rule("mean(raft.bytes) > 1"), ""},
+		{"live", "probe.interval = '50ms'", "they measure nothing"},
+		{"sim", "probe.interval = '50ms'", ""},
+		{"sim", request, "the answers of hashicorp appear nowhere"},
+	} {
+		text := fmt.Sprintf("run = [{mode = %q, systems = ['raft', 'hashicorp'], trials = 1}]\ncluster.voters = 3\n%s", c.mode, c.keys)
+		s := load(t, text, Options{})
+		if got := s.Warnings().Error() + s.Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%s\ngot  %s\nwant %s", text, got, c.want)
+		}
+	}
+}

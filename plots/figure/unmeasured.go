@@ -1,0 +1,101 @@
+package figure
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/scenario/stored"
+	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/states"
+	"raftzab/results"
+)
+
+// Unmeasured names the columns of a figure that some of its systems cannot have in their mode. It reads no trials.
+func (s *Source) Unmeasured(f *Figure) (problems []Problem) {
+	for _, group := range f.groups() {
+		l, err := s.layoutOf(f, group)
+		if err != nil {
+			return nil
+		}
+		add := func(key, expression string) {
+			for _, text := range s.unmeasured(s.operandsOf(expression), l.cells) {
+				problems = append(problems, Problem{key, text})
+			}
+		}
+		for _, i := range group {
+			add(f.keyOf(i), f.expressions()[i])
+		}
+		if f.measuresX() {
+			add("x", f.X)
+		}
+	}
+	return problems
+}
+
+// UnmeasuredInRule is like Unmeasured, for an expression of a rule.
+func (s *Source) UnmeasuredInRule(text string) []string {
+	var cells []*verdict.Cell
+	for i := range s.scope.Cells {
+		cells = append(cells, &s.scope.Cells[i])
+	}
+	isLacking := func(name string) bool {
+		return slices.ContainsFunc(cells, func(c *verdict.Cell) bool { return s.whyUnmeasured(c, name) != "" })
+	}
+	if !slices.ContainsFunc(columnsIn(text), isLacking) { // most rules need not be compiled again
+		return nil
+	}
+	alternatives := s.operandsOf(strings.ReplaceAll(text, "||", "&&")) // an evaluation skips what follows ||
+	return s.unmeasured(slices.Concat(s.operandsOf(text), alternatives), cells)
+}
+
+// nameOrText matches a name in an expression, or a whole quoted text.
+var nameOrText = regexp.MustCompile(`"[^"]*"|\w+`)
+
+func columnsIn(text string) []string {
+	return slices.DeleteFunc(nameOrText.FindAllString(text, -1), func(name string) bool { return !results.ColumnOf(name).Numeric })
+}
+
+func (s *Source) unmeasured(operands []verdict.Operand, cells []*verdict.Cell) (sentences []string) {
+	for _, o := range operands {
+		for _, name := range columnsIn(o.Statistic) {
+			var all gaps
+			for _, c := range cells {
+				if why := s.whyUnmeasured(c, name); why != "" && reads(o, c) {
+					all.add(name, c.Mode+" "+c.System, errors.New(why))
+				}
+			}
+			for _, text := range all.sentences() {
+				sentences = appendNew(sentences, text)
+			}
+		}
+	}
+	return sentences
+}
+
+// reads reports whether a cell has all values that an operand names.
+func reads(o verdict.Operand, c *verdict.Cell) bool {
+	for key, value := range o.Fixed {
+		if dimensionValue(c, key) != value {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *Source) whyUnmeasured(c *verdict.Cell, column string) string {
+	if !catalog.BuiltIn(c.System) && needsInsight(column) && stored.Decode(s.cells[c].Settings).Declared != nil {
+		return "a declared program is seen only from outside"
+	}
+	return catalog.Of(c.System).WhyUnmeasured(column, c.Mode == "live")
+}
+
+// needsInsight reports whether a column needs events from inside the servers.
+func needsInsight(column string) bool {
+	if results.ColumnOf(column).Group == "columns" {
+		return !results.SeenFromOutside(column)
+	}
+	return column == "terms" || (column != "leader" && slices.Contains(states.ElectionColumns, column))
+}
