@@ -52,6 +52,10 @@ type Config struct {
 
 	Hold time.Duration // how long an event is held back so that earlier events of other nodes can arrive
 	Dial time.Duration // timeout of one connection attempt; must exceed the clients' round-trip time
+
+	// MayBegin, if not nil, is asked while Ready waits for some servers. The result true ends the wait without them.
+	// The argument timedOut is true in the last call before the wait fails.
+	MayBegin func(servers fault.View, timedOut bool) bool
 }
 
 // Default returns the default configuration. The caller must set Network, Nodes and Program.

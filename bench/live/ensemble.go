@@ -14,6 +14,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/startup"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/live/wire"
@@ -155,7 +156,7 @@ func (e *Ensemble) subscription() wire.Listen {
 const pollInterval = protocols.Time(100 * time.Millisecond)
 
 // Ready waits until a trial can start: all running nodes must respond and follow one active leader. Ready
-// ignores nodes that are absent, crashed or paused.
+// ignores nodes that are absent, crashed or paused. See also Config.MayBegin.
 //
 // Ready drops the replies to all requests in flight. Node events that happen before Ready returns never reach
 // a Handler. A Handler must not call Ready.
@@ -164,8 +165,12 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 		s.dropReplies()
 	}
 	var problems []readyProblem
-	err := e.runLoop(e.Now()+protocols.Time(timeout), listener{}, func(protocols.Time) (protocols.Time, bool) {
+	deadline := e.Now() + protocols.Time(timeout)
+	err := e.runLoop(deadline, listener{}, func(now protocols.Time) (protocols.Time, bool) {
 		problems = e.readyProblems(problems[:0])
+		if len(problems) > 0 && e.cfg.MayBegin != nil && e.cfg.MayBegin(startup.View(e.readyStatus), now >= deadline) {
+			problems = nil
+		}
 		return e.Now() + pollInterval, len(problems) == 0 || ctx.Err() != nil
 	})
 	if err != nil {
@@ -189,6 +194,15 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 		e.handleStamped(x, listener{})
 	}
 	return nil
+}
+
+// readyStatus is like Status, but a running node that does not answer yet has an empty status.
+func (e *Ensemble) readyStatus(id protocols.NodeID) (protocols.Status, bool) {
+	l := e.nodes[id-1].proc
+	if !l.ready || !l.hasStatus {
+		return protocols.Status{}, l.isRunning()
+	}
+	return l.status, l.isRunning()
 }
 
 // A readyProblem is a reason why the ensemble is not ready. The field node is nil if the reason does not

@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/pool"
+	"raftzab/bench/internal/startup"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
@@ -27,7 +28,7 @@ import (
 type liveCluster interface {
 	bench.System
 	Now() Time
-	Ready(ctx context.Context, timeout time.Duration) error // waits until all servers are active and have the same leader
+	Ready(ctx context.Context, timeout time.Duration) error // see awaitServers
 }
 
 // A liveWorker runs trials in real time, on one boot of real processes. Several cells may share one worker; see Turns. After each
@@ -44,6 +45,7 @@ type liveWorker struct {
 	library     stock.Clients // nil outside of a trial with stock clients
 	processes   schedstat.Group
 	servers     liveCluster
+	waiter      startup.Waiter
 	dir         string          // has the servers' data and logs
 	warm        map[*Cell]bool  // the cells that have had their unmeasured trial
 	leavePhase  func()          // nil outside of a phase
@@ -117,17 +119,6 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 	return w.warmUp()
 }
 
-func (w *liveWorker) startServers(start starter) (err error) {
-	if w.snapshot != "" {
-		defer w.announce("the servers start with " + w.cell.describeState())()
-	}
-	w.servers, w.dir, err = start()
-	if err != nil {
-		return err
-	}
-	return w.waitReady()
-}
-
 // enter waits until the worker may begin a phase.
 func (w *liveWorker) enter(phase admission.Phase) {
 	w.leave()
@@ -165,7 +156,7 @@ func whyNetworkMissing(loopback bool) string {
 // waitReady waits until newly started servers are ready. Then it sets the configured skew and drift of their
 // clocks.
 func (w *liveWorker) waitReady() error {
-	if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
+	if err := w.awaitServers(); err != nil {
 		return err
 	}
 	if w.cell.System == "etcd-server" && w.cell.Settings.ChangesMembers() {
@@ -271,7 +262,7 @@ func (w *liveWorker) prepare(trial int) error {
 		return err
 	}
 	w.enter(admission.Measuring)
-	return w.servers.Ready(w.ctx, readyTimeout)
+	return w.awaitServers()
 }
 
 // settlePoll is how soon settling servers notice an interruption.
@@ -283,6 +274,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	h := &w.handler
+	w.waiter.Used(len(w.cell.Settings.Faults) > 0)
 	stopWatching := w.watchMachine()
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	h.record = &safety.Record{Trial: trial, Begin: h.base}

@@ -47,6 +47,7 @@ func (w *liveWorker) installLeader(want NodeID) error {
 // handOver forces an election that the successor wins.
 func (w *liveWorker) handOver(leader, successor NodeID) error {
 	h, s := &w.handler, &w.cell.Settings
+	w.waiter.Used(true)
 	voters, observers := s.memberIDs()
 	others := slices.DeleteFunc(slices.Concat(voters, observers), func(id NodeID) bool { return id == leader })
 	var star [][]NodeID // the links of the successor, except to the leader

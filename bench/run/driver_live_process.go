@@ -61,6 +61,7 @@ func bootNodes(ctx context.Context, system *System, cell *Cell, at pool.Placemen
 		if err != nil {
 			return nil, "", err
 		}
+		cfg.MayBegin = w.mayBegin
 		e, err := live.Start(cfg)
 		if err != nil {
 			return nil, "", err

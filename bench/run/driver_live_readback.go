@@ -36,7 +36,7 @@ func (w *liveWorker) readBack(when string, members protocols.Members, counts fun
 	want := effective.Config{Settings: w.wantSettings(&w.cell.Settings)}
 	want.Voters, want.Observers = members.Voters, members.Observers
 	all, err := w.servers.(describer).Describe(w.ctx)
-	maps.DeleteFunc(all, func(id NodeID, _ effective.Config) bool { return !counts(id) })
+	maps.DeleteFunc(all, func(id NodeID, _ effective.Config) bool { return !counts(id) || slices.Contains(w.handler.late, id) })
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if found := all[id].Differences(want); found != nil {
 			return true, fmt.Errorf("%s, server %d reports %s: %w", when, id, strings.Join(found, ", and "), errOtherCluster)
@@ -63,7 +63,7 @@ func (w *liveWorker) verifyAfterTrial() error {
 func (w *liveWorker) waitVerified() error {
 	first := w.cell.Settings.members()
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
+		if err := w.awaitServers(); err != nil {
 			return err
 		}
 		if answered, err := w.readBack("before the trial", first, first.IsMember); answered || err != nil {

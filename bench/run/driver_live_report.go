@@ -25,7 +25,8 @@ type liveStats struct {
 	reason             string // why the last of these attempts counts as disturbed
 
 	boots      int
-	clusters   int // the most that ran at once
+	lateAtBoot []NodeID // the servers that did not join at the last boot
+	clusters   int      // the most that ran at once
 	late       lan.Lateness
 	reported   effective.Config // the configuration that the product's servers reported last
 	notes      []string

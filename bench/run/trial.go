@@ -36,6 +36,7 @@ type trialHandler struct {
 	poster   poster // the system as a poster, or nil if it is not one
 	schedule schedule.Schedule
 	gate     startGate
+	late     []NodeID // the servers for which a live driver has waited in vain
 
 	meters meter.Set
 	checks *check.Invariants // nil in live trials

@@ -5,11 +5,12 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/internal/startup"
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
-// A startGate checks that the cluster has begun to serve before the first client or fault is due. A startRule says when it has.
+// A startGate checks that the cluster has begun to serve before the first client or fault is due. A startup.Rule says when it has.
 // Otherwise the gate postpones the schedule of the trial, or reports a warm-up that is too short.
 //
 // The gate stays open if the cluster loses its leader again, for instance because of packet loss. Otherwise faults would come
@@ -22,7 +23,7 @@ type startGate struct {
 
 	settle Time // how long the first leader must lead before a fault; 0 after the schedule allows for it
 
-	rule   startRule
+	rule   startup.Rule
 	placer leaderPlacer
 	leader NodeID         // the leader when the gate opened
 	short  results.Number // the column warmup_short
@@ -39,7 +40,10 @@ const startPoll = Time(100 * time.Millisecond)
 func (g *startGate) reset(h *trialHandler) {
 	s := &h.cell.Settings
 	placed := h.cell.placedLeader(h.trial)
-	rule := startRule{patience: s.startPatience(h.config.Protocol), late: g.rule.late[:0]}
+	rule := startup.Rule{Patience: startup.Patience(h.config.Timeout), Late: append(g.rule.Late[:0], h.late...)}
+	if len(h.late) > 0 {
+		rule.Patience = 0
+	}
 	*g = startGate{rule: rule, short: results.None, giveUpAt: h.base + s.Limit.Time(), placer: leaderPlacer{want: placed}}
 	switch {
 	case placed != protocols.None:
@@ -78,12 +82,12 @@ func (h *trialHandler) firstUse() Time {
 
 // wake opens the gate, or postpones the schedule if that is necessary. It returns the time of its next call, or 0.
 func (g *startGate) wake(now Time, h *trialHandler) Time {
-	g.leader = g.rule.poll(now, h.members(), h.sys)
-	if g.waits && g.rule.deadline != 0 {
-		g.giveUpAt = max(g.giveUpAt, g.rule.deadline+startStep)
+	g.leader = g.rule.Poll(now, h.members(), h.sys)
+	if g.waits && g.rule.Deadline != 0 {
+		g.giveUpAt = max(g.giveUpAt, g.rule.Deadline+startStep)
 	}
 	// Servers that join before the first use are not late. With the key warmup, a late server makes the warm-up too short.
-	serves := g.leader != protocols.None && (len(g.rule.late) == 0 || (g.waits && now >= g.at))
+	serves := g.leader != protocols.None && (len(g.rule.Late) == 0 || (g.waits && now >= g.at))
 	poll := startPoll
 	if g.leader != protocols.None && g.settle > 0 && (g.placer.want == protocols.None || g.placer.want == g.leader) {
 		g.leaveTimeToSettle(now, h)
@@ -147,8 +151,8 @@ func (g *startGate) report(row *results.Trial, s *Settings) {
 		row.Leader = 0
 	}
 	row.WarmupShort = g.short
-	if len(g.rule.late) > 0 && !g.closed {
-		row.LateServers = strings.Trim(fmt.Sprint(g.rule.late), "[]")
+	if len(g.rule.Late) > 0 && !g.closed {
+		row.LateServers = strings.Trim(fmt.Sprint(g.rule.Late), "[]")
 	}
 }
 

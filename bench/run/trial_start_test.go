@@ -3,9 +3,12 @@ package run_test
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
+	"raftzab/bench/run"
+	"raftzab/bench/trace"
 	"raftzab/results"
 )
 
@@ -137,6 +140,54 @@ func TestAPostponedTrialHasItsTimeline(t *testing.T) {
 			if windows := len(r.Moments) / 3; r.Breaches != nil || windows != 18 {
 				t.Errorf("%s with %q has %d windows and the violations %v, want 18 and none", system, leader, windows, r.Breaches)
 			}
+		}
+	}
+}
+
+const farObserver = "timeouts = 'matched'\ncluster.observers = 1\nlink = [{from = [4], to = [1, 2, 3], both = true, delay = '250ms'}]\n"
+
+func TestATrialBeginsWithoutAServerThatCannotJoin(t *testing.T) {
+	for _, keys := range []string{"", "limit = '3100ms'", "cluster.leader = 'node:1'"} {
+		r := runFaults(t, "zab", 1, farObserver+"observe = '1s'\nworkload = {clients = 1, attach = 'leader'}\n"+keys)[0]
+		if r.Outcome != results.OK || r.LateServers != "4" || !(math.Abs(float64(r.Throughput)-50) <= 1) {
+			t.Errorf("with %q the trial is %s, with %v writes per second and the late servers %q; want 50 and 4",
+				keys, r.Outcome, r.Throughput, r.LateServers)
+		}
+	}
+}
+
+func TestTheStartDependsNeitherOnLimitNorOnObserve(t *testing.T) {
+	const lossy = "cluster.observers = 8\nnetwork.loss = 0.2\ntimeouts = 'matched'\n"
+	for _, c := range []struct{ system, keys string }{
+		{"zab", farObserver}, {"zab", farObserver + "cluster.leader = 'node:1'\n"},
+		{"zab", lossy}, {"raft", lossy}, {"raft", longTimeouts + "cluster.leader = 'node:1'\n"},
+	} {
+		for trial := range 3 {
+			var starts []string
+			for _, length := range []string{"limit = '20s'", "limit = '3333ms'", "observe = '70ms'", "observe = '3s'"} {
+				cell := &loadFaults(t, c.system, 1, c.keys+length, `{at = "2s", kind = "crash", target = "node:2"}`).Cells[0]
+				var crashedAt run.Time
+				row, _, _, err := run.Replay(cell, trial, false, func(e *trace.Event) {
+					if e.Kind == trace.Stop {
+						crashedAt = e.At
+					}
+				})
+				if err != nil || crashedAt == 0 {
+					t.Errorf("%s with %q, trial %d has no fault; error %v", c.system, c.keys+length, trial, err)
+				}
+				starts = append(starts, fmt.Sprint(crashedAt, " without ", row.LateServers))
+			}
+			if len(slices.Compact(slices.Clone(starts))) > 1 {
+				t.Errorf("%s with %q, trial %d has its fault at %q, want the same time", c.system, c.keys, trial, starts)
+			}
+		}
+	}
+}
+
+func TestProbesWithoutAFaultMeasureTheFirstWrite(t *testing.T) {
+	for _, system := range []string{"raft", "zab"} {
+		if r := runFaults(t, system, 1, withProbes)[0]; r.Outcome != results.OK || isEmpty(r.OutageMS) {
+			t.Errorf("%s is %s, and outage_ms is %v; want ok and a value", system, r.Outcome, r.OutageMS)
 		}
 	}
 }

@@ -34,7 +34,7 @@ var floors = [][]string{
 		"bench/internal/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",
 		"internal/scenario/editor"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
-	{"internal/system/catalog", "internal/trial/faultstate", "bench/internal/zkmodel", "internal/trial/tcp"},
+	{"internal/system/catalog", "internal/trial/faultstate", "bench/internal/zkmodel", "internal/trial/tcp", "bench/internal/startup"},
 	{"results", "internal/system/declared", "bench/internal/schedule"},
 	{"internal/study/unequal", "internal/scenario/outline", "internal/system/registry", "internal/trial/disturbance", "bench/internal/pool"},
 	{"internal/study/analysis", "internal/study/stamp", "bench/internal/panics", "plots/internal/canvas", "internal/text/number"},

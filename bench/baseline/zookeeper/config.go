@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/internal/znode"
 	"raftzab/bench/live/lan"
 	"raftzab/protocols"
@@ -41,6 +42,10 @@ type Config struct {
 	SessionTimeout time.Duration // the longest session timeout of other clients, if there are any
 
 	Programs map[protocols.NodeID]Program // servers that are not JVMs
+
+	// MayBegin, if not nil, is asked while Start and Ready wait for some servers. The result true ends the wait without them.
+	// The argument timedOut is true in the last call before the wait fails.
+	MayBegin func(servers fault.View, timedOut bool) bool
 }
 
 // A Program is a server that is not a JVM. It uses ZooKeeper's ports and writes the same log lines as

@@ -118,7 +118,7 @@ func newDialer(from lan.Dialer, to protocols.NodeID) dialer {
 // makeKeys creates the znodes, 200 per transaction. It enforces a timeout, because the library would wait
 // forever for a server that accepts no clients.
 func (e *Ensemble) makeKeys(ctx context.Context) error {
-	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() })
+	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() && s.current.view.status().Active })
 	server := &pinnedProvider{open: newDialer(e.network, e.servers[at].id), redialer: new(redialer)}
 	client, err := server.connect(nil)
 	if err != nil {
@@ -188,8 +188,8 @@ func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	})
 }
 
-// Ready waits until all running servers serve clients under the same leader. Every trial begins in this
-// state. Ready drops the replies to all requests in flight. A Handler must not call Ready.
+// Ready waits until all running servers serve clients under the same leader. See also
+// Config.MayBegin. Ready drops the replies to all requests in flight. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	for at, s := range e.sessions {
 		s.dropPending()
@@ -208,11 +208,13 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 func (e *Ensemble) awaitStable(ctx context.Context, timeout time.Duration) error {
 	defer context.AfterFunc(ctx, e.in.wake)()
 	stable := false
-	err := e.runLoop(e.Now()+protocols.Time(timeout), func(x inboxEvent) {
+	const pollInterval = protocols.Time(100 * time.Millisecond)
+	deadline := e.Now() + protocols.Time(timeout)
+	err := e.runLoop(deadline, func(x inboxEvent) {
 		e.deliver(x, func(protocols.NodeID, protocols.Event) {}, func(bench.Reply) {})
-	}, func(protocols.Time) (protocols.Time, bool) {
-		stable = e.isStable()
-		return 0, stable || ctx.Err() != nil
+	}, func(now protocols.Time) (protocols.Time, bool) {
+		stable = e.isStable() || (e.cfg.MayBegin != nil && e.cfg.MayBegin(e, now >= deadline))
+		return now + pollInterval, stable || ctx.Err() != nil
 	})
 	if err != nil || stable {
 		return err

@@ -40,7 +40,7 @@ type Cluster struct {
 	Startup, began protocols.Time
 
 	served bool // writes were acknowledged once
-	ready  bool // nothing has happened since Ready succeeded
+	ready  bool // nothing has happened since Ready found all servers ready
 
 	readySeq uint32 // number of the last write of Ready
 

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/startup"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/wire"
 	"raftzab/protocols"
@@ -34,6 +36,7 @@ func (c *Cluster) Ready(ctx context.Context, timeout time.Duration) error {
 	if c.ready {
 		return nil
 	}
+	var problem string
 	if !c.served {
 		timeout = c.cfg.StartTimeout
 	}
@@ -49,16 +52,19 @@ func (c *Cluster) Ready(ctx context.Context, timeout time.Duration) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		problem, at := w.problem()
-		if problem == "" {
+		var at protocols.NodeID
+		problem, at = w.problem()
+		timedOut := c.Now() > deadline
+		if problem == "" || w.mayBegin(timedOut) {
 			break
 		}
-		if c.Now() > deadline {
+		if timedOut {
 			return fmt.Errorf("after %v, %s; the log of %s ends\n%s", timeout, problem, serverName(c.cfg.Declared.Client, at), c.LogTail(at))
 		}
 	}
 	clear(c.open)
-	c.served, c.ready = true, true
+	c.served = true
+	c.ready = problem == ""
 	return c.checkLeader()
 }
 
@@ -134,6 +140,25 @@ func (w *readyWriter) problem() (text string, at protocols.NodeID) {
 		return "too few writes were acknowledged to find the leader", 1
 	}
 	return "", 0
+}
+
+// mayBegin reports whether a trial may begin without the servers of a product that acknowledge no writes. Maelstrom nodes
+// need not join anything: a node that does not answer init has a bug.
+func (w *readyWriter) mayBegin(timedOut bool) bool {
+	status := func(id protocols.NodeID) (protocols.Status, bool) {
+		s, _ := w.Status(id)
+		s.Active = s.Active && w.acked[id]
+		return s, w.IsRunning(id)
+	}
+	leadsAnotherCluster := func(id protocols.NodeID) bool {
+		s, _ := status(id)
+		return s.Active && s.Leader != w.leader
+	}
+	ask := w.cfg.Ensemble.MayBegin
+	if ask == nil || w.values != nil || slices.ContainsFunc(w.running(), leadsAnotherCluster) {
+		return false
+	}
+	return ask(startup.View(status), timedOut)
 }
 
 // hasLeader reports whether the leader of Maelstrom nodes is known.
