@@ -78,6 +78,13 @@ func labPage(t *testing.T, change func(*run.Settings)) []byte {
 		}
 		worlds[c.System] = simulation.Of(c, 0, false)
 	}
+	return pageOf(t, worlds)
+}
+
+// pageOf returns a page with a trial of each given system.
+func pageOf(t *testing.T, worlds map[string]simulation.Setup) []byte {
+	t.Helper()
+	var err error
 	parts := compile(t)
 	parts.Worlds, err = json.Marshal(worlds)
 	if err != nil {

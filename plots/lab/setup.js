@@ -143,7 +143,8 @@ class Setup {
       if (body.length) sections.push("", head, ...body);
     };
     if (actions.length) {
-      const begin = Math.min(until, ...actions.filter((a) => faults[a.name]).map((a) => a.at)); // of the observation
+      const added = actions.filter((a) => faults[a.name]).map((a) => a.at);
+      const begin = added.length && added.length === Faults.length ? Math.min(until, ...added) : delay; // of the observation
       Object.assign(rest, { Observe: `${Math.ceil(until - begin)}ms`, Warmup: delay ? rest.Warmup : "0s" });
     }
     if (delay && awaits_leader) delete rest.Warmup;
