@@ -34,6 +34,7 @@ type failoverMeter struct {
 	heard         announcement // the last time that a voter first heard from the newest leader
 	allHeard      bool         // see checkAllHeard
 	winner        NodeID
+	best          results.Number // see bestWon; judged at once, because the voters can change later
 	newEpoch      uint64
 	votes         int
 	refused       int // number of refused votes
@@ -185,6 +186,7 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 	case protocols.Activated:
 		if m.oldLeader == 0 && !m.termsDiffer || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
+			m.best = m.bestWon()
 			m.retries.finish(v)
 		}
 	}
@@ -201,7 +203,9 @@ func (m *failoverMeter) countVotes(node NodeID, ev *protocols.Event) {
 		}
 		s.votes++
 	case protocols.Elected:
-		m.nodes[node].votesWhenElected = m.nodes[node].votes
+		if m.winner == 0 { // the winner can win a later election too
+			m.nodes[node].votesWhenElected = m.nodes[node].votes
+		}
 	}
 }
 
@@ -301,7 +305,7 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 		row.ActivateMS = Milliseconds(m.activeAt - w.electedAt)
 	}
 	row.Leader = results.Number(m.winner)
-	row.BestLeader = m.bestWon()
+	row.BestLeader = m.best
 	if m.votes > 0 {
 		row.Votes = results.Number(m.votes)
 	}

@@ -38,6 +38,9 @@ func (m *recoveryMeter) reset(c *Config) bool {
 // onFault records which servers a fault stops or cuts off. If the fault is the first repair, onFault starts
 // the measurement.
 func (m *recoveryMeter) onFault(now Time, f *faultReport) {
+	if now > m.t0 { // a fault that has waited for all servers would hide their recovery from the next poll
+		m.wake(now)
+	}
 	if f.incidental || m.t0 != 0 {
 		return
 	}
@@ -102,7 +105,13 @@ func (m *recoveryMeter) hasRecovered() bool {
 // report fills the meter's columns.
 func (m *recoveryMeter) report(row *results.Trial) {
 	if m.t0 == 0 {
-		m.lacksStart(row, recoveryColumns...)
+		m.lacksStart(row, "follow_ms")
+		if m.cfg.Probed {
+			m.lacksStart(row, "recover_ms")
+		}
+		if m.cfg.showsMessages() {
+			m.lacksStart(row, "follow_votes", "follow_messages")
+		}
 		return
 	}
 	if m.cfg.Probed || m.servedAt != 0 {
