@@ -56,7 +56,9 @@ type causeTracker struct {
 	disabled   bool // whether that suspect has disabled the leader
 	hitForGood bool // see Set.LeaderWasHit
 
-	atLimit bool // whether the trial has reached its time limit, or has ended
+	atLimit       bool // whether the trial has reached its time limit, or has ended
+	closedAtLimit bool // whether the last suspect was closed only because of that
+	outlook       outlook
 }
 
 func (c *causeTracker) reset(cfg *Config, cluster *cluster, failover *failoverMeter) {
@@ -250,11 +252,13 @@ func (c *causeTracker) pollSuspect(now Time) {
 	}
 	ofFollower := s.effect == spares && (s.kind.Has(fault.Stops) || s.kind == fault.Restart) // it is harmless as soon as all servers follow
 	settled := (ofFollower || now-s.quietSince >= 2*c.cfg.Timeout) && c.allFollowOldLeader()
+	hasWaited := settled
 	if c.atLimit { // a lasting fault needs some time to show its effect
 		settled = !inForce || now-s.since >= 2*c.cfg.Timeout
 	}
 	if settled && c.leaderIsHealthy() {
 		c.closeSuspect()
+		c.closedAtLimit = !hasWaited
 	}
 }
 

@@ -21,6 +21,43 @@ func (c *causeTracker) reportFailover(row *results.Trial) {
 
 // report overwrites a row with the columns of the failover that counts.
 func (c *causeTracker) report(row *results.Trial) {
+	c.reportCause(row)
+	switch {
+	case row.LeaderStayed == 1:
+	case c.outlook.causeMayChange:
+		states.Remove(&row.States, func(name string) bool { return name == states.Election })
+		reopen(row, c.columns()...)
+	case c.outlook.leaderMaySurvive && c.hits().begun:
+		c.reportEitherOutage(row)
+	}
+}
+
+// columns returns the columns that a failover can have in this trial.
+func (c *causeTracker) columns() []string {
+	names := append(c.failover.columns(), "cause", "overlap_ms")
+	if c.cfg.Probed {
+		names = append(names, "outage_ms")
+	}
+	if c.cfg.ShowsAnnouncements {
+		names = append(names, "paper_ms")
+	}
+	return names
+}
+
+// reportEitherOutage bounds the outage while it is unknown whether the leader stays. If it does, the longest outage counts
+// instead of the one after the suspect.
+func (c *causeTracker) reportEitherOutage(row *results.Trial) {
+	own, hits := c.now-c.outage.t0, c.hits()
+	if c.outage.ended {
+		own = c.outage.length
+	}
+	if longest := hits.least(c.now); longest != own || len(hits.open) > 0 {
+		lowerTo(row, "outage_ms", Milliseconds(min(own, longest)))
+	}
+}
+
+// reportCause is like report, but assumes that no other fault will count.
+func (c *causeTracker) reportCause(row *results.Trial) {
 	if c.hasBackgroundRow && !c.failover.begun {
 		*row = c.backgroundRow
 		row.LeaderStayed = 0
@@ -56,7 +93,10 @@ func (c *causeTracker) report(row *results.Trial) {
 func (c *causeTracker) reportUnfinished(row *results.Trial) {
 	m := c.failover
 	if m.winner == 0 {
-		m.reportBounds(row, c.now)
+		m.reportBounds(row, c.now, c.roundsMayFall())
+	}
+	if m.winner == 0 && c.open {
+		lacks(row, states.Unfinished, "cause")
 	}
 	if c.cfg.Probed && c.outage.begun && !c.outage.ended {
 		atLeast(row, "outage_ms", Milliseconds(c.now-m.t0))

@@ -47,10 +47,10 @@ func (m *Changes) report(row *results.Trial) {
 	switch {
 	case m.faults.IsChanging():
 		row.Outcome = results.Censored
-		atLeast(row, "change_ms", Milliseconds(m.now-m.firstAt))
-	case m.faults.HasChangeLeft():
-		atLeast(row, "change_ms", Milliseconds(max(0, m.committedAt-m.firstAt)))
 	case m.committedAt != 0:
 		row.ChangeMS = Milliseconds(m.committedAt - m.firstAt)
+	}
+	if !m.isDone(false) { // if the remaining changes are refused, the time ends with the last commit
+		atLeast(row, "change_ms", Milliseconds(cmp.Or(m.committedAt, m.now)-cmp.Or(m.firstAt, m.now)))
 	}
 }

@@ -10,8 +10,18 @@ import (
 // This file says what is certain about a failover when its trial ends too early. A count is a bound only if no later
 // event can lower it.
 
+// columns returns the columns that reportBounds describes.
+func (m *failoverMeter) columns() []string {
+	var row results.Trial
+	m.reportBounds(&row, m.t0, true)
+	return slices.DeleteFunc(slices.Clone(states.ElectionColumns), func(name string) bool {
+		_, reason := states.Find(row.States, name)
+		return reason == "" && name != "detect_ms"
+	})
+}
+
 // reportBounds records the states of an election that has no winner at the given time.
-func (m *failoverMeter) reportBounds(row *results.Trial, now Time) {
+func (m *failoverMeter) reportBounds(row *results.Trial, now Time, roundsMayFall bool) {
 	atLeast(row, "elect_ms", Milliseconds(now-m.t0))
 	if m.detectedAt == 0 {
 		atLeast(row, "detect_ms", Milliseconds(now-m.t0))
@@ -29,11 +39,11 @@ func (m *failoverMeter) reportBounds(row *results.Trial, now Time) {
 	}
 	switch m.system.Protocol {
 	case "raft":
-		m.reportLeastRounds(row)
+		m.reportLeastRounds(row, roundsMayFall)
 		atLeast(row, "votes_refused", m.refused)
 		lacks(row, states.Unfinished, "winner_votes")
 	case "zab":
-		m.reportLeastRounds(row)
+		m.reportLeastRounds(row, roundsMayFall)
 		if m.system.showsMessages() {
 			atLeast(row, "finalize_restarts", m.waitRestarts)
 		}
@@ -60,7 +70,11 @@ func (m *failoverMeter) earliestVictory(now Time) Time {
 func (m *failoverMeter) firstOpenRound() uint64 {
 	var rounds []uint64
 	for _, id := range m.members.Voters {
-		rounds = append(rounds, m.nodes[id].round)
+		round := m.nodes[id].round
+		if m.system.Protocol == "zab" && m.faults.IsDown(id) { // it forgets its round
+			round = 0
+		}
+		rounds = append(rounds, round)
 	}
 	slices.Sort(rounds)
 	first := rounds[m.members.Majority()-1]
@@ -73,7 +87,12 @@ func (m *failoverMeter) firstOpenRound() uint64 {
 }
 
 // reportLeastRounds records the rounds that are over.
-func (m *failoverMeter) reportLeastRounds(row *results.Trial) {
+func (m *failoverMeter) reportLeastRounds(row *results.Trial, roundsMayFall bool) {
+	mayBeDesignated := m.system.Protocol == "zab" && m.votes == 0 && m.oldLeader != 0 && !m.members.IsVoter(m.oldLeader)
+	if roundsMayFall || mayBeDesignated {
+		lacks(row, states.Unfinished, "rounds", "split_rounds", "split_votes", "refused_rounds")
+		return
+	}
 	first := m.firstOpenRound()
 	var over results.Trial
 	m.countRounds(&over, first)

@@ -5,6 +5,8 @@
 package meter
 
 import (
+	"slices"
+
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/schedule"
@@ -97,6 +99,18 @@ func atLeast[N int | uint64 | results.Number](row *results.Trial, column string,
 // lacks records why some columns have no exact value.
 func lacks(row *results.Trial, reason string, columns ...string) {
 	states.AddReason(&row.States, reason, columns...)
+}
+
+// reopen records that nothing is certain about some columns. Their fields stay as they are.
+func reopen(row *results.Trial, columns ...string) {
+	states.Remove(&row.States, func(name string) bool { return slices.Contains(columns, name) })
+	lacks(row, states.Unfinished, columns...)
+}
+
+// lowerTo replaces the state of a column with a lower bound. Its field stays as it is.
+func lowerTo(row *results.Trial, column string, least results.Number) {
+	states.Remove(&row.States, func(name string) bool { return name == column })
+	atLeast(row, column, least)
 }
 
 // lacksStart records that the fault has not come from which some columns count.

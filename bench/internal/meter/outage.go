@@ -57,10 +57,18 @@ func (l *longestOutage) longest(now Time) results.Number {
 	return Milliseconds(l.most)
 }
 
+// least returns how long the longest outage is so far.
+func (l *longestOutage) least(now Time) Time {
+	if len(l.open) == 0 {
+		return l.most
+	}
+	return max(l.most, now-l.open[0])
+}
+
 // report fills the column outage_ms of a trial whose leader has stayed.
 func (l *longestOutage) report(row *results.Trial, now Time) {
 	row.OutageMS = l.longest(now)
 	if len(l.open) > 0 {
-		atLeast(row, "outage_ms", Milliseconds(max(l.most, now-l.open[0])))
+		atLeast(row, "outage_ms", Milliseconds(l.least(now)))
 	}
 }

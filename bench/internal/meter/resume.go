@@ -19,7 +19,12 @@ type resumeMeter struct {
 	clients []resumingClient // nil unless the scenario asks for the columns
 	t0      Time             // time of the fault, or 0
 	ledAt   Time             // when the cluster had a leader again, or 0
+
+	ended      bool // whether the workload has ended
+	mayRestart bool // whether the times could count from a later fault, if the workload continued
 }
+
+func isResumeColumn(name string) bool { return name == "resume_p50_ms" || name == "resume_max_ms" }
 
 type resumingClient struct {
 	failedAt Time // start of its last failed request
@@ -27,6 +32,9 @@ type resumingClient struct {
 	// The field successes has the requests that began later, in the order of their ends. The first one counts. The others are
 	// kept because a request that times out ends after later ones.
 	successes []span
+
+	// The field doubtedAt is the end of the first success, if a request that could cancel it has outlasted the workload.
+	doubtedAt Time
 }
 
 type span struct{ start, end Time }
@@ -34,6 +42,8 @@ type span struct{ start, end Time }
 func (m *resumeMeter) begin(t0 Time) {
 	m.t0 = t0
 	m.ledAt = 0
+	m.ended = false
+	m.mayRestart = false
 	for i, c := range m.clients {
 		m.clients[i] = resumingClient{successes: c.successes[:0]}
 	}
@@ -41,13 +51,15 @@ func (m *resumeMeter) begin(t0 Time) {
 
 // follow takes over the fault and the end of its failover.
 func (m *resumeMeter) follow(cause *causeTracker) {
-	if m.clients == nil {
+	if m.clients == nil || m.ended {
 		return
 	}
 	if cause.hitAt != m.t0 {
 		m.begin(cause.hitAt)
 	}
 	m.ledAt = cmp.Or(m.ledAt, cause.leaderlessUntil())
+	m.ended = cause.atLimit
+	m.mayRestart = cause.outlook.causeMayChange
 }
 
 func (m *resumeMeter) isLeaderless(at Time) bool { return m.ledAt == 0 || at < m.ledAt }
@@ -55,6 +67,9 @@ func (m *resumeMeter) isLeaderless(at Time) bool { return m.ledAt == 0 || at < m
 func (m *resumeMeter) record(o *workload.Operation) {
 	c := &m.clients[o.Client-1]
 	n := len(c.successes)
+	if m.ended && n > 0 && c.successes[0].start < o.Start && m.isLeaderless(o.Start) {
+		c.doubtedAt = cmp.Or(c.doubtedAt, c.successes[0].end)
+	}
 	switch {
 	case o.Start < max(m.t0, c.failedAt):
 	case o.Outcome != bench.OK:
@@ -75,6 +90,9 @@ func (m *resumeMeter) report(row *results.Trial, end Time) {
 	if m.clients == nil {
 		return
 	}
+	if m.mayRestart {
+		defer reopen(row, "resume_p50_ms", "resume_max_ms")
+	}
 	if m.t0 == 0 {
 		lacks(row, states.NotBegun, "resume_p50_ms", "resume_max_ms")
 		return
@@ -85,9 +103,10 @@ func (m *resumeMeter) report(row *results.Trial, end Time) {
 		if len(c.successes) > 0 {
 			at = min(end, c.successes[0].end)
 		}
+		at = min(at, cmp.Or(c.doubtedAt, at))
 		took := float64(Milliseconds(max(0, at-m.t0)))
 		least = append(least, took)
-		if at == end || m.isLeaderless(end) { // a further request could have changed the time
+		if at == end || c.doubtedAt != 0 || m.isLeaderless(end) { // a further request could have changed the time
 			took = math.Inf(1)
 		}
 		most = append(most, took)

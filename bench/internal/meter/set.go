@@ -33,6 +33,9 @@ type Set struct {
 
 	before situation // see BeforeFault
 
+	workloadEndedAt Time // 0 until recordWindowEnd
+	atWindowEnd     results.Trial
+
 	// The meters get pointers to these fields, because local variables would move to the heap.
 	reply bench.Reply
 	event protocols.Event
@@ -42,6 +45,7 @@ type Set struct {
 // Reset prepares the meters for a trial that starts at the given time. The caller resets the Probes first.
 func (s *Set) Reset(c *Config, view fault.View, faults *schedule.Schedule, start Time) {
 	s.cfg = c
+	s.workloadEndedAt = 0
 	s.cluster = cluster{view: view, faults: faults, probes: &s.Probes, from: start}
 	s.failover.reset(&c.System, &faults.Members, &faults.State, c.Servers)
 	s.cause.reset(c, &s.cluster, &s.failover)
@@ -176,6 +180,12 @@ func (s *Set) Poll(now Time, atLimit bool) {
 	s.availability.poll(now, s.cfg.Servers, s.cluster.view)
 	s.cause.atLimit = atLimit || s.availability.ended
 	s.cause.poll(now)
+	if s.cause.atLimit {
+		s.cause.outlook = s.cause.lookAhead()
+	}
+	if s.availability.ended && s.cfg.Load != nil && s.workloadEndedAt == 0 {
+		s.recordWindowEnd()
+	}
 	s.Load.resume.follow(&s.cause)
 	if s.availability.ended {
 		s.timeline.finish(now)

@@ -88,6 +88,9 @@ func (s *Set) Report(row *results.Trial) {
 		row.Outcome = results.Censored
 	}
 	row.States = cmp.Or(row.States, states.Complete)
+	if s.workloadEndedAt != 0 && s.workloadEndedAt < s.cluster.now {
+		s.restoreWindowEnd(row)
+	}
 	states.Remove(&row.States, func(name string) bool {
 		return results.ColumnOf(name).Group == "columns" && !s.cfg.hasColumn(name)
 	})

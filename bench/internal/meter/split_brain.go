@@ -157,6 +157,7 @@ func (m *SplitBrain) report(row *results.Trial) {
 	if w := &m.minority; w.repliedAt != 0 {
 		row.MinorityWrite, row.MinorityTook = outcomeNames[w.outcome], Milliseconds(w.repliedAt-w.sentAt)
 	} else if m.caughtUpAt == 0 {
+		lacks(row, states.Unfinished, "minority_write")
 		atLeast(row, "minority_write_ms", Milliseconds(m.now-cmp.Or(w.sentAt, m.now)))
 	}
 	if w := &m.majority; w.repliedAt != 0 && w.outcome == bench.OK {

@@ -81,3 +81,21 @@ func (fs *Schedule) FirstLeft() int {
 func (fs *Schedule) HasRepeated() bool {
 	return slices.ContainsFunc(fs.repeating, func(s repeatingSource) bool { return fs.cfg.Faults[s.owner].Kind != fault.Rolling })
 }
+
+// An Upcoming is a fault or repair that has yet to come. A fault that repeats is one Upcoming, with the kind from the scenario.
+type Upcoming struct {
+	Owner    int
+	Kind     fault.Kind
+	IsRepair bool
+}
+
+// HasUpcoming reports whether a matching fault or repair has yet to come. It omits the ends of faults that have not begun.
+func (fs *Schedule) HasUpcoming(match func(Upcoming) bool) bool {
+	ofScenario := func(owner int) bool {
+		kind := fs.cfg.Faults[owner].Kind
+		return match(Upcoming{owner, kind, kind.Has(fault.Repairs)})
+	}
+	return slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool { return ofScenario(p.owner) }) ||
+		slices.ContainsFunc(fs.plans.events, func(e timedEvent) bool { return match(Upcoming{e.Owner, e.Kind, e.IsRepair()}) }) ||
+		slices.ContainsFunc(fs.repeating, func(s repeatingSource) bool { return s.Next() != 0 && ofScenario(s.owner) })
+}
