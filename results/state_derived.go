@@ -22,6 +22,8 @@ type oldCell struct {
 	// tellsStayed is true if the cell has faults and the column leader_stayed. An empty field then means an open election.
 	tellsStayed bool
 
+	hitsLeader bool // whether the first fault has the leader as its target
+
 	// A trial that ran to its end has lasted at least so many ms after its last fault, and after its last repair.
 	afterFault, afterRepair float64
 }
@@ -109,16 +111,20 @@ func (cell *oldCell) isUnfinished(t *Trial, c *Column) bool {
 	switch {
 	case c.Probes && !t.Probed, t.Declared == 1 && !SeenFromOutside(c.Name):
 	case c.Name == "outage_ms", strings.HasPrefix(c.Name, "resume_"):
-		open = t.Outcome == Censored || t.Cause >= 0 || cell.hasOpenElection(t)
+		open = t.Outcome == Censored || t.Cause >= 0 || t.OutageMS >= 0 || cell.hitsLeader || cell.hasOpenElection(t)
+	case c.Name == "cause":
+		open = cell.tellsStayed && cell.hasOpenElection(t)
 	case c.Name == "leader_stayed":
 		open = cell.tellsStayed
+	case c.Name == "paper_ms" && t.ElectMS >= 0:
+		open = true
 	case slices.Contains(states.ElectionColumns, c.Name):
 		open = cell.hasOpenElection(t) || (c.Lasting && t.ElectMS >= 0 && t.Outcome == Censored)
 	case c.Lasting:
 		open = t.Outcome == Censored || (cell.tellsStayed && c.Name != "change_ms")
 	case c.Group == "observe":
 		open = t.Terms.isNone()
-	case c.Name == "minority_write":
+	case c.Name == "minority_write", c.Name == "minority_kept":
 		open = t.Outcome == Censored
 	}
 	if !open || !cell.has(c) {
@@ -179,6 +185,7 @@ func (m *Manifest) describeOldCell(c *Cell) *oldCell {
 	}
 	s := stored.Decode(c.Settings)
 	cell := &oldCell{tellsStayed: len(s.Faults) > 0 && slices.Contains(m.Added, "leader_stayed")}
+	cell.hitsLeader = len(s.Faults) > 0 && s.Faults[0].Target == "leader" && s.Faults[0].Kind != "partition"
 	cell.has = func(column *Column) bool {
 		switch {
 		case catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(column.Name):
