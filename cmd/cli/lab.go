@@ -171,7 +171,11 @@ func writeLabTrials(w io.Writer, cells []run.Cell, trial int, probed bool) error
 		if name := cells[i].System; name != "raft" && name != "zab" {
 			return exit.Errorf(exit.Usage, "--system: the lab has raft and zab, and not %s", name)
 		}
-		setups[cells[i].System] = lab.Of(&cells[i], trial, probed)
+		setup := lab.Of(&cells[i], trial, probed)
+		if text, _ := json.Marshal(setup); bytes.Contains(text, []byte(`"samples(`)) {
+			return exit.Errorf(exit.Usage, "--trace lab: the page cannot read the file in samples(...); write --trace html")
+		}
+		setups[cells[i].System] = setup
 	}
 	return writeLab(w, "", setups)
 }
