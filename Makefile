@@ -151,7 +151,7 @@ swarm: $(BIN) ## random runs with all combinations of the flags, until an invari
 controls: ## search random scenarios for differences that the harness makes (CONTROLS=3000, from SEED=1)
 	GOGC=400 $(GO) test ./internal/tests/controls -run FindNoBias -v -timeout 0 -scenarios $(CONTROLS) -first $(SEED)
 
-generated: controls ## make controls; then check faults and columns of random scenarios against their traces (SCENARIOS=20000)
+generated: controls ## make controls; then check random scenarios against their traces, shorter runs and the lab (SCENARIOS=20000)
 	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(SEED)
 
 bugs: ## plant known bugs, and demand that the swarm or a unit test finds each

@@ -27,7 +27,13 @@ func generateWithChanges(seed uint64) *generator {
 		return generateWithChanges(seed + 1<<32)
 	}
 	g.sections[2].set("spare", 2)
-	if strings.Contains(format(g.sections[:1]), "observe") && g.chance(40) {
+	g.drawPlannedStop(g.find("").get("observe") != "")
+	g.drawChanges()
+	return g
+}
+
+func (g *generator) drawPlannedStop(observes bool) {
+	if observes && g.chance(40) {
 		s := g.add("[[fault]]")
 		s.set("at", g.faultTime())
 		s.set("kind", "rolling-restart")
@@ -41,6 +47,10 @@ func generateWithChanges(seed uint64) *generator {
 		s.set("target", pick(g, "leader", "random"))
 		g.maybe(70, s, "for", g.drawLength())
 	}
+}
+
+// drawChanges needs two spare servers.
+func (g *generator) drawChanges() {
 	at, spares := g.firstFault, 2
 	for range pick(g, 1, 2, 2, 3, 4) {
 		s := g.add("[[fault]]")
@@ -65,7 +75,6 @@ func generateWithChanges(seed uint64) *generator {
 			s.set("target", pick(g, "leader", "leader", "follower", "best", "random", "down", "node:2"))
 		}
 	}
-	return g
 }
 
 func TestChangesMeanWhatTheySay(t *testing.T) {

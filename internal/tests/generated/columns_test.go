@@ -229,11 +229,11 @@ func (o *columnOracle) hasPendingFault() bool {
 }
 
 // timeout returns the longest time that a follower waits for its leader.
-func (o *columnOracle) timeout() Time {
-	if o.cell.System == "zab" {
-		return o.Zab.Tick.Time() * Time(o.Zab.SyncLimit)
+func (h *history) timeout() Time {
+	if h.cell.System == "zab" {
+		return h.Zab.Tick.Time() * Time(h.Zab.SyncLimit)
 	}
-	return o.Raft.ElectionTimeout.Max.Time()
+	return h.Raft.ElectionTimeout.Max.Time()
 }
 
 // checkStayed checks a trial in which the leader has kept its office.

@@ -13,29 +13,39 @@ import (
 // notDrawn lists the keys that the generator leaves out, by reason. A name that ends with a dot stands for a
 // whole section.
 var notDrawn = map[string][]string{
-	"does not change a trial":       {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
-	"selects cells or trials":       {"run[0].quick", "run[0].cases", "run[0].unsupported"},
-	"has tests of its own in bench": {"fault[0].one_way", "fault[0].spread", "zab.first_leader", "cluster.leader", "cluster.leader_first", "workload.stay"},
-	"is for live runs":              {"run[0].turns", "run[0].boots", "run[0].loopback", "cpu.quota", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup", "system[0]."},
+	"does not change a trial": {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
+	"selects cells or trials": {"run[0].quick", "run[0].cases", "run[0].unsupported"},
+	"is for live runs":        {"run[0].turns", "run[0].boots", "run[0].loopback", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup", "system[0]."},
 	"is for live products": {"clients.library", "clients.deadline", "clients.session_timeout",
 		"clients.keepalive", "clients.keepalive_timeout",
 		"workload.preload"},
-	"is followed in ../operations":  {"fault[0].caught_up"},
 	"is for systems without replay": {"hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
 	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
+}
+
+func isExcused(key string) bool {
+	for _, names := range notDrawn {
+		if isAmong(key, names) {
+			return true
+		}
+	}
+	return false
+}
+
+func isAmong(key string, names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		return key == name || (strings.HasSuffix(name, ".") && strings.HasPrefix(key, name))
+	})
 }
 
 func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
 	dir := newFolder(t)
 	keys, kinds, targets := map[string]bool{}, map[fault.Kind]bool{}, map[fault.Who]bool{}
 	for seed := range uint64(2000) {
-		g := generate(seed)
-		if seed%4 == 3 {
-			g = generateWithChanges(seed)
-		}
+		g := generateMixed(seed)
 		var fresh []string
 		for _, s := range g.sections {
-			prefix := strings.NewReplacer("[[", "", "]]", "[0].", "[", "", "]", ".").Replace(s.header)
+			prefix := s.prefix()
 			for _, k := range s.keys {
 				if !keys[prefix+k[0]] {
 					fresh = append(fresh, prefix+k[0])
@@ -57,13 +67,7 @@ func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
 		}
 	}
 	for _, key := range scenario.Keys() {
-		excused := false
-		for _, names := range notDrawn {
-			excused = excused || slices.ContainsFunc(names, func(name string) bool {
-				return key == name || strings.HasSuffix(name, ".") && strings.HasPrefix(key, name)
-			})
-		}
-		if keys[key] == excused {
+		if excused := isExcused(key); keys[key] == excused {
 			t.Errorf("%s: drawn in an accepted scenario: %v, listed in notDrawn: %v; do one of the two", key, keys[key], excused)
 		}
 	}

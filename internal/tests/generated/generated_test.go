@@ -7,6 +7,12 @@
 //   - The relations in relations_test.go hold between runs, and between the rows and what is printed.
 //
 // Scenarios that change their members have a simpler oracle (changeOracle).
+//
+// Three further properties need no oracle, so their scenarios can mix all features (generateMixed):
+//
+//   - Stopping earlier tells no lie (earlier_test.go).
+//   - Every trial is accounted for (statistics_test.go).
+//   - Features work together (together_test.go, pairs_test.go).
 package generated
 
 import (

@@ -16,14 +16,34 @@ type section struct {
 	keys   [][2]string // names and values, as TOML
 }
 
-// set adds a key. A duration or a string gets quotes. Other values must print as TOML.
+// set adds or replaces a key. A duration or a string gets quotes. Other values must print as TOML.
 func (s *section) set(name string, value any) {
 	switch value.(type) {
 	case string, time.Duration:
 		value = fmt.Sprintf("%q", value)
 	}
+	s.remove(name)
 	s.keys = append(s.keys, [2]string{name, fmt.Sprint(value)})
 }
+
+func (s *section) remove(name string) {
+	s.keys = slices.DeleteFunc(s.keys, func(k [2]string) bool { return k[0] == name })
+}
+
+// get returns the value of a key without quotes, or "".
+func (s *section) get(name string) string {
+	for _, k := range s.keys {
+		if k[0] == name {
+			return strings.Trim(k[1], `"`)
+		}
+	}
+	return ""
+}
+
+// prefix returns what stands before the keys of the section in scenario.Keys.
+func (s *section) prefix() string { return prefixReplacer.Replace(s.header) }
+
+var prefixReplacer = strings.NewReplacer("[[", "", "]]", "[0].", "[", "", "]", ".")
 
 // A literal is a value that is already written in TOML.
 type literal string
@@ -66,7 +86,8 @@ var regions = []string{"us", "eu", "asia"}
 // that trials are cheap.
 type generator struct {
 	*rand.Rand
-	sections []*section
+	sections    []*section
+	leastChance int // in percent; a high value puts many features into one scenario
 
 	system          string
 	voters, servers int
@@ -85,8 +106,8 @@ type generator struct {
 	measured        int // the fault with measure = true, or -1
 }
 
-// generate returns a generator that has written the scenario with the given seed.
-func generate(seed uint64) *generator {
+// newGenerator returns a generator that has written the keys that all scenarios have.
+func newGenerator(seed uint64) *generator {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 47)), measured: -1}
 	g.system = pick(g, "raft", "raft", "zab", "zab", "etcd")
 	top, run := g.add(""), g.add("[[run]]")
@@ -97,6 +118,13 @@ func generate(seed uint64) *generator {
 	run.set("systems", listOf([]string{g.system}))
 	run.set("trials", 2)
 	g.warmup = time.Second
+	return g
+}
+
+// generate returns a generator that has written the scenario with the given seed.
+func generate(seed uint64) *generator {
+	g := newGenerator(seed)
+	top := g.find("")
 	if g.chance(20) {
 		g.warmup = pick(g, 0, 500*ms, 2000*ms)
 		top.set("warmup", g.warmup)
@@ -107,12 +135,7 @@ func generate(seed uint64) *generator {
 	g.drawTimeouts(top)
 	g.drawNetwork()
 	g.drawMachines()
-	if g.chance(50) {
-		g.probes = true
-		s := g.add("[probe]")
-		s.set("interval", pick(g, 25*ms, 50*ms, 100*ms, 100*ms, 200*ms)*(1+g.timeout/(2*time.Second)))
-		g.maybe(10, s, "timeline", 100*ms)
-	}
+	g.drawProbes()
 	g.drawFaults()
 	end := g.lastFault + 2*time.Second + 2*g.timeout
 	if observes && (len(g.faults) > 0 || hasWorkload) {
@@ -126,12 +149,17 @@ func generate(seed uint64) *generator {
 
 func pick[T any](g *generator, of ...T) T { return of[g.IntN(len(of))] }
 
-func (g *generator) chance(percent int) bool { return g.IntN(100) < percent }
+func (g *generator) chance(percent int) bool { return g.IntN(100) < max(percent, g.leastChance) }
 
 // add appends an empty section to the scenario.
 func (g *generator) add(header string) *section {
 	g.sections = append(g.sections, &section{header: header})
 	return g.sections[len(g.sections)-1]
+}
+
+// find returns the first section with a header.
+func (g *generator) find(header string) *section {
+	return g.sections[slices.IndexFunc(g.sections, func(s *section) bool { return s.header == header })]
 }
 
 // maybe sets a key to one of the values, with the given probability. It reports whether it has set the key.
@@ -313,6 +341,15 @@ func (g *generator) drawMachines() {
 			g.maybe(30, s, "election_timeout", fmt.Sprintf("%v-%v", g.timeout*3/4, g.timeout))
 			g.maybe(30, s, "term", 3, 1000)
 		}
+	}
+}
+
+func (g *generator) drawProbes() {
+	if g.chance(50) {
+		g.probes = true
+		s := g.add("[probe]")
+		s.set("interval", pick(g, 25*ms, 50*ms, 100*ms, 100*ms, 200*ms)*(1+g.timeout/(2*time.Second)))
+		g.maybe(10, s, "timeline", 100*ms)
 	}
 }
 

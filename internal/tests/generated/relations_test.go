@@ -63,7 +63,7 @@ func checkOrder(dir string, g *generator, cell *run.Cell) *finding {
 	return nil
 }
 
-// checkPrinted checks the printed summary of the rows of one trial. Only times can be censored. If the leader has
+// checkPrinted checks the printed summary of the rows of one trial. Only a meter censors a value. If the leader has
 // stayed in only one of the two passes, the run must warn.
 func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial) error {
 	var c analysis.Cell // the source of all printed values
@@ -71,8 +71,9 @@ func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial
 		c.Add(&rows[i])
 	}
 	for _, column := range results.Columns {
-		if column.Numeric && column.Unit != "ms" && c.Sample(column.Name).Sample.Censored() > 0 {
-			return fmt.Errorf("%s is censored, but it is no time", column.Name)
+		isNamed := func(row results.Trial) bool { return strings.Contains(row.States, column.Name) }
+		if column.Numeric && c.Sample(column.Name).Censored > 0 && !slices.ContainsFunc(rows, isNamed) {
+			return fmt.Errorf("%s is censored, but no meter has said so", column.Name)
 		}
 	}
 	if len(rows) < 2 || (rows[0].LeaderStayed == 1) == (rows[1].LeaderStayed == 1) {

@@ -22,13 +22,17 @@ func (h *history) checkStart(row *results.Trial) (began bool, err error) {
 		}
 		return true, nil
 	}
-	for ; !served(due + h.postponed); h.postponed += 1000 * millisecond {
-		if due+h.postponed > h.Limit.Time() {
+	deadline := h.startDeadline()
+	for ; !served(due+h.postponed) && due+h.postponed < deadline; h.postponed += 1000 * millisecond {
+		if due+h.postponed > h.Limit.Time() && deadline == never {
 			if row.Outcome != results.Censored || len(h.changes) > 0 {
 				return false, fmt.Errorf("the cluster never served, but the trial is %s and has %d faults", row.Outcome, len(h.changes))
 			}
 			return false, nil
 		}
+	}
+	if !served(due+h.postponed) && row.LateServers == "" {
+		return true, fmt.Errorf("the trial began without some servers at %v, but names none", time.Duration(due+h.postponed))
 	}
 	s := *h.Settings
 	s.Limit += run.Duration(h.postponed)
@@ -65,4 +69,15 @@ func (h *history) servesAt() func(Time) bool {
 		})
 	})
 	return func(t Time) bool { return first >= 0 && h.views[first].at < t }
+}
+
+// startDeadline returns when a trial stops waiting for the last servers. It returns never if no majority has served.
+func (h *history) startDeadline() Time {
+	const poll = 100 * millisecond
+	for _, v := range h.views {
+		if leader := v.leader(); leader != 0 && v.isWorking(leader, v.status[leader].Epoch, h.voters) {
+			return (v.at/poll+1)*poll + 5*h.timeout() + 2000*millisecond
+		}
+	}
+	return never
 }
