@@ -89,6 +89,8 @@ func (h *trialHandler) resultRow() results.Trial {
 	if !h.isDone() {
 		row.Outcome = results.Censored
 		h.reportWaitingFault(row)
+	} else if h.config.Observe > 0 && h.lacksMainFault(row) {
+		leaveOut(row, states.NoFault)
 	}
 	if h.meters.Load.Violation() != "" {
 		row.Outcome = results.Violated
@@ -114,6 +116,16 @@ func (h *trialHandler) reportWaitingFault(row *results.Trial) {
 	default:
 		return
 	}
+	leaveOut(row, reason)
+}
+
+// lacksMainFault reports whether an observed window has ended without a fault that was due, and with its first leader. If
+// the leader was lost, the trial counts: the fault may wait because the cluster has not recovered.
+func (h *trialHandler) lacksMainFault(row *results.Trial) bool {
+	return row.LeaderStayed == 1 && h.schedule.IsOverdue(h.now-h.base) && !h.meters.HasOtherResult()
+}
+
+func leaveOut(row *results.Trial, reason string) {
 	row.States = ""
 	states.AddReason(&row.States, reason, states.Trial)
 }

@@ -27,8 +27,13 @@ func (c *causeTracker) report(row *results.Trial) {
 	case c.outlook.causeMayChange:
 		states.Remove(&row.States, func(name string) bool { return name == states.Election })
 		reopen(row, c.columns()...)
-	case c.outlook.leaderMaySurvive && c.hits().begun:
-		c.reportEitherOutage(row)
+	case c.outlook.leaderMaySurvive:
+		if c.failover.detectedAt == 0 { // a bound would describe an election that may never begin
+			reopen(row, c.failover.columns()...)
+		}
+		if c.hits().begun {
+			c.reportEitherOutage(row)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/trial/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -14,6 +15,7 @@ import (
 type joinMeter struct {
 	baseMeter
 	begun     bool
+	added     bool // whether the fault adds the server
 	t0        Time
 	committed protocols.EntryID // the last entry that any server had applied at t0
 	pending   []NodeID          // servers that have not caught up yet
@@ -33,6 +35,7 @@ func (m *joinMeter) reset(c *Config) bool {
 func (m *joinMeter) onFault(now Time, f *faultReport) {
 	if !f.incidental && !m.begun && (f.Kind == fault.Restart || f.Kind == fault.Add) {
 		m.begun, m.t0, m.pending = true, now, append(m.pending, f.Nodes...)
+		m.added = f.Kind == fault.Add
 	}
 }
 
@@ -64,10 +67,18 @@ func (m *joinMeter) isDone(noMoreFaults bool) bool {
 	return noMoreFaults
 }
 
+// wasRefused reports whether the cluster has finally refused to add the server that has not caught up.
+func (m *joinMeter) wasRefused() bool {
+	isFinal := !m.faults.IsChanging() && m.faults.Next() == 0
+	return m.added && isFinal && len(m.pending) > 0 && !m.members().IsMember(m.pending[0])
+}
+
 func (m *joinMeter) report(row *results.Trial) {
 	switch {
 	case !m.begun:
 		m.lacksStart(row, "join_ms")
+	case m.wasRefused():
+		lacks(row, states.NotBegun, "join_ms")
 	case len(m.pending) > 0:
 		atLeast(row, "join_ms", Milliseconds(m.now-m.t0))
 	default:

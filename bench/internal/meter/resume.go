@@ -97,12 +97,14 @@ func (m *resumeMeter) report(row *results.Trial, end Time) {
 		lacks(row, states.NotBegun, "resume_p50_ms", "resume_max_ms")
 		return
 	}
-	var least, most []float64
+	var seen, least, most []float64
 	for _, c := range m.clients {
-		at := end
+		at, first := end, math.Inf(1)
 		if len(c.successes) > 0 {
 			at = min(end, c.successes[0].end)
+			first = float64(Milliseconds(c.successes[0].end - m.t0))
 		}
+		seen = append(seen, first)
 		at = min(at, cmp.Or(c.doubtedAt, at))
 		took := float64(Milliseconds(max(0, at-m.t0)))
 		least = append(least, took)
@@ -112,11 +114,12 @@ func (m *resumeMeter) report(row *results.Trial, end Time) {
 		most = append(most, took)
 	}
 	quantile := func(column string, p float64) results.Number {
-		x := metric.NewSample(least).Quantile(p)
-		if x == metric.NewSample(most).Quantile(p) {
+		if x := metric.NewSample(least).Quantile(p); x != metric.NewSample(most).Quantile(p) {
+			atLeast(row, column, results.Number(x))
+		}
+		if x := metric.NewSample(seen).Quantile(p); !math.IsInf(x, 1) {
 			return results.Number(x)
 		}
-		atLeast(row, column, results.Number(x))
 		return results.None
 	}
 	row.ResumeP50 = quantile("resume_p50_ms", 0.5)

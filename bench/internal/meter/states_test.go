@@ -83,6 +83,7 @@ func TestStatesAtTheLimit(t *testing.T) {
 	crash, laterCrash := faultAt("1s", fault.Crash, 1, 0), faultAt("9s", fault.Crash, 2, 0)
 	ties := slices.Concat(campaign(2*second, 2, 2, 3), campaign(3*second, 3, 2, 3), campaign(4*second, 4, 2, 3))
 	alone := slices.Concat(campaign(2*second, 2, 2), campaign(3*second, 3, 2))
+	detected := campaign(2*second, 2, 2)
 	won := slices.Concat(campaign(2*second, 2, 2), victory(4*second, 2, 2))
 	for _, c := range []struct {
 		name   string
@@ -97,7 +98,8 @@ func TestStatesAtTheLimit(t *testing.T) {
 		{"a lone candidate", raft, faults{crash}, alone, "rounds>=1 split_votes>=0"},
 		{"ties in Zab", zab, faults{crash}, ties, "rounds>=3"},
 		{"Zab can forget its rounds", zab, faults{crash, laterCrash}, ties, "elect_ms>=4000 rounds:unfinished"},
-		{"only the repair is left", raft, faults{faultAt("1s", fault.Pause, 1, 7*second)}, nil, "elect_ms>=4000"},
+		{"only the repair is left", raft, faults{faultAt("1s", fault.Pause, 1, 7*second)}, detected, "elect_ms>=4000"},
+		{"no election has begun before the repair", raft, faults{faultAt("1s", fault.Pause, 1, 7*second)}, nil, "elect_ms:unfinished"},
 		{"the leader never returns", raft, faults{faultAt("1s", fault.Pause, 1, 0), faultAt("9s", fault.Pause, 2, 0)}, nil, "elect_ms>=4000"},
 		{"the leader can survive until another fault", raft,
 			faults{faultAt("1s", fault.Pause, 1, 7*second), laterCrash}, nil, "elect_ms:unfinished"},

@@ -99,3 +99,10 @@ func (fs *Schedule) HasUpcoming(match func(Upcoming) bool) bool {
 		slices.ContainsFunc(fs.plans.events, func(e timedEvent) bool { return match(Upcoming{e.Owner, e.Kind, e.IsRepair()}) }) ||
 		slices.ContainsFunc(fs.repeating, func(s repeatingSource) bool { return s.Next() != 0 && ofScenario(s.owner) })
 }
+
+// IsOverdue reports whether a fault that was due before the given time still waits, for its target or for ready servers.
+func (fs *Schedule) IsOverdue(now Time) bool {
+	return !fs.plans.changing && slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool {
+		return p.At < now && !p.Fault.Kind.Has(fault.Repairs)
+	})
+}
