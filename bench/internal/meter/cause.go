@@ -298,6 +298,8 @@ func (c *causeTracker) leaderlessUntil() Time {
 	switch {
 	case !c.disabled:
 		return c.hitAt
+	case c.closedAtLimit: // the fault can still depose the leader
+		return 0
 	case !c.open || c.suspect.since != c.hitAt:
 		return c.suspect.quietSince
 	}
