@@ -68,9 +68,7 @@ type windowCounts struct {
 func (m *Load) configure(c *Config) {
 	w := c.Load
 	*m = Load{cfg: w, stale: check.NewStaleness()}
-	if c.hasColumn("resume_p50_ms", "resume_max_ms") {
-		m.resume = resumeMeter{timeout: w.Timeout, clients: make([]resumingClient, w.Clients)}
-	}
+	m.resume = resumeMeter{timeout: w.Timeout, clients: make([]resumingClient, w.Clients)}
 	m.stale.Strict = w.Strict
 	m.stale.Sparse = w.Sparse
 	m.stale.OldestStart = w.OldestStart

@@ -16,7 +16,7 @@ import (
 // notices the fault. So a success counts only if no later request of its client fails before there is a leader again.
 type resumeMeter struct {
 	timeout Time             // of a request
-	clients []resumingClient // nil unless the scenario asks for the columns
+	clients []resumingClient // nil without a workload
 	t0      Time             // time of the fault, or 0
 	ledAt   Time             // when the cluster had a leader again, or 0
 
@@ -87,9 +87,6 @@ func (m *resumeMeter) record(o *workload.Operation) {
 
 // report fills the median and the maximum over the clients, which have sent requests until the given time.
 func (m *resumeMeter) report(row *results.Trial, end Time) {
-	if m.clients == nil {
-		return
-	}
 	if m.mayRestart {
 		defer reopen(row, "resume_p50_ms", "resume_max_ms")
 	}
