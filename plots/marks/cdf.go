@@ -127,11 +127,13 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 			line = append(line, at(step.Value, before))
 		}
 		line = append(line, at(step.Value, step.Share))
-		corners, before = append(corners, at(step.Value, step.Share)), step.Share
+		if isMeasuredStep(s, step) {
+			corners = append(corners, at(step.Value, step.Share))
+		}
+		before = step.Share
 	}
 	if line == nil { // All trials are censored, so the curve stays at 0.
 		line = []vg.Point{{X: c.Min.X, Y: at(0, 0).Y}}
-		corners = []vg.Point{{X: c.Center().X, Y: line[0].Y}}
 	}
 	last := line[len(line)-1]
 	known := c
@@ -147,6 +149,19 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 			style.marker.draw(c, corner)
 		}
 	}
+}
+
+// isMeasuredStep reports whether a step is the value of a trial, and not only its upper bound. An exact value is among
+// both the lower and the upper bounds.
+func isMeasuredStep(s *figure.Series, step latency.Step) bool {
+	if s.Lower == nil {
+		return true
+	}
+	rank := int(math.Round(step.Share*float64(len(s.Sample)))) - 1
+	firstUpper, _ := slices.BinarySearch(s.Sample, step.Value)
+	firstLower, _ := slices.BinarySearch(s.Lower, step.Value)
+	i := firstLower + rank - firstUpper
+	return i < len(s.Lower) && s.Lower[i] == step.Value
 }
 
 // smallestBound returns the value up to which the distribution of a series is known. It is +Inf if no trial is unfinished.
