@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"sync"
 
 	"raftzab/bench/metric"
 	"raftzab/internal/study/analysis"
@@ -13,12 +14,19 @@ import (
 )
 
 // Of returns one summary for each cell and each summarized column, in the order of the cells. It omits a
-// column if no trial of the cell has a value or a bound.
+// column if no trial of the cell has a value or a bound. But a cell in which all trials are left out has summaries
+// with N = 0.
 func Of(d *results.Data) (all []results.Summary) {
 	columns := slices.DeleteFunc(slices.Clone(results.Columns), func(c results.Column) bool { return c.Summary == 0 })
 	slices.SortStableFunc(columns, func(a, b results.Column) int { return a.Summary - b.Summary })
 	medians := metric.NewMedians(d.Manifest.Seed)
-	for _, cell := range analysis.Cells(d) {
+	cells := analysis.Cells(d)
+	measured := sync.OnceValue(func() []string { return measuredColumns(cells, columns) })
+	for _, cell := range cells {
+		if cell.IsLeftOut() {
+			all = append(all, emptySummaries(cell, measured())...)
+			continue
+		}
 		for _, column := range columns {
 			x := cell.Sample(column.Name)
 			if x.N() == 0 {
@@ -38,6 +46,27 @@ func Of(d *results.Data) (all []results.Summary) {
 			}
 			all = append(all, s)
 		}
+	}
+	return all
+}
+
+// measuredColumns returns the names of the columns that some cell has. If there are none, it returns the first name.
+func measuredColumns(cells []*analysis.Cell, columns []results.Column) (names []string) {
+	for _, column := range columns {
+		if slices.ContainsFunc(cells, func(c *analysis.Cell) bool { return analysis.Measures(c.Rows, column.Name) }) {
+			names = append(names, column.Name)
+		}
+	}
+	if names == nil {
+		return []string{columns[0].Name}
+	}
+	return names
+}
+
+// emptySummaries returns the summaries of a cell in which all trials are left out.
+func emptySummaries(c *analysis.Cell, columns []string) (all []results.Summary) {
+	for _, column := range columns {
+		all = append(all, c.Summary(column, analysis.Sample{}, analysis.NoInterval))
 	}
 	return all
 }

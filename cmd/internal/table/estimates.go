@@ -93,6 +93,9 @@ func seriesOf(cell *verdict.Cell) *verdict.Series {
 func storedMedian(text string, summaries []results.Summary) (verdict.Value, error) {
 	for _, s := range summaries {
 		if text == "median("+s.Measure+")" {
+			if s.N == 0 {
+				return verdict.Value{X: math.NaN(), Absent: analysis.LeftOutOf(&s)}, nil
+			}
 			orCensored := func(x results.Number) float64 { // the file has an empty field for a censored value
 				if !analysis.Finite(x) {
 					return math.Inf(1)

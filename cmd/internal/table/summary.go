@@ -94,9 +94,12 @@ func (s *summary) add(x measure) {
 	}
 	c.Texts = make([]string, len(values))
 	for i, v := range values {
-		if v != nil {
+		if v == nil {
+			continue
+		}
+		s.counts[i].add(x, v)
+		if v.N > 0 {
 			c.Texts[i] = withModesSign(FormatValue(*v), v.Warning)
-			s.counts[i].add(x, v)
 		}
 	}
 	switch mean := x.asMean(); {

@@ -64,6 +64,9 @@ func Stored(x results.Number, bounds *[2]results.Number, exact func(float64) str
 
 // Median is like [Stored], for the median of a summary.
 func Median(s *results.Summary, exact func(float64) string) string {
+	if s.N == 0 && s.LeftOut > 0 {
+		return "no value"
+	}
 	if math.IsNaN(float64(s.AtLeast)) && math.IsNaN(float64(s.AtMost)) {
 		return Stored(s.Median, nil, exact)
 	}

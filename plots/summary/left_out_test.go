@@ -1,0 +1,21 @@
+package summary
+
+import (
+	"testing"
+
+	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
+	"raftzab/results"
+)
+
+func TestACellWithOnlyLeftOutTrialsHasARow(t *testing.T) {
+	d := &results.Data{Trials: []results.Trial{{Mode: "sim", System: "zab", States: "trial:no_leader"}}}
+	d.Manifest.Cells = []results.Cell{{Mode: "sim", System: "zab"}, {Mode: "live", System: "zab"}}
+	all := Of(d)
+	if len(all) != 1 || all[0].N != 0 || all[0].LeftOut != 1 || analysis.Finite(all[0].Median) {
+		t.Fatalf("summaries = %+v, want one with a left-out trial and no median", all)
+	}
+	if got := number.Median(&all[0], number.FiveDigits); got != "no value" {
+		t.Errorf("the median is printed as %q", got)
+	}
+}
