@@ -25,7 +25,7 @@ func captionOf(mark string, v verdict.Value, remarks Remarks) Caption {
 func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 	for _, mark := range []string{figure.Phases, figure.Dots} {
 		c := captionOf(mark, verdict.Value{N: 10, Censored: 3}, Remarks{})
-		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
+		for _, want := range []string{"Up to 30 % of trials ended before the measurement was complete", " simulated"} {
 			if !strings.Contains(c.Text, want) {
 				t.Errorf("%s: %q is not in %s", mark, want, c.Text)
 			}
@@ -50,5 +50,15 @@ func TestAMedianBetweenTwoModesGivesASentenceAndAWarning(t *testing.T) {
 	}
 	if len(c.Warnings) != 1 || !strings.HasPrefix(c.Warnings[0], "figure f: a "+want) {
 		t.Errorf("warnings = %q, want one that names the figure and says %q", c.Warnings, want)
+	}
+}
+
+func TestCaptionsNameCellsWithOnlyLeftOutTrials(t *testing.T) {
+	cell := &analysis.Cell{ID: analysis.ID{Mode: "sim", System: "zab", Case: "far"}}
+	cell.Add(&results.Trial{States: "trial:no_leader"})
+	var c draft
+	c.addLeftOutTrials(&tally{}, []*analysis.Cell{cell})
+	if want := "All trials are left out for Zab, far."; !strings.Contains(c.String(), want) {
+		t.Errorf("the caption lacks %q: %s", want, c.String())
 	}
 }

@@ -33,7 +33,7 @@ func (c *draft) addUnfinished(t *tally) {
 	if t.censored >= 0.005 {
 		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
 	}
-	why := "reached the time limit"
+	why := "ended before the measurement was complete"
 	if c.shows(latencyColumn) {
 		why = "had too few requests or too many failed requests"
 	}
@@ -74,6 +74,39 @@ func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
 	add(t.unfinished, "Trials that ended before a condition was decided")
 	add(withoutFault, "Trials whose first leader or fault never came")
 	c.addIf(t.unfinished+withoutFault > 0, "A longer time limit may include them")
+	c.addLeftOutCells(cells)
+}
+
+// addLeftOutCells names the cells in which all trials are left out.
+func (c *draft) addLeftOutCells(cells []*analysis.Cell) {
+	const mostNames = 8
+	var names []string
+	for _, cell := range cells {
+		if cell.IsLeftOut() {
+			names = append(names, cellName(cell.ID))
+		}
+	}
+	if len(names) > mostNames {
+		names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
+	}
+	c.addIf(names != nil, "All trials are left out for "+strings.Join(names, "; "))
+}
+
+// cellName returns a name such as "Zab, crash, network.delay 400 ms".
+func cellName(id analysis.ID) string {
+	parts := []string{figure.SystemName(id.System)}
+	if id.Mode == "live" {
+		parts = append(parts, "real")
+	}
+	if id.Case != "" {
+		parts = append(parts, id.Case)
+	}
+	for _, s := range id.Swept {
+		if s.Value != "" {
+			parts = append(parts, s.Key+" "+figure.Plain(s.Value))
+		}
+	}
+	return strings.Join(parts, ", ")
 }
 
 // addLateServers names the servers without which trials began.

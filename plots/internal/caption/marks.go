@@ -84,12 +84,16 @@ func (c *draft) addBox(t *tally) {
 		statistics: fmt.Sprintf("Boxes: quartiles and median of all %s; whiskers: %s and %s; n = %s",
 			of, ends[0], ends[len(ends)-1], t.sizes()),
 		bothModes: filledOrHollow,
-		arrows:    "Arrows: the percentile falls on a failed request, or on a trial that reached the time limit",
+		arrows:    "Arrows: the percentile falls on a failed request, or on an unfinished trial",
 	})
 }
 
 func (c *draft) addHeatmap(t *tally) {
-	c.addStatistics(t, wording{statistics: t.plain(), arrows: "> limit: not reached within the time limit"})
+	arrows := "> limit: not reached before the end of the trials"
+	if t.failed+t.censored > 0 {
+		arrows = "Failed: the value falls on a failed request"
+	}
+	c.addStatistics(t, wording{statistics: t.plain(), arrows: arrows})
 	if c.Remarks.Undecided {
 		c.addf("Values in parentheses: the 95 %% interval contains %g, or there are too few trials for one",
 			*firstNeutral(c.Panels))

@@ -88,12 +88,12 @@ func (t *tally) plain() string { return t.words + ", n = " + t.sizes() }
 // arrowsMean returns the sentence about the arrows that stand for infinite values.
 func (t *tally) arrowsMean() string {
 	switch {
-	case t.failed > 0:
+	case t.failed > 0, t.censored > 0: // Unfinished trials give bounds, and no infinite value.
 		return "Arrows: the value falls on a failed request"
 	case t.words == "means":
-		return "Arrows: the mean is unknown, because a trial reached the time limit"
+		return "Arrows: the mean is unknown, because a trial ended too early"
 	}
-	return "Arrows: not reached within the time limit in most trials"
+	return "Arrows: not reached before the end of most trials"
 }
 
 func (t *tally) withIntervals() string {
