@@ -77,11 +77,16 @@ func boundFields(v verdict.Value) (least, most string) {
 	return number.Ends(v.Bounds.Low, v.Bounds.High, 4)
 }
 
+// isFailed reports whether a value falls on a failed request.
+func isFailed(v verdict.Value) bool { return isBeyondAll(v) && (v.Failed > 0 || v.Censored > 0) }
+
 // tableText returns the text of a value in a table.
 func tableText(v verdict.Value) string {
 	switch {
 	case isOpen(v):
 		return number.Bounded(v.Bounds.Low, v.Bounds.High, 3)
+	case isFailed(v):
+		return tabular.Failed
 	case isBeyondAll(v):
 		return tabular.BeyondLimit
 	}
@@ -132,6 +137,7 @@ func (p *chart) wideTable() [][]string {
 	}
 	withInterval := p.partsWith(func(v verdict.Value) bool { return v.Interval != nil })
 	incomplete := p.partsWith(func(v verdict.Value) bool { return isOpen(v) || v.Censored+v.LeftOut() > 0 })
+	incomplete = withEqualHeadings(incomplete, p.panels[0].Parts)
 	for i := range p.panels {
 		for _, l := range lanesOf(&p.panels[i], false) {
 			row := []string{p.panels[i].Title, cmp.Or(p.panels[i].Rows[int(l.x.X)], l.s.Label), l.s.Label}
@@ -174,6 +180,17 @@ func (p *chart) wideTable() [][]string {
 		shown = append(shown, row)
 	}
 	return shown
+}
+
+// withEqualHeadings adds the positions that share a heading with a given one. Package tabular matches such columns by
+// their order, so all of them need the further columns.
+func withEqualHeadings(positions []int, headings []string) (all []int) {
+	for j, heading := range headings {
+		if slices.ContainsFunc(positions, func(k int) bool { return headings[k] == heading }) {
+			all = append(all, j)
+		}
+	}
+	return all
 }
 
 // partsWith returns the positions of the measures whose value satisfies a function in some row.

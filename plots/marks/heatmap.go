@@ -144,7 +144,7 @@ func heatText(x figure.Point, neutral *float64) string {
 	case isOpen(v):
 		label = number.Bounded(v.Bounds.Low, v.Bounds.High, 3)
 	case isBeyondAll(v):
-		label = "> limit"
+		label = tableText(v)
 	case isUndecided(v, neutral):
 		label = "(" + label + ")"
 	}

@@ -76,7 +76,7 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	keys = append(keys, p.openKeys()...)
 	if p.isUpright() && p.hasValue(isBeyondAll) {
 		text := "beyond the time limit"
-		if p.hasFailedRequests() {
+		if p.hasFailedRequests() || p.hasValue(isFailed) {
 			text = "failed requests"
 		}
 		keys = append(keys, censoredKey(text, tintColor(black, 0.6)))

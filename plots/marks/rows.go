@@ -29,7 +29,7 @@ func drawDots(p *chart) drawing {
 			centre = style.marker.drawOpen(c, v, at, level)
 		case isBeyondAll(v):
 			centre.X = c.Max.X
-			c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width("> limit"), Y: centre.Y + 1}, "> limit")
+			c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width(tableText(v)), Y: centre.Y + 1}, tableText(v))
 		case isBound(v, xs):
 			centre = at(v.Interval.High)
 			if isInside(c, centre) {

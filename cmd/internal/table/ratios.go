@@ -52,7 +52,7 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 		if i > 0 && name == all[i-1].Cell.String() {
 			name = ""
 		}
-		ratio := strings.ReplaceAll(number.StoredEstimate(r.Ratio, r.Low, r.High), "censored]", "no bound]")
+		ratio := formatWithInterval(r.Ratio, r.Low, r.High)
 		if lacksMedian(r) {
 			ratio = number.Unknown
 		}
@@ -120,7 +120,12 @@ func formatTrials(s *results.Summary) string {
 }
 
 func formatMedian(s *results.Summary) string {
-	return number.Median(s, func(float64) string { return number.StoredEstimate(s.Median, s.Low, s.High) })
+	return number.Median(s, func(float64) string { return formatWithInterval(s.Median, s.Low, s.High) })
+}
+
+// formatWithInterval formats a finite or missing number. An open end of its interval is "no bound".
+func formatWithInterval(x, low, high results.Number) string {
+	return strings.NewReplacer("[censored", "[no bound", "censored]", "no bound]").Replace(number.StoredEstimate(x, low, high))
 }
 
 // formatDistance formats the Kolmogorov-Smirnov distance and its adjusted p-value. Both are empty if there is none.

@@ -27,8 +27,11 @@ const (
 	LeftOut  = ", left out"
 )
 
-// BeyondLimit stands for a time that is longer than all others, such as that of a failed request.
+// BeyondLimit stands for a time that is longer than all others.
 const BeyondLimit = "> limit"
+
+// Failed stands for a latency that falls on a failed request.
+const Failed = "failed"
 
 // A Cell has a number and its interval, or a text.
 type Cell struct {
@@ -80,6 +83,9 @@ func Cells(rows [][]string) [][]Cell {
 		isNumber = (isNumber || hasBounds) && heading != ""
 		cells[0] = append(cells[0], Cell{Text: heading, IsNumber: isNumber})
 		for i, value := range values {
+			if value == Failed { // Such a value is not open.
+				censored[i] = ""
+			}
 			cell := Cell{Text: value, Trials: describeTrials(trials[i], censored[i], leftOut[i]), IsNumber: isNumber}
 			isOpen := hasBounds && rounded(value, 0, "") == ""
 			if isNumber {
@@ -123,7 +129,7 @@ func decimals(texts []string) (n int, ok bool) {
 	for _, text := range texts {
 		x, err := strconv.ParseFloat(text, 64)
 		if err != nil || math.IsNaN(x) || math.IsInf(x, 0) {
-			ok = ok && (text == "" || text == BeyondLimit)
+			ok = ok && (text == "" || text == BeyondLimit || text == Failed)
 			continue
 		}
 		whole = whole && x == math.Trunc(x)
