@@ -34,6 +34,7 @@ type Evidence struct {
 	Interval *[2]Number `json:"interval,omitempty"` // 95 % interval, if the rule uses it; a null end is unbounded
 	Warning  string     `json:"warning,omitempty"`  // as in Summary, about any median in the expression
 	Bounds   *[2]Number `json:"bounds,omitempty"`   // least and greatest value if unfinished trials leave it open; a null end is unbounded
+	LeftOut  int        `json:"left_out,omitempty"` // most trials that a sample lacks: no leader or fault came, or a condition is open
 }
 
 // Worse returns the less reproducible of r and o.

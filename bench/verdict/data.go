@@ -118,11 +118,14 @@ func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 func (d *Data) trialsOf(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String()], &analysis.Cell{}) }
 
 // tooFewTrials returns an error that explains why a cell has fewer trials than the rule needs.
-func (d *Data) tooFewTrials(c *Cell, n, want int) error {
+func (d *Data) tooFewTrials(c *Cell, r *rowSelector, n, want int) error {
 	for _, l := range d.LeftOut {
 		if l.Mode == c.Mode && l.System == c.System {
 			return &missingError{fmt.Sprintf("%s is left out: %s", c.System, l.Reason)}
 		}
+	}
+	if ran, why := d.trialsOf(c).Trials(), d.whyAbsent(r, c); ran >= want && why != "" {
+		return &missingError{fmt.Sprintf("%s has a value in %d of %d trials, and the rule needs %d: %s", c, n, ran, want, why)}
 	}
 	return &missingError{fmt.Sprintf("%s has %d trials, and the rule asks for %d", c, n, want)}
 }

@@ -61,7 +61,7 @@ func (d *Data) requestsOf(t *results.Trial, operation string) (*latency.Trial, e
 }
 
 // collectRequests returns the requests that a column selects, and the sample of the trials that have them.
-func (c Column) collectRequests() (*latency.Pool, metric.Paired, error) {
+func (c Column) collectRequests() (*latency.Pool, analysis.Sample, error) {
 	var trials []latency.Trial
 	var firstErr error
 	sample, err := c.e.collectSample(c.rowSelector, func(t row) analysis.Range {
@@ -75,26 +75,27 @@ func (c Column) collectRequests() (*latency.Pool, metric.Paired, error) {
 		trials = append(trials, *requests)
 		return analysis.Exact(float64(len(trials) - 1))
 	})
-	positions := sample.Upper
 	if c.e.dry {
-		positions = metric.NewPaired([]float64{0}, []int{0})
+		sample.Upper = metric.NewPaired([]float64{0}, []int{0})
 		trials = []latency.Trial{{Buckets: []latency.Bucket{{MS: 1, Count: 1}}}}
 	}
 	if firstErr != nil {
 		err = firstErr
 	}
-	return latency.NewPool(trials), positions, err
+	return latency.NewPool(trials), sample, err
 }
 
 // requestStatistic computes a statistic of requests. The argument q is that of a quantile.
 func (c Column) requestStatistic(name, text string, q float64) (Statistic, error) {
-	pool, positions, err := c.collectRequests()
+	pool, sample, err := c.collectRequests()
 	if err != nil {
 		return Statistic{}, err
 	}
+	positions := sample.Upper
 	all, failed := pool.Requests(positions.Sample)
 	s := Statistic{e: c.e, text: text, samples: []metric.Paired{positions}, n: len(positions.Sample), noInterval: name == "min" || name == "max"}
 	s.requests, s.failed = all, float64(failed)/float64(all)
+	s.leftOut = sample.LeftOut
 	of := func(drawn []float64) float64 { return pool.Quantile(drawn, q) }
 	switch name {
 	case "mean":
@@ -142,9 +143,9 @@ func (m *Measure) Requests(d *Data, s *Series) ([]latency.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	pool, positions, err := got.(Column).collectRequests()
+	pool, sample, err := got.(Column).collectRequests()
 	if err != nil {
 		return nil, absentIfMissing(err)
 	}
-	return append([]latency.Step{}, pool.Steps(positions.Sample)...), nil
+	return append([]latency.Step{}, pool.Steps(sample.Upper.Sample)...), nil
 }

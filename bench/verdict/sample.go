@@ -84,6 +84,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	var values []analysis.Range
 	var units []int
 	var left leftOut
+	withValue := 0
 	for _, c := range cells {
 		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
 		cell := e.data.trialsOf(c)
@@ -111,17 +112,23 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 			}
 		}
 		if len(counted) < e.minTrials {
-			return analysis.Sample{}, e.data.tooFewTrials(c, len(counted), e.minTrials)
+			return analysis.Sample{}, e.data.tooFewTrials(c, &r, len(counted), e.minTrials)
 		}
+		withValue += len(counted)
 		units = appendUnits(units, cell.Units.Of(trials), c.Mode)
 	}
 	if left.total() > e.leftOut.total() {
 		e.leftOut = left
 	}
 	if len(values) == 0 {
+		if why := e.data.whyAbsent(&r, cells...); withValue == 0 && why != "" {
+			return analysis.Sample{}, &missingError{"all trials are left out, because " + why}
+		}
 		return analysis.Sample{}, &missingError{fmt.Sprintf("no trial is in %s%s", r, e.combinationText())}
 	}
-	return analysis.NewSample(values, units), nil
+	sample := analysis.NewSample(values, units)
+	sample.LeftOut = left.withoutFault + left.unfinished
+	return sample, nil
 }
 
 // isMeasuredIn applies analysis.Measures to the numeric columns that r reads, in the rows that it selects.

@@ -60,6 +60,7 @@ type Statistic struct {
 	open       bool             // some sample has unfinished values, and is in the list with both its ends
 	censored   int              // as in Value
 	n          int              // size of the smallest sample
+	leftOut    int              // as in results.Evidence
 	wilson     *metric.Interval // Wilson interval; set only for the direct result of share(...)
 	noInterval bool             // the statistic has no confidence interval
 	median     *analysis.Sample // set if the statistic is the median of this sample
@@ -97,7 +98,8 @@ func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if e.dry {
 		return
 	}
-	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value.Value()), N: s.n, Warning: s.warning}
+	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value.Value()), N: s.n, Warning: s.warning,
+		LeftOut: s.leftOut}
 	if s.value.IsOpen() {
 		d.Bounds = &[2]results.Number{roundSignificant(s.value.Low), roundSignificant(s.value.High)}
 	}
@@ -210,6 +212,7 @@ func (c Column) newStatistic(name string, q float64, of func(metric.Sample) floa
 	s := Statistic{e: c.e, text: format(c.String()), samples: []metric.Paired{p.Upper}, value: p.Bounds(of),
 		n: p.N(), censored: p.Censored, open: p.Open > 0, noInterval: name == "min" || name == "max" || name == "n"}
 	s.compute = func(x []metric.Sample) analysis.Range { return analysis.Exact(of(x[0])) }
+	s.leftOut = p.LeftOut
 	if s.open {
 		s.samples = append(s.samples, p.Lower)
 		s.compute = func(x []metric.Sample) analysis.Range { return analysis.BoundsOf(x[1], x[0], of) }
@@ -270,7 +273,7 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 		i = 1 - i
 	}
 	return Statistic{e: s.e, text: text, value: analysis.Exact([2]float64{interval.Low, interval.High}[i]),
-		noInterval: true, n: s.n, endOf: s.text}, nil
+		noInterval: true, n: s.n, leftOut: s.leftOut, endOf: s.text}, nil
 }
 
 // An operation is an arithmetic operator on statistics or columns.
@@ -304,6 +307,7 @@ func (o *operation) apply(p ...any) (any, error) {
 		value:   o.onRanges(a.value, b.value), open: a.open || b.open, n: min(a.n, b.n), censored: max(a.censored, b.censored),
 		noInterval: a.noInterval || b.noInterval, compound: true, warning: cmp.Or(a.warning, b.warning)}
 	s.requests, s.failed = max(a.requests, b.requests), max(a.failed, b.failed)
+	s.leftOut = max(a.leftOut, b.leftOut)
 	x, y := a.value.Low, b.value.Low
 	s.resolution = math.Abs(o.compute(x+a.resolution, y)-o.compute(x, y)) + math.Abs(o.compute(x, y+b.resolution)-o.compute(x, y))
 	s.undefined = cmp.Or(a.undefined, b.undefined, o.whyUndefined(a, b))
@@ -317,7 +321,7 @@ func (o *operation) whyUndefined(a, b Statistic) string {
 	case o.sign == "/" && b.value == analysis.Exact(0):
 		return b.operandText() + " is 0, and it is a divisor"
 	case math.IsInf(b.value.Low, 1) && (o.sign == "/" || o.sign == "-"):
-		return b.operandText() + " is unknown, because trials reached the time limit or requests failed"
+		return b.operandText() + " is unknown, because trials ended too early or requests failed"
 	}
 	return ""
 }

@@ -120,7 +120,7 @@ func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 	var needTrials []string
 	isOpen := func(n results.Evidence) bool { return n.Bounds != nil }
 	for _, v := range all {
-		text := fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says)
+		text := fmt.Sprintf("%s %s: %s", v.Claim, analysis.Warned(v.Verdict, analysis.Omissions(v.Numbers)), v.Says)
 		switch {
 		case strings.Contains(v.Reason, "the rule asks for"):
 			if !slices.Contains(needTrials, v.Claim) {
@@ -161,7 +161,7 @@ func printVerdicts(out io.Writer, all []results.Verdict) {
 			if n.Interval != nil {
 				fmt.Fprintf(out, " [%s, %s]", formatFinite(n.Interval[0], "no bound"), formatFinite(n.Interval[1], "no bound"))
 			}
-			fmt.Fprintf(out, " (n = %d)\n", n.N)
+			fmt.Fprintf(out, " (%s)\n", number.SampleSize(n.N, n.LeftOut))
 		}
 	}
 }

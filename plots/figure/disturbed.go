@@ -9,15 +9,14 @@ import (
 	"raftzab/results"
 )
 
-// A trialCount has the number of a cell's trials, of those that are not left out, and of those that other work on the
-// machine disturbed.
-type trialCount struct{ measured, counted, disturbed int }
+// A trialCount has the number of a cell's trials, and of those that other work on the machine disturbed.
+type trialCount struct{ measured, disturbed int }
 
 // countTrials returns the counts by the name of their cell.
 func countTrials(d *results.Data) map[string]trialCount {
 	counts := map[string]trialCount{}
 	for _, c := range analysis.Cells(d) {
-		counts[(*verdict.Cell)(&c.ID).String()] = trialCount{len(c.Rows), c.Counted(), c.Disturbed}
+		counts[(*verdict.Cell)(&c.ID).String()] = trialCount{len(c.Rows), c.Disturbed}
 	}
 	return counts
 }

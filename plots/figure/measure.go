@@ -159,9 +159,6 @@ func (m *measurer) value(x *number, p placement, name string) (verdict.Value, er
 // lacks returns err, and records it if it says that a number is missing. The run reports the cells without any trial.
 func (m *measurer) lacks(x *number, p placement, name string, err error) error {
 	if errors.Is(err, verdict.ErrAbsent) && p.measured > 0 && x.label != "" {
-		if p.counted == 0 {
-			err = errAllLeftOut
-		}
 		m.missing.add(x.label, name, cmp.Or(x.absent, err))
 	}
 	return err

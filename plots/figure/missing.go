@@ -17,9 +17,8 @@ var (
 		"look at the key where, at the conditions in the expression, and at the flags", verdict.ErrAbsent)
 	errNoTrial = fmt.Errorf("%w: no trial has measured it; raftzab columns NAME says what a column needs, "+
 		"such as [probe] for outage_ms", verdict.ErrAbsent)
-	errAllLeftOut  = fmt.Errorf("%w: all trials are left out, because their first leader or their fault never came", verdict.ErrAbsent)
 	errFewRequests = fmt.Errorf("%w: no trial has the 1,000 requests that a p99 needs; write a longer observe", verdict.ErrAbsent)
-	errBeyondLimit = fmt.Errorf("%w: too many trials reached the time limit, or too many requests failed", verdict.ErrAbsent)
+	errBeyondLimit = fmt.Errorf("%w: too many trials ended too early, or too many requests failed", verdict.ErrAbsent)
 )
 
 // A gap has the values that are missing for one reason.
@@ -34,7 +33,8 @@ func (all *gaps) add(measure, place string, err error) {
 	switch text := err.Error(); {
 	case strings.Contains(text, ": no cell of the scenario is in "):
 		err = errNoCell
-	case strings.Contains(text, ": no trial is in ") && strings.Contains(text, "_p99_ms"):
+	case strings.HasSuffix(text, "because no trial has the 1,000 requests that a p99 needs"),
+		strings.Contains(text, ": no trial is in ") && strings.Contains(text, "_p99_ms"):
 		err = errFewRequests
 	case strings.Contains(text, ": no trial is in "):
 		err = errNoTrial

@@ -161,7 +161,7 @@ type placement struct {
 	series       *verdict.Series
 
 	// These count the trials of the cells: those that the scenario asks for, those with a row, and the disturbed ones.
-	planned, measured, counted, disturbed int
+	planned, measured, disturbed int
 }
 
 // placements assigns cells to panels, series and points. The result is in cell order.
@@ -214,7 +214,6 @@ func (p *placement) count(planned int, t trialCount, pooled bool) {
 		p.planned += planned
 	}
 	p.measured += t.measured
-	p.counted += t.counted
 	p.disturbed += t.disturbed
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/study/analysis"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -32,7 +33,7 @@ func allClaims(all []*scenario) string {
 				if n.Interval != nil {
 					fmt.Fprintf(&b, " [%s, %s]", formatNumber(float64(n.Interval[0]), noBound), formatNumber(float64(n.Interval[1]), noBound))
 				}
-				fmt.Fprintf(&b, " (n = %d)", n.N)
+				fmt.Fprintf(&b, " (%s)", number.SampleSize(n.N, n.LeftOut))
 			}
 			b.WriteString(" \\\\[3pt]\n")
 		}

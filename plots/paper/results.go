@@ -7,6 +7,7 @@ import (
 
 	"raftzab"
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 
@@ -102,7 +103,8 @@ func (s *scenario) writeVerdicts(b *strings.Builder) {
 			continue
 		}
 		written++
-		fmt.Fprintf(b, "\\emph{Claim:} %s \\emph{Verdict:} %s", prose(v.Says), verdictText(&v))
+		fmt.Fprintf(b, "\\emph{Claim:} %s \\emph{Verdict:} %s", prose(v.Says),
+			analysis.Warned(verdictText(&v), analysis.Omissions(v.Numbers)))
 		if v.Number != "" && len(v.Numbers) > 0 {
 			fmt.Fprintf(b, " (%s: %s)", prose(v.Number), verdictKey(&v, i, 0).call(s.key, "value"))
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"raftzab"
+	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
@@ -166,6 +167,8 @@ func (w *claimsWriter) evidence(p *Part) string {
 	}
 	if p.Main && len(p.Numbers) > 0 {
 		words = append(words, decidingNumber(p))
+	} else if text := analysis.Omissions(p.Numbers); text != "" {
+		words = append(words, "("+text+")")
 	}
 	return strings.Join(append(words, "("+w.link(p)+")"), " ")
 }
@@ -268,7 +271,7 @@ func decidingNumber(m *Part) string {
 	if n.Interval != nil {
 		text += fmt.Sprintf(" [%s, %s]", short(n.Interval[0], "no bound"), short(n.Interval[1], "no bound"))
 	}
-	return text
+	return analysis.Warned(text, analysis.Omissions(m.Numbers))
 }
 
 // linkTo returns the address of a file, for a link in a page in the given folder.

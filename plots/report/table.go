@@ -42,7 +42,8 @@ func (s *Scenario) Tables() (all []*Table) {
 func (p *Part) Table() *Table {
 	t := &Table{Caption: "Numbers that decided", Head: []string{"number", "is", "95 % from", "to", "n"}}
 	for _, n := range p.Numbers {
-		row := []string{analysis.Warned(n.Of, n.Warning), number.Stored(n.Value, n.Bounds, number.FiveDigits), "", "", strconv.Itoa(n.N)}
+		row := []string{analysis.Warned(n.Of, n.Warning), number.Stored(n.Value, n.Bounds, number.FiveDigits), "", "",
+			strconv.Itoa(n.N) + number.Incomplete(0, n.LeftOut)}
 		if n.Interval != nil {
 			row[2], row[3] = formatEvidence(n.Interval[0], "no bound"), formatEvidence(n.Interval[1], "no bound")
 		}

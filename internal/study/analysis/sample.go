@@ -13,6 +13,7 @@ type Sample struct {
 	Values       []Range // in the order of the trials
 	Open         int     // number of the values that differ between the two
 	Censored     int     // number of the values that are open, or that fall on a failed request
+	LeftOut      int     // as in results.Evidence; only package verdict sets it
 }
 
 // NewSample returns the sample in which values[i] belongs to units[i]. No value may be absent.

@@ -87,6 +87,14 @@ func Count(n int) string {
 	return s
 }
 
+// SampleSize returns a text such as "n = 20" or "n = 8, 12 left out".
+func SampleSize(n, leftOut int) string {
+	if leftOut > 0 {
+		return fmt.Sprintf("n = %d, %d left out", n, leftOut)
+	}
+	return fmt.Sprintf("n = %d", n)
+}
+
 // decimalsFor returns the number of decimals with which x has the given number of significant digits.
 func decimalsFor(x float64, digits int) int {
 	const noise = 1e-12 // smaller numbers are rounding errors

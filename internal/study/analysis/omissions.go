@@ -1,0 +1,26 @@
+package analysis
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftzab/results"
+)
+
+// Omissions returns a text such as "without failed requests; trials left out: 12" for the numbers of a verdict. It
+// returns "" if they omit nothing. The count is that of the sample that lacks most trials.
+func Omissions(numbers []results.Evidence) string {
+	var parts []string
+	if slices.ContainsFunc(numbers, func(n results.Evidence) bool { return n.Warning == WithoutFailures }) {
+		parts = append(parts, WithoutFailures)
+	}
+	leftOut := 0
+	for _, n := range numbers {
+		leftOut = max(leftOut, n.LeftOut)
+	}
+	if leftOut > 0 {
+		parts = append(parts, fmt.Sprint("trials left out: ", leftOut))
+	}
+	return strings.Join(parts, "; ")
+}
