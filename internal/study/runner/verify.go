@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/progress"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -32,8 +33,8 @@ type Sample struct {
 type Verification struct {
 	Checks    []Check
 	Different int      // number of checks with a difference
-	Corrected []string // one message for each intact folder that comes from an older simulation model
-	Explained int      // number of differences that an older simulation model explains
+	Corrected []string // messages on intact folders from an older simulation model, or with older statistics
+	Explained int      // number of differences that these messages explain
 }
 
 // A Check is one comparison of stored with new results.
@@ -252,6 +253,11 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 		a, b := stored.Verdict, fresh[i].Verdict
 		before, now := stored.Numbers, fresh[i].Numbers
 		if t.fromOtherProgram() {
+			if revised := revisedNumbers(before, now); revised != nil && !t.damaged && !t.differs {
+				v.explainRevised(t.dir, revised, a, b)
+				before = withoutNumbers(before, revised)
+				now = withoutNumbers(now, revised)
+			}
 			before, now = portableEvidence(before), portableEvidence(now)
 		}
 		for j := range max(len(before), len(now)) {
@@ -261,6 +267,43 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 		}
 		v.addCheck(what, &t.stored.Manifest, a, b)
 	}
+}
+
+// revisedNumbers returns the new numbers that the rule for unfinished trials has changed. Versions up to 1.3 gave no
+// bounds, and counted some trials that are now left out.
+func revisedNumbers(before, now []results.Evidence) (revised []results.Evidence) {
+	for _, e := range now {
+		var old results.Evidence
+		if i := slices.IndexFunc(before, func(o results.Evidence) bool { return o.Of == e.Of }); i >= 0 {
+			old = before[i]
+		}
+		becameOpen := e.Bounds != nil && old.Bounds == nil
+		lostTrials := e.LeftOut > 0 && old.LeftOut == 0 && e.N < old.N
+		if becameOpen || lostTrials {
+			revised = append(revised, e)
+		}
+	}
+	return revised
+}
+
+func withoutNumbers(all, some []results.Evidence) []results.Evidence {
+	return slices.DeleteFunc(slices.Clone(all), func(e results.Evidence) bool {
+		return slices.ContainsFunc(some, func(o results.Evidence) bool { return o.Of == e.Of })
+	})
+}
+
+// explainRevised adds the message about the revised numbers of one verdict.
+func (v *verifier) explainRevised(dir string, revised []results.Evidence, oldVerdict, newVerdict string) {
+	text := dir + ": the data are intact, but the rule for unfinished trials has changed since this run"
+	for _, e := range revised {
+		text += fmt.Sprintf("; %s is now %s", e.Of, number.Stored(e.Value, e.Bounds, number.FiveDigits))
+	}
+	if oldVerdict == newVerdict {
+		text += "; the verdict is the same"
+	} else {
+		v.Explained++
+	}
+	v.Corrected = append(v.Corrected, text)
 }
 
 // evidenceJSON returns the i-th piece of evidence in the form of the manifest, or "" if there is none.
@@ -313,6 +356,7 @@ func portableEvidence(all []results.Evidence) (kept []results.Evidence) {
 				continue
 			}
 		}
+		e.LeftOut = 0 // versions up to 1.3 lack it
 		kept = append(kept, e)
 	}
 	return kept
