@@ -61,7 +61,28 @@ func measuresOf(s *scenario.Scenario) (all []measure) {
 			}
 		}
 	}
-	return all
+	return withDistinctHeadings(all)
+}
+
+// withDistinctHeadings adds the name of its column to each heading that a measure of another column also has.
+func withDistinctHeadings(all []measure) []measure {
+	distinct := slices.Clone(all)
+	for i, m := range all {
+		if slices.ContainsFunc(all, func(o measure) bool { return o.heading == m.heading && o.column() != m.column() }) {
+			distinct[i].heading += ", " + m.column()
+		}
+	}
+	return distinct
+}
+
+// column returns the first column that the measure names.
+func (m measure) column() string {
+	for name := range strings.FieldsFuncSeq(m.expression, isOutsideName) {
+		if results.ColumnOf(name).Name != "" {
+			return name
+		}
+	}
+	return m.expression
 }
 
 func (m measure) is(other measure) bool { return m.expression == other.expression }

@@ -67,3 +67,16 @@ func TestDefaultExpressionsCompile(t *testing.T) {
 		}
 	}
 }
+
+func TestEqualHeadingsNameTheirColumns(t *testing.T) {
+	all := withDistinctHeadings([]measure{
+		{expression: "median(recover_ms)", heading: "time"},
+		{expression: "median(outage_ms)", heading: "time"},
+		{expression: "median(votes)", heading: "votes"},
+	})
+	for i, want := range []string{"time, recover_ms", "time, outage_ms", "votes"} {
+		if all[i].heading != want {
+			t.Errorf("heading = %q, want %q", all[i].heading, want)
+		}
+	}
+}
