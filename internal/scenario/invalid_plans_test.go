@@ -39,7 +39,7 @@ phase = "heartbeat"
 kind = "crash"
 target = "leader"
 `,
-		`x.toml:11: fault[0].at: may occur at 1m0.05s, after the end of the trial by limit (1m0s); write "uniform(1s, 1.075s)"`},
+		`x.toml:11: fault[0].at: may occur at 1m0.05s, after the end of the trial by limit (1m0s); write a longer limit, or an earlier time`},
 	{`cores that are slow where nothing computes in virtual time`, `[cpu]
 message = "20us"
 [[run]]
@@ -154,7 +154,7 @@ at = "61s"
 kind = "crash"
 target = "leader"
 `,
-		`x.toml:11: fault[0].at: may occur at 1m1s, after the end of the trial by limit (1m0s); write "uniform(1s, 1.075s)"`},
+		`x.toml:11: fault[0].at: may occur at 1m1s, after the end of the trial by limit (1m0s); write a longer limit, or an earlier time`},
 	{`a fault that may come at any time`, `[[fault]]
 at = "pareto(2s, 2)"
 kind = "crash"

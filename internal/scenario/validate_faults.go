@@ -299,7 +299,7 @@ func (v *validator) checkTime(path string, p *run.FaultSpec) (earliest, latest p
 		return earliest, latest, false
 	}
 	if latest >= limit.Time() {
-		v.fail(here, "may occur at %v, after the end of the trial by limit (%v); write %s", time.Duration(latest), limit, exampleTime(warmup, limit))
+		v.fail(here, "may occur at %v, after the end of the trial by limit (%v); write a longer limit, or an earlier time", time.Duration(latest), limit)
 		return earliest, latest, false
 	}
 	return earliest, latest, true
