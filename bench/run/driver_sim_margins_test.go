@@ -129,6 +129,8 @@ func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
 			s.Faults = faults
 			w := openSimWorker(t, cell)
 			s.Faults = nil
+			h := w.(steppable).trialHandler()
+			h.configure(cell, h.config.System)
 			for trial := range 3 {
 				row, checksum, violation, err := w.runPass(trial, false)
 				if err != nil || violation != nil {

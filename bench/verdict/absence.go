@@ -6,7 +6,6 @@ import (
 
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/trial/states"
-	"raftzab/results"
 )
 
 // absenceTexts has the words for the states in which a trial gives no value.
@@ -36,21 +35,11 @@ func (d *Data) whyAbsent(r *rowSelector, cells ...*Cell) string {
 		for _, t := range rows {
 			for _, column := range r.columns {
 				if !measured || analysis.RangeOf(t, column).IsAbsent() {
-					add(reasonOf(t, column))
+					add(t.State(column).Reason)
 				}
 			}
 		}
 	}
 	slices.Sort(texts)
 	return strings.Join(texts, ", or ")
-}
-
-// reasonOf returns why a row lacks a value. If the leader stays, probes can have no outage to measure. Only the
-// columns of the election then record the reason.
-func reasonOf(t row, column string) string {
-	reason := t.State(column).Reason
-	if trial, ok := t.(*results.Trial); ok && trial.Probed && column == "outage_ms" && reason == states.NotMeasured {
-		return t.State("elect_ms").Reason
-	}
-	return reason
 }

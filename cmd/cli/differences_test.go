@@ -92,8 +92,8 @@ func TestFlagsCanNameARegionAndReplaceAWarning(t *testing.T) {
 		t.Errorf("exit %d for an unknown region:\n%s", code, errs)
 	}
 	writeFile(t, path, strings.Replace(string(read(t, path)), "mean(writes)", "mean(elect_ms)", 1))
-	if _, _, errs := raftzab("check", path); !strings.Contains(errs, "remove observe") {
-		t.Errorf("the error does not name observe:\n%s", errs)
+	if code, _, errs := raftzab("check", path); code != 0 {
+		t.Errorf("elect_ms is refused with observe:\n%s", errs)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 
@@ -162,7 +163,7 @@ func compareCell(t *testing.T, live, model, zab *analysis.Cell) modelRow {
 		ofZab, _ := meanOf(zab, value)
 		c := modelComparison{mean, ofModel, ofZab + baselineOffsetMS, 0.2 * mean, analysis.NoInterval}
 		if n >= results.LeastForInterval {
-			c.interval = meanInterval(t, live, expression)
+			c.interval = meanInterval(t, live, expression, value)
 		}
 		return c
 	}
@@ -210,9 +211,13 @@ func (m modelTable) score() (model, baseline int) {
 }
 
 // meanInterval returns the interval that figures show for the mean of a live cell. All reference results have seed 1.
-func meanInterval(t *testing.T, live *analysis.Cell, expression string) metric.Interval {
+func meanInterval(t *testing.T, live *analysis.Cell, expression string, value func(*results.Trial) results.Number) metric.Interval {
 	var rows verdict.Data
 	for _, row := range live.Rows {
+		if math.IsNaN(float64(value(row))) { // the share of the trials with a leader is compared separately
+			row = new(*row)
+			row.States = states.Complete
+		}
 		rows.Add(*row)
 	}
 	m, err := verdict.CompileMeasure("mean("+expression+")", verdict.Scope{Cells: []verdict.Cell{verdict.Cell(live.ID)}})

@@ -89,6 +89,9 @@ func (c *causeTracker) reportCause(row *results.Trial) {
 	c.hits().report(row, c.now)
 	if row.LeaderStayed == 1 {
 		lacks(row, states.LeaderStayed, states.Election)
+		if c.cfg.Probed && !c.hits().begun {
+			lacks(row, states.LeaderStayed, "outage_ms")
+		}
 	} else {
 		lacks(row, states.NotBegun, states.Election)
 	}

@@ -135,6 +135,23 @@ func differByPolls(a, b results.Number) bool {
 	return d > 0 && (d < 1.001 || math.Abs(d-math.Round(d)) > 0.001)
 }
 
+// earliestFault returns the time before which no fault of the scenario can come. Earlier faults place the first leader.
+func (c *comparison) earliestFault(row *results.Trial) Time {
+	stepper, err := run.NewStepper(c.cell, row.Trial, row.Probed, nil, nil)
+	if err == nil {
+		_, err = stepper.Run(c.cell.Settings.Limit.Time())
+	}
+	if err != nil {
+		panic(err)
+	}
+	delay, _ := stepper.Postponed()
+	first := never
+	for _, f := range c.cell.Settings.Faults {
+		first = min(first, delay+f.At.Least())
+	}
+	return first
+}
+
 // hasDiverged reports whether the two runs of a trial begin to differ in the last third of the short window. A trial wakes
 // at the start of that third. This moves the later polls of closed loops, waiting requests and operators by a fraction of their
 // interval. Both runs are right, but they are no longer the same trial.
@@ -143,11 +160,11 @@ func (c *comparison) hasDiverged(row *results.Trial) bool {
 		return known
 	}
 	s := &c.cell.Settings
-	begin := never
+	begin, earliest := never, c.earliestFault(row)
 	timesOf := func(cell *run.Cell) (times []Time) {
 		_, _, _, err := run.Replay(cell, row.Trial, row.Probed, func(e *trace.Event) {
 			times = append(times, e.At)
-			if e.At >= s.Warmup.Time() && (e.Kind == trace.Fault || strings.Contains(e.Text, "change to voters")) {
+			if e.At >= earliest && (e.Kind == trace.Fault || strings.Contains(e.Text, "change to voters")) {
 				begin = min(begin, e.At)
 			}
 		})
