@@ -58,7 +58,7 @@ func deriveStates(t *Trial, cell *oldCell) string {
 		if !cell.isUnfinished(t, c) {
 			continue
 		}
-		if least := cell.boundOf(c.Name); least > 0 {
+		if least := cell.boundOf(t, c.Name); least > 0 {
 			states.AddBound(&list, c.Name, least)
 		} else {
 			states.AddReason(&list, states.Unfinished, c.Name)
@@ -146,12 +146,16 @@ func (cell *oldCell) hasOpenElection(t *Trial) bool {
 }
 
 // boundOf returns the least value of an unfinished column, or 0.
-func (cell *oldCell) boundOf(column string) float64 {
+func (cell *oldCell) boundOf(t *Trial, column string) float64 {
 	switch column {
 	case "elect_ms", "detect_ms", "paper_ms", "outage_ms", "resume_p50_ms", "resume_max_ms", "change_ms", "majority_write_ms":
 		return cell.afterFault
 	case "join_ms", "follow_ms", "recover_ms", "level_ms":
 		return cell.afterRepair
+	case "overlap_ms":
+		if t.ElectMS >= 0 {
+			return cell.afterFault - float64(t.ElectMS)
+		}
 	case "rounds":
 		return 1
 	}

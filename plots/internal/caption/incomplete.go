@@ -30,7 +30,7 @@ var openValues = map[string]string{
 // addUnfinished says how many trials have no exact value, and how the figure shows them.
 func (c *draft) addUnfinished(t *tally) {
 	which := "Some trials"
-	if t.censored >= 0.005 {
+	if t.censored >= 0.01 {
 		which = fmt.Sprintf("Up to %.0f %% of trials", 100*t.censored)
 	}
 	why := "ended before the measurement was complete"
