@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 
@@ -35,6 +36,7 @@ type failoverMeter struct {
 	allHeard      bool         // see checkAllHeard
 	winner        NodeID
 	best          results.Number // see bestWon; judged at once, because the voters can change later
+	majority      int            // of the voters when the winner became active, or 0
 	newEpoch      uint64
 	votes         int
 	refused       int // number of refused votes
@@ -187,6 +189,7 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 		if m.oldLeader == 0 && !m.termsDiffer || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
 			m.best = m.bestWon()
+			m.majority = m.members.Majority()
 			m.retries.finish(v)
 		}
 	}
@@ -266,9 +269,10 @@ func (m *failoverMeter) findOrAddRound(number uint64) *round {
 // that have just started.
 func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
+	majority := cmp.Or(m.majority, m.members.Majority())
 	for i := range m.rounds {
 		r := &m.rounds[i]
-		if r.number >= last || !r.hadCandidate || m.system.Protocol == "zab" && bits.OnesCount32(r.voters) < m.members.Majority() {
+		if r.number >= last || !r.hadCandidate || m.system.Protocol == "zab" && bits.OnesCount32(r.voters) < majority {
 			continue
 		}
 		row.Rounds++

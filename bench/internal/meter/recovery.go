@@ -114,7 +114,7 @@ func (m *recoveryMeter) report(row *results.Trial) {
 		}
 		return
 	}
-	if m.cfg.Probed || m.servedAt != 0 {
+	if m.cfg.Probed { // otherwise the only write is the one that makes a disk fail
 		m.reportTime(row, "recover_ms", &row.RecoverMS, m.t0, m.servedAt)
 	}
 	m.reportTime(row, "follow_ms", &row.FollowMS, m.t0, m.followedAt)

@@ -112,6 +112,8 @@ func (c *comparison) exception(short, long *results.Trial, column string) string
 		return "a trial that is left out says nothing"
 	case long.LeftOut() != "":
 		return "only the long run shows that a fault never comes"
+	case early.Reason == states.NotBegun && isOpen(late) && late.Low == 0:
+		return "the long run has ended earlier, because its clients had their replies, and says nothing"
 	case isOpen(early) && isAbsent(late):
 		return "a bound does not promise that the event will occur"
 	case ofElection && isOpen(short.State("elect_ms")) && isAbsent(long.State("elect_ms")) && isAbsent(late):
