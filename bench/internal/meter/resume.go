@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench"
+	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
 	"raftzab/internal/trial/states"
@@ -13,7 +14,7 @@ import (
 )
 
 // A resumeMeter measures when each client continues after a fault of the leader. A server can still answer reads before it
-// notices the fault. So a success counts only if no later request of its client fails before there is a leader again.
+// notices the fault. So a read counts only if no later request of its client fails before there is a leader again.
 type resumeMeter struct {
 	timeout Time             // of a request
 	clients []resumingClient // nil without a workload
@@ -29,7 +30,7 @@ func isResumeColumn(name string) bool { return name == "resume_p50_ms" || name =
 type resumingClient struct {
 	failedAt Time // start of its last failed request
 
-	// The field successes has the requests that began later, in the order of their ends. The first one counts. The others are
+	// The field successes has the requests that still count, in the order of their ends. The first one counts. The others are
 	// kept because a request that times out ends after later ones.
 	successes []span
 
@@ -37,7 +38,13 @@ type resumingClient struct {
 	doubtedAt Time
 }
 
-type span struct{ start, end Time }
+type span struct {
+	start, end Time
+	isRead     bool
+}
+
+// isCancelledBy reports whether the success no longer counts if a request fails that began at the given time.
+func (s span) isCancelledBy(start Time) bool { return s.isRead && s.start < start }
 
 func (m *resumeMeter) begin(t0 Time) {
 	m.t0 = t0
@@ -67,21 +74,23 @@ func (m *resumeMeter) isLeaderless(at Time) bool { return m.ledAt == 0 || at < m
 func (m *resumeMeter) record(o *workload.Operation) {
 	c := &m.clients[o.Client-1]
 	n := len(c.successes)
-	if m.ended && n > 0 && c.successes[0].start < o.Start && m.isLeaderless(o.Start) {
+	request := span{o.Start, o.End, o.Op == kv.Get}
+	if m.ended && n > 0 && c.successes[0].isCancelledBy(o.Start) && m.isLeaderless(o.Start) {
 		c.doubtedAt = cmp.Or(c.doubtedAt, c.successes[0].end)
 	}
 	switch {
-	case o.Start < max(m.t0, c.failedAt):
+	case o.Start < m.t0:
 	case o.Outcome != bench.OK:
 		if m.isLeaderless(o.Start) {
-			c.failedAt = o.Start
-			c.successes = slices.DeleteFunc(c.successes, func(s span) bool { return s.start < o.Start })
+			c.failedAt = max(c.failedAt, o.Start)
+			c.successes = slices.DeleteFunc(c.successes, func(s span) bool { return s.isCancelledBy(o.Start) })
 		}
-	case n == 0 || m.isLeaderless(c.successes[n-1].start):
+	case request.isCancelledBy(c.failedAt):
+	case n == 0 || (c.successes[n-1].isRead && m.isLeaderless(c.successes[n-1].start)):
 		if n > 1 && c.successes[n/2].end < o.End-2*m.timeout { // no request that is still open began before these
 			c.successes = slices.Delete(c.successes, 1, n/2)
 		}
-		c.successes = append(c.successes, span{o.Start, o.End})
+		c.successes = append(c.successes, request)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"raftzab/bench"
+	"raftzab/bench/kv"
 	"raftzab/bench/workload"
 	"raftzab/results"
 )
@@ -31,13 +32,23 @@ func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {
 
 func TestOnlyAFailureDuringTheFailoverCancelsASuccess(t *testing.T) {
 	row := resumeRow(1, []workload.Operation{
-		{Client: 1, Start: 1100 * ms, End: 1110 * ms},
-		{Client: 1, Start: 5100 * ms, End: 5110 * ms},
+		{Client: 1, Start: 1100 * ms, End: 1110 * ms, Op: kv.Get},
+		{Client: 1, Start: 5100 * ms, End: 5110 * ms, Op: kv.Get},
 		{Client: 1, Start: 4900 * ms, End: 5900 * ms, Outcome: bench.Unknown},
 		{Client: 1, Start: 6000 * ms, End: 7000 * ms, Outcome: bench.Unknown},
 		{Client: 1, Start: 7100 * ms, End: 7110 * ms},
 	})
 	if row.ResumeMost != 4110 {
 		t.Errorf("resume_max_ms = %v, want 4110", row.ResumeMost)
+	}
+}
+
+func TestNoFailureCancelsAWrite(t *testing.T) {
+	row := resumeRow(1, []workload.Operation{
+		{Client: 1, Start: 4800 * ms, End: 5010 * ms, Op: kv.Put},
+		{Client: 1, Start: 4900 * ms, End: 5900 * ms, Op: kv.Put, Outcome: bench.Unknown},
+	})
+	if row.ResumeMost != 4010 {
+		t.Errorf("resume_max_ms = %v, want 4010", row.ResumeMost)
 	}
 }

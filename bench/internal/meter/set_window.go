@@ -38,6 +38,9 @@ func (s *Set) restoreWindowEnd(row *results.Trial) {
 			continue
 		}
 		reopen(row, c.Name)
+		if c.Name == "outage_ms" && s.atWindowEnd.LeaderStayed == 1 && row.LeaderStayed != 1 {
+			continue // the bound was that of a leader that stays
+		}
 		if least, _ := states.Find(s.atWindowEnd.States, c.Name); !math.IsNaN(least) {
 			lowerTo(row, c.Name, results.Number(least))
 		}
