@@ -24,12 +24,14 @@ func checkEarlier(dir string, g *generator, cell *run.Cell, long []results.Trial
 		}
 		c := comparison{random: g, longCell: cell, long: long, diverged: map[int]bool{}, counts: counts}
 		var err error
-		if c.cell, err = load(dir, cell.Scenario, sections); err != nil {
+		c.cell, err = load(dir, cell.Scenario, sections)
+		if err != nil {
 			counts.add("short scenarios that are refused")
 			continue
 		}
 		counts.add("short runs")
-		if c.short, err = runRows(c.cell); err == nil {
+		c.short, err = runRows(c.cell)
+		if err == nil {
 			err = errors.Join(c.check(), c.checkDerived(), checkAccounts(g, c.cell, c.short))
 		}
 		if err != nil && !errors.Is(err, errLostDisk) {

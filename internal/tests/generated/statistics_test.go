@@ -36,7 +36,8 @@ func evaluate(text, system string, rows []results.Trial) (verdict.Value, bool) {
 	if !ok {
 		var err error
 		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: system}}, Columns: []string{"*"}}
-		if m, err = verdict.CompileMeasure(text, scope); err != nil {
+		m, err = verdict.CompileMeasure(text, scope)
+		if err != nil {
 			panic(err)
 		}
 		measures.Store(key, m)

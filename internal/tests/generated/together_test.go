@@ -42,7 +42,7 @@ func TestMixedScenariosMeanWhatTheySay(t *testing.T) {
 		wg.Go(func() {
 			if err := checkMixed(dir, g, cell, &counts); err != nil {
 				findings.Add(1)
-				t.Error(&finding{err: err, cell: cell, sections: g.sections})
+				t.Errorf("a mixed scenario breaks a property: %v", &finding{err: err, cell: cell, sections: g.sections})
 			}
 			<-workers
 		})
@@ -66,7 +66,8 @@ func nextMixed(dir string, seed uint64, pairs *pairTable, skips bool) (g *genera
 		if skips && n < mostSkipped && pairs.missing > 0 && pairs.newPairs(g) == nil {
 			continue
 		}
-		if cell, err = load(dir, fmt.Sprint("seed-", seed+n), g.sections); err == nil {
+		cell, err = load(dir, fmt.Sprint("seed-", seed+n), g.sections)
+		if err == nil {
 			pairs.cover(g)
 			return g, cell, nil
 		}
