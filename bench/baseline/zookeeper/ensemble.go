@@ -119,6 +119,9 @@ func newDialer(from lan.Dialer, to protocols.NodeID) dialer {
 // forever for a server that accepts no clients.
 func (e *Ensemble) makeKeys(ctx context.Context) error {
 	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() && s.current.view.status().Active })
+	if at < 0 {
+		at = slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() })
+	}
 	server := &pinnedProvider{open: newDialer(e.network, e.servers[at].id), redialer: new(redialer)}
 	client, err := server.connect(nil)
 	if err != nil {
