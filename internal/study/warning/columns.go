@@ -12,49 +12,41 @@ import (
 )
 
 // A columnSet has the columns that a warning concerns.
-type columnSet struct {
-	words string // for the manual
-	names []string
-}
+type columnSet []string
 
 var (
-	allColumns   = columnSet{"all", measuredColumns()}
-	failover     = columnSet{"failover", slices.Concat(states.ElectionColumns, strings.Fields("outage_ms resume_p50_ms resume_max_ms"))}
-	stability    = columnSet{"stability", strings.Fields("terms leader_changes down_ms up settled outside")}
-	recovery     = columnSet{"recovery", strings.Fields("join_ms follow_ms recover_ms level_ms")}
-	throughput   = columnSet{"throughput", strings.Fields("throughput_ops_s reads writes")}
-	writeLatency = columnSet{"write latency", strings.Fields("commit_p50_ms commit_p99_ms write_latency_ms")}
-	readLatency  = columnSet{"read latency", strings.Fields("read_p50_ms read_p99_ms read_latency_ms")}
-	staleness    = columnSet{"staleness", strings.Fields("stale own_write_missed stale_time_ms k_max k_p99 t_max_ms t_p99_ms")}
-	visibility   = columnSet{"visibility", strings.Fields(
-		"apply_lag_p5_ms apply_lag_p50_ms apply_lag_p95_ms apply_lag_max_ms apply_lag_mean_ms visible_p50_ms visible_p99_ms")}
+	allColumns   = columnSet(measuredColumns())
+	failover     = columnSet(slices.Concat(states.ElectionColumns, strings.Fields("outage_ms resume_p50_ms resume_max_ms")))
+	stability    = columnSet(strings.Fields("terms leader_changes down_ms up settled outside"))
+	recovery     = columnSet(strings.Fields("join_ms follow_ms recover_ms level_ms"))
+	throughput   = columnSet(strings.Fields("throughput_ops_s reads writes"))
+	writeLatency = columnSet(strings.Fields("commit_p50_ms commit_p99_ms write_latency_ms"))
+	readLatency  = columnSet(strings.Fields("read_p50_ms read_p99_ms read_latency_ms"))
+	staleness    = columnSet(strings.Fields("stale own_write_missed stale_time_ms k_max k_p99 t_max_ms t_p99_ms"))
+	visibility   = columnSet(strings.Fields(
+		"apply_lag_p5_ms apply_lag_p50_ms apply_lag_p95_ms apply_lag_max_ms apply_lag_mean_ms visible_p50_ms visible_p99_ms"))
 
-	writeTraffic = columnSet{"traffic of writes", strings.Fields(
-		"write_bytes write_messages_by_type write_bytes_by_type write_wire_packets write_wire_bytes")}
+	writeTraffic = columnSet(strings.Fields(
+		"write_bytes write_messages_by_type write_bytes_by_type write_wire_packets write_wire_bytes"))
 
 	speed  = throughput.and(writeLatency, readLatency)
 	resume = named("resume_p50_ms", "resume_max_ms")
 )
 
-func named(names ...string) columnSet {
-	return columnSet{"`" + strings.Join(names, "`, `") + "`", names}
-}
+func named(names ...string) columnSet { return names }
 
 func (s columnSet) and(others ...columnSet) columnSet {
-	for _, o := range others {
-		s = columnSet{s.words + ", " + o.words, slices.Concat(s.names, o.names)}
-	}
-	return s
+	return slices.Concat(s, slices.Concat(others...))
 }
 
 func (s columnSet) has(column string) bool {
 	if c := results.ColumnOf(column); s.isAll() && c.Name != "" {
 		return !c.Key
 	}
-	return slices.Contains(s.names, column)
+	return slices.Contains(s, column)
 }
 
-func (s columnSet) isAll() bool { return s.words == allColumns.words }
+func (s columnSet) isAll() bool { return slices.Equal(s, allColumns) }
 
 // measuredColumns returns the columns that an expression can name, without those that identify a row.
 func measuredColumns() []string {

@@ -12,16 +12,12 @@ func Page() string {
 	var b strings.Builder
 	b.WriteString(introduction)
 	for _, t := range topics {
-		fmt.Fprintf(&b, "\n## %s\n\n| name | condition | columns | remedy |\n|---|---|---|---|\n", t.title)
+		fmt.Fprintf(&b, "\n## %s\n\n| name | condition | remedy |\n|---|---|---|\n", t.title)
 		for _, k := range t.kinds {
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s. |\n", k.name, k.when, k.columns.words, k.remedy)
+			fmt.Fprintf(&b, "| `%s` | %s | %s. |\n", k.name, k.when, k.remedy)
 		}
 	}
 	writeCorrections(&b)
-	b.WriteString("\n## Groups of columns\n\n| group | [columns](columns.md) |\n|---|---|\n")
-	for _, s := range []columnSet{failover, stability, recovery, throughput, writeLatency, readLatency, staleness, visibility, writeTraffic} {
-		fmt.Fprintf(&b, "| %s | %s |\n", s.words, named(s.names...).words)
-	}
 	return b.String()
 }
 
@@ -29,7 +25,7 @@ const introduction = `# Warnings
 
 <!-- make golden writes this page from internal/study/warning. -->
 
-A warning says why a number can mislead. It appears wherever one of its columns is shown, also for the results of earlier versions.
+A warning says why a number can mislead. It appears wherever an affected column is shown, also for the results of earlier versions.
 
 | output | form |
 |---|---|
@@ -37,7 +33,7 @@ A warning says why a number can mislead. It appears wherever one of its columns 
 | check | The same, for the warnings that follow from the settings. |
 | tables | The sign ! marks disturbed trials, and ~ a median between two modes. An asterisk marks the other warnings. |
 | captions, report, paper | The condition and the affected cells. |
-| [JSON](json.md), CSV files of figures | The names, which never change. |
+| [JSON](json.md), CSV files of figures | The names, which never change. JSON also lists the affected columns. |
 `
 
 const correctionsIntroduction = `

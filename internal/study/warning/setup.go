@@ -163,7 +163,7 @@ func (c *cell) joinsLate(t *results.Trial) bool {
 	isLate := func(column string) bool {
 		return analysis.RangeOf(t, column).High > float64(c.initLimit().Milliseconds())
 	}
-	return t.Outside > 0 || t.LateServers != "" || slices.ContainsFunc(recovery.names, isLate) || isLate("change_ms")
+	return t.Outside > 0 || t.LateServers != "" || slices.ContainsFunc(recovery, isLate) || isLate("change_ms")
 }
 
 // synchronizationTime estimates how long a server needs to get what it has missed, over the slowest link.

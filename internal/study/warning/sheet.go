@@ -86,7 +86,7 @@ func (s *Sheet) AddEmpty(id analysis.ID) {
 	c := s.finder.byKey[id.Key()]
 	if c != nil && noStaleTime.concerns(c, "stale_time_ms") {
 		s.shown[c] = true
-		s.record(noStaleTime, c, true, noStaleTime.columns.names)
+		s.record(noStaleTime, c, true, noStaleTime.columns)
 	}
 }
 
@@ -117,7 +117,7 @@ func (s *Sheet) AddPlanned(used []string) {
 			}
 			return keepsLeader && failover.has(column)
 		}
-		s.Add(c.trials.ID, "", slices.DeleteFunc(slices.Clone(allColumns.names), isUnused)...)
+		s.Add(c.trials.ID, "", slices.DeleteFunc(slices.Clone(allColumns), isUnused)...)
 	}
 }
 

@@ -80,7 +80,7 @@ func (f *Finder) WrongColumns(id analysis.ID) (columns []string) {
 	c := f.byKey[id.Key()]
 	for _, x := range corrections {
 		if c != nil && x.effect == cleared && x.isIn(c) {
-			columns = append(columns, x.columns.names...)
+			columns = append(columns, x.columns...)
 		}
 	}
 	return columns
@@ -105,7 +105,7 @@ func Revision(mode, system string, hasFaults bool) (n int) {
 func (f *Finder) Outdated(id analysis.ID) (names []string) {
 	c := f.byKey[id.Key()]
 	for _, x := range corrections {
-		if c != nil && x.effect != recomputed && x.isIn(c) && slices.ContainsFunc(x.columns.names, c.hasValues) {
+		if c != nil && x.effect != recomputed && x.isIn(c) && slices.ContainsFunc(x.columns, c.hasValues) {
 			names = append(names, x.name)
 		}
 	}
