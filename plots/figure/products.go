@@ -24,6 +24,7 @@ type Measured struct {
 	Product, Version string // empty for this project's systems
 
 	own *results.OwnSystem // nil if the system is built in
+	cpu string
 }
 
 // title returns the name of the system in figures.
@@ -41,7 +42,7 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 			continue
 		}
 		origin := d.OriginOf(c)
-		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly), own: d.Manifest.Own(c.System)}
+		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly), own: d.Manifest.Own(c.System), cpu: origin.Machine.CPU}
 		for product, version := range origin.Versions {
 			if p := catalog.ProductOf(product); p != nil {
 				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")
@@ -69,11 +70,16 @@ func Products(all []Measured) (names []string) {
 }
 
 // Versions joins the result of Products into one string. If the trials ran on several days, Versions lists
-// all systems, grouped by day.
+// all systems, grouped by day. If they ran on different processors, each group also names its processor.
 func Versions(all []Measured) string {
+	severalCPUs := slices.ContainsFunc(all, func(m Measured) bool { return m.cpu != all[0].cpu })
 	days := map[string][]Measured{}
 	for _, m := range all {
-		days[m.Day] = append(days[m.Day], m)
+		day := m.Day
+		if severalCPUs && m.cpu != "" {
+			day += " on " + m.cpu
+		}
+		days[day] = append(days[day], m)
 	}
 	if len(days) < 2 {
 		return strings.Join(Products(all), ", ")
