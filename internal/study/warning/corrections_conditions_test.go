@@ -9,7 +9,7 @@ import (
 
 func TestOldTrialsAreOutdatedOnlyIfTheyCanShowTheError(t *testing.T) {
 	type trial = results.Trial
-	const clients = `{"Observe": "4s", "Workload": {"Clients": 3, "ReadMode": "leader"}}`
+	const clients = `{"Observe": "4s", "Columns": ["stale_time_ms"], "Workload": {"Clients": 3, "Reads": 0.5, "ReadMode": "leader"}}`
 	for _, x := range []struct {
 		name            string
 		affected, sound trial
@@ -23,6 +23,7 @@ func TestOldTrialsAreOutdatedOnlyIfTheyCanShowTheError(t *testing.T) {
 			c := results.Cell{Mode: "sim", System: "raft", Settings: []byte(clients)}
 			row.Mode = c.Mode
 			row.System = c.System
+			row.Leader = 1
 			d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{c}}, Run: results.Run{Corrections: known}, Trials: []trial{row}}
 			return slices.Contains(In(d).Outdated(IDOf(&c)), x.name)
 		}
