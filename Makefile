@@ -15,7 +15,7 @@ OUT     ?= results
 # make help shows these targets in this order, each with its comment after ##.
 FOR_USERS        := install uninstall setup servers experiments figures report paper data verify clean help
 FOR_CONTRIBUTORS := quick golden lint test test-all compat ci bench
-FOR_MAINTAINERS  := reference zookeeper agreement gallery profile pages check-tag dist
+FOR_MAINTAINERS  := reference repeated zookeeper agreement gallery profile pages check-tag dist
 SLOW_CHECKS      := slow-checks race bugs node-bugs swarm fuzz controls generated coverage evidence answers formulas operations advice theory live
 
 describe = echo '$(1):'; for target in $(2); do printf '  make %-12s ' $$target; sed -n "s/^$$target:.*\#\# //p" Makefile; done
@@ -73,6 +73,13 @@ reference: setup $(BIN) ## bring results/reference up to date; live trials run o
 	@$(BIN) run --out results/reference experiments/*.toml
 	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
+
+REPEATED = $(BIN) run --mode live --seed 2 --out results/reference/repeated
+
+repeated: $(BIN) ## measure one point of each figure of the README again, into results/reference/repeated; 8 minutes
+	@$(REPEATED) --case crash --tier quick --trials 30 experiments/failover.toml
+	@$(REPEATED) --tier quick experiments/election-rounds.toml
+	@$(REPEATED) --case at-leader --set 'network.delay=uniform(4ms, 6ms)' --trials 10 experiments/stale-reads.toml
 
 # Each scenario of the reference has one version of each product. Another ZooKeeper gets a folder of its own,
 # with one live value per panel of the main scenarios.
@@ -279,4 +286,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python install uninstall pages check-tag dist servers data help experiments reference zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python install uninstall pages check-tag dist servers data help experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE
