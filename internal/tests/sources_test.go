@@ -30,7 +30,7 @@ import (
 //	timeouts/verdicts              the numbers that decided claims: claim, says, of, value, n, low, high
 //	timeouts/compared              medians of live cells and of their simulations: case, swept, system, measure, mode, value, n
 //	all-partitions/kinds           of figures/stable.csv, the partitions that are always stable: panel, series, always
-//	zookeeper-3.8.0/failover       the results of another version
+//	repeated/failover              the results in a subfolder
 type sources map[string][][]string
 
 // errNoValue means that no row meets the conditions, or that the row has no number in a requested column.

@@ -42,7 +42,8 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 			continue
 		}
 		origin := d.OriginOf(c)
-		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly), own: d.Manifest.Own(c.System), cpu: origin.Machine.CPU}
+		day := origin.Date.UTC().Format(time.DateOnly)
+		m := Measured{System: c.System, Day: day, own: d.Manifest.Own(c.System), cpu: origin.Machine.CPU}
 		for product, version := range origin.Versions {
 			if p := catalog.ProductOf(product); p != nil {
 				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")

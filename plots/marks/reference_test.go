@@ -5,11 +5,10 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
-	"raftzab/internal/files/glob"
 	"raftzab/internal/study/answer"
+	"raftzab/internal/study/evidence"
 	"raftzab/internal/study/store"
 	"raftzab/results"
 )
@@ -19,8 +18,7 @@ var allFigures = flag.Bool("all", false, "also compare the reference figures who
 func TestTheReferenceFiguresAreCurrent(t *testing.T) {
 	const root = "../../results/reference"
 	compared := 0
-	for _, manifest := range slices.Concat(glob.In(root, "*/manifest.json"), glob.In(root, "zookeeper-[0-9]*/*/manifest.json")) {
-		dir := filepath.Dir(manifest)
+	for _, dir := range evidence.Folders(root) {
 		d, err := results.Describe(dir)
 		if err != nil {
 			t.Fatal(err)

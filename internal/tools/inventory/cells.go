@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"raftzab/internal/files/glob"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/evidence"
 	"raftzab/internal/study/warning"
@@ -28,20 +27,12 @@ type cell struct {
 	needs    []evidence.Need
 }
 
-// folders returns the folders with results below root.
-func folders(root string) (dirs []string) {
-	for _, manifest := range slices.Concat(glob.In(root, "*/manifest.json"), glob.In(root, "zookeeper-[0-9]*/*/manifest.json")) {
-		dirs = append(dirs, filepath.Dir(manifest))
-	}
-	return dirs
-}
-
 func readCells(root string) (cells []cell, err error) {
 	plan, err := evidence.Read(root)
 	if err != nil {
 		return nil, err
 	}
-	for _, dir := range folders(root) {
+	for _, dir := range evidence.Folders(root) {
 		more, err := readFolder(root, dir, plan)
 		if err != nil {
 			return nil, err
