@@ -76,7 +76,7 @@ reference: setup $(BIN) ## bring results/reference up to date; live trials run o
 
 REPEATED = $(BIN) run --mode live --seed 2 --out results/reference/repeated
 
-repeated: $(BIN) ## measure one point of each figure of the README again, into results/reference/repeated; 8 minutes
+repeated: $(BIN) ## measure one point of each figure of the README again, into results/reference/repeated; 9 minutes
 	@$(REPEATED) --case crash --tier quick --trials 30 experiments/failover.toml
 	@$(REPEATED) --tier quick experiments/election-rounds.toml
 	@$(REPEATED) --case at-leader --set 'network.delay=uniform(4ms, 6ms)' --trials 10 experiments/stale-reads.toml
