@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"raftzab/internal/files/glob"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -68,7 +69,11 @@ func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
 		for _, line := range lines {
 			// In each release, a table has this column only if some of its trials are disturbed.
 			want := slices.DeleteFunc(line[1:], func(name string) bool { return name == "disturbed trials (!)" })
-			r.checkHeadings(t, filepath.Join(root(t), "results", "reference", line[0]), want)
+			path := filepath.Join(root(t), "results", "reference", line[0])
+			if len(glob.In(filepath.Join(path, "..", ".."), "trials-live-*")) == 0 { // only live products have a version
+				want = slices.DeleteFunc(want, func(name string) bool { return name == "version" })
+			}
+			r.checkHeadings(t, path, want)
 		}
 	})
 }
