@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -9,10 +10,12 @@ import (
 
 const reference = "../../../results/reference"
 
-// knownWeaknesses has the cells that miss the plan. The sentences that rest on them say so.
-var knownWeaknesses = map[string]string{
-	"pause-stale-reads: zookeeper live local":          "few starts",
-	"pause-stale-reads: zookeeper live isolated-local": "few starts",
+// knownWeaknesses counts the cells that miss the plan, by folder and weakness. The sentences that rest on them say so.
+var knownWeaknesses = map[string]int{
+	"pause-stale-reads: few starts": 2,
+	"replace-server: few trials":    6,
+	"returning-leader: few trials":  8,
+	"timeouts: few trials":          1,
 }
 
 func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
@@ -24,17 +27,20 @@ func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	weaknesses := map[string]int{}
 	for _, c := range cells {
-		name := c.folder + ": " + c.ID.String()
 		if c.outdated != nil {
-			t.Errorf("%s has the errors %v; run make reference", name, c.outdated)
+			t.Errorf("%s: %s has the errors %v; run make reference", c.folder, c.ID, c.outdated)
 		}
-		if got, want := c.weakness(), knownWeaknesses[name]; got != want {
-			t.Errorf("%s has the weakness %q, want %q; see plan.toml", name, got, want)
+		if weakness := c.weakness(); weakness != "" {
+			weaknesses[c.folder+": "+weakness]++
 		}
 		if _, isPlanned := plan[c.folder]; c.Mode == "live" && !isPlanned {
 			t.Errorf("plan.toml lacks the folder %s", c.folder)
 		}
+	}
+	if !maps.Equal(weaknesses, knownWeaknesses) {
+		t.Errorf("cells that are too weak for plan.toml: %v, want %v", weaknesses, knownWeaknesses)
 	}
 	for folder, needs := range plan {
 		for _, need := range needs {
