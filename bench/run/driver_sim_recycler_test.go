@@ -88,8 +88,9 @@ func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 		for _, system := range []string{"raft", "zab"} {
 			for _, probed := range []bool{false, true} {
 				w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
-				const trials = 10
-				allocations := testing.AllocsPerRun(5, func() { // AllocsPerRun runs once before it counts
+				// The runtime makes a few allocations at random times, as for its caches of type assertions. The runs must outnumber them.
+				const trials, runs = 10, 50
+				allocations := testing.AllocsPerRun(runs, func() { // AllocsPerRun runs once before it counts
 					for trial := range trials {
 						w.runPass(trial, probed)
 					}
