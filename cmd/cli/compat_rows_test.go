@@ -70,11 +70,19 @@ func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
 			// In each release, a table has this column only if some of its trials are disturbed.
 			want := slices.DeleteFunc(line[1:], func(name string) bool { return name == "disturbed trials (!)" })
 			path := filepath.Join(root(t), "results", "reference", line[0])
-			if len(glob.In(filepath.Join(path, "..", ".."), "trials-live-*")) == 0 { // only live products have a version
+			if !hasLiveProduct(filepath.Join(path, "..", "..")) { // only live products have a version
 				want = slices.DeleteFunc(want, func(name string) bool { return name == "version" })
 			}
 			r.checkHeadings(t, path, want)
 		}
+	})
+}
+
+// hasLiveProduct reports whether a folder has live trials of another system than our own two.
+func hasLiveProduct(dir string) bool {
+	return slices.ContainsFunc(glob.In(dir, "trials-live-*"), func(path string) bool {
+		name := filepath.Base(path)
+		return name != "trials-live-raft.csv" && name != "trials-live-zab.csv"
 	})
 }
 

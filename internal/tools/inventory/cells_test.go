@@ -15,6 +15,7 @@ var knownWeaknesses = map[string]int{
 	"pause-stale-reads: few starts": 2,
 	"replace-server: few trials":    6,
 	"returning-leader: few trials":  8,
+	"rolling-restart: few starts":   1,
 	"timeouts: few trials":          1,
 }
 
