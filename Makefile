@@ -74,12 +74,10 @@ reference: setup $(BIN) ## bring results/reference up to date; live trials run o
 	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
 
-REPEATED = $(BIN) run --mode live --seed 2 --out results/reference/repeated
-
 repeated: $(BIN) ## measure one point of each figure of the README again, into results/reference/repeated; 9 minutes
-	@$(REPEATED) --case crash --tier quick --trials 30 experiments/failover.toml
-	@$(REPEATED) --tier quick experiments/election-rounds.toml
-	@$(REPEATED) --case at-leader --set 'network.delay=uniform(4ms, 6ms)' --trials 10 experiments/stale-reads.toml
+	@$(BIN) run --mode live --seed 2 --out results/reference/repeated --case crash --tier quick --trials 30 failover
+	@$(BIN) run --mode live --seed 2 --out results/reference/repeated --tier quick election-rounds
+	@$(BIN) run --mode live --seed 2 --out results/reference/repeated --case at-leader --set 'network.delay=uniform(4ms, 6ms)' --trials 10 stale-reads
 
 # Each scenario of the reference has one version of each product. Another ZooKeeper gets a folder of its own,
 # with one live value per panel of the main scenarios.

@@ -24,6 +24,7 @@ var trustedPaths = map[string]string{
 	"the user names the input":  "cli.isStory cli.replayStory cli.judgeFolder cli.useScenarioFigures results.SumOf tune.uptime",
 	"the user names the output": "cli.createFile cli.createFiles cli.withOutput cli.saveLab cli.writeStory cli.writeManPages",
 	"a temporary folder":        "runner.Restore runner.Confirm runner.verifyAll",
+	"the repository, in checks": "evidence.Folders",
 	"facts of the machine":      "results.cpuModel results.firstFields schedstat.ReadMachine schedstat.readThreads schedstat.processorTime",
 	"scenarios and pages":       "cli.completeScenarios cli.loadInventory cli.editedScenario report.Read report.Replay report.sourceOf report.verdictsPage",
 }
