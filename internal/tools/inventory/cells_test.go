@@ -16,6 +16,7 @@ var knownWeaknesses = map[string]int{
 	"replace-server: few trials":    6,
 	"returning-leader: few trials":  8,
 	"rolling-restart: few starts":   1,
+	"saturation: few trials":        16,
 	"timeouts: few trials":          1,
 }
 
