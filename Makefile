@@ -68,9 +68,10 @@ bin/raftzab-%-server: FORCE
 experiments: setup $(BIN) ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
 	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER)
 
-# report.html is committed only for a release, so this restores the committed one.
+# Some warnings of CLAIMS.md need all data. report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## bring results/reference up to date; live trials run only where they are outdated
 	@$(BIN) run --out results/reference experiments/*.toml
+	@$(BIN) data
 	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
 
@@ -184,6 +185,7 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 
 evidence: data ## make data; then compare the numbers and captions of all reference figures with what the code makes of their trials
 	@$(TEST) ./plots/marks -run ReferenceFiguresAreCurrent -count 1 -all
+	@$(TEST) ./plots/report -run CommittedClaims -count 1
 
 answers: ## check each sentence of the README's answers with 200 random settings (from SEED=1)
 	@$(TEST) ./internal/scenario/headline -v -timeout 0 -settings 200 -first $(SEED)

@@ -37,6 +37,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"ruleWarnings":  ruleWarnings,
 	"ruleSigns":     ruleSigns,
 	"hasWarning":    hasWarning,
+	"lacksTrials":   lacksTrials,
 	"liveOrigins":   liveOrigins,
 	"questions":     questionsOf,
 	"byTopic":       byTopic,

@@ -157,6 +157,7 @@ func readScenario(dir string) (*Scenario, error) {
 	}
 	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
 	s.warnings = s.findWarnings(source.Warnings(), isOld && errRows != nil)
+	s.warnings.lackTrials = errRows != nil
 	if errRows == nil { // Files up to 1.3 lack the answer, and a stored answer lacks newer warnings.
 		s.answer = answer.Of(source)
 	} else {

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -195,6 +194,20 @@ func TestMeasuresComeFromTheSummaryIfDataAreMissing(t *testing.T) {
 	}
 }
 
+func TestPageSaysThatMissingTrialsCanHideWarnings(t *testing.T) {
+	dir, files := writeResults(t)
+	const hint = "can lack warnings"
+	if strings.Contains(html(t, read(t, dir, files)), hint) {
+		t.Error("complete results have the hint")
+	}
+	if err := os.Remove(filepath.Join(dir, "small", "trials-sim-raft.csv")); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(html(t, read(t, dir, files)), hint) {
+		t.Error("results without a file of trials lack the hint")
+	}
+}
+
 func TestPageShowsWarnings(t *testing.T) {
 	dir, files := writeResults(t)
 	write(t, filepath.Join(dir, "small", "trials-sim-zab.csv"), "")
@@ -328,7 +341,14 @@ func TestCommittedClaimsMatchTheResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(there, r.Markdown()) {
+	want := strings.Split(string(r.Markdown()), "\n")
+	// The file is written after make data. A fresh clone lacks the trials that some of its warnings need.
+	warningRow := regexp.MustCompile("^\\| \\w+ \\| `[a-z-]+`: .* \\| \\[([a-z0-9-]+)\\]")
+	got := slices.DeleteFunc(strings.Split(string(there), "\n"), func(line string) bool {
+		m := warningRow.FindStringSubmatch(line)
+		return m != nil && lacksTrials(byName(r, m[1])) && !slices.Contains(want, line)
+	})
+	if !slices.Equal(got, want) {
 		t.Error("results/reference/CLAIMS.md is not what the results say; run make reference")
 	}
 }

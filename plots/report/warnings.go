@@ -14,6 +14,8 @@ type scenarioWarnings struct {
 	ofRules  []warning.Warning
 	names    [][]string // for each summary
 	byRule   map[string][]warning.Warning
+
+	lackTrials bool // some files of trials are missing, and so are the warnings that need them
 }
 
 // findWarnings finds the warnings while the rows are in memory. The argument isOld says whether the summaries are those of an earlier version.
@@ -37,6 +39,8 @@ func (s *Scenario) findWarnings(finder *warning.Finder, isOld bool) (w scenarioW
 	w.ofRules = rules.Warnings()
 	return w
 }
+
+func lacksTrials(s *Scenario) bool { return s.warnings.lackTrials }
 
 func tableWarnings(s *Scenario) []warning.Warning { return s.warnings.ofTables }
 
