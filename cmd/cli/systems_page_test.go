@@ -14,7 +14,7 @@ import (
 // systemsPage is the text around the generated rows. A tilde stands for a backquote.
 const systemsPage = `In a scenario, the name ~etcd~ means the library etcd/raft; the server is ~etcd-server~.
 
-| system | what it is | modes | settings in | observers or learners |
+| system | what it is | modes | settings in | accepts ~cluster.observers~ |
 |---|---|---|---|---|
 %s
 If a system has two sections of settings, the second overrides the first.
