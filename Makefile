@@ -187,7 +187,7 @@ evidence: data ## make data; then compare the numbers and captions of all refere
 	@$(TEST) ./plots/marks -run ReferenceFiguresAreCurrent -count 1 -all
 	@$(TEST) ./plots/report -run CommittedClaims -count 1
 
-answers: ## check each sentence of the README's answers with 200 random settings (from SEED=1); 30 minutes
+answers: ## check each sentence of the README's answers with 200 random settings (from SEED=1); 40 minutes
 	@$(TEST) ./internal/scenario/headline -v -timeout 0 -settings 200 -first $(SEED)
 
 formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 random settings (from SEED=1)
