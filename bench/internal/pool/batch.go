@@ -14,6 +14,7 @@ type batch struct {
 
 	pool         *pool
 	clusters     map[*Cell]*sharedCluster // a cell has nil if its boot has failed
+	repeated     map[*Cell]int            // number of a cell's attempts whose trial needs a further attempt
 	mostClusters int                      // the most clusters that have run at once during the current trial; guarded by the lock of the pool
 }
 
@@ -35,7 +36,17 @@ type sharedCluster struct {
 
 func newBatch(attempts ...attempt) *batch {
 	c := attempts[0].cell
-	return &batch{attempts: attempts, class: c.Class, demand: c.Demand, clusters: map[*Cell]*sharedCluster{}}
+	return &batch{attempts: attempts, class: c.Class, demand: c.Demand, clusters: map[*Cell]*sharedCluster{}, repeated: map[*Cell]int{}}
+}
+
+// countAttempts returns the number of a cell's attempts in the batch, including those that have run.
+func (b *batch) countAttempts(c *Cell) (n int) {
+	for _, a := range b.attempts {
+		if a.cell == c {
+			n++
+		}
+	}
+	return n
 }
 
 // run starts the servers, runs the trials, and stops the servers.
@@ -121,6 +132,7 @@ func (b *batch) try(a attempt, c *sharedCluster) error {
 		b.pool.Control.Attempted(outcome != Undisturbed)
 	}
 	if outcome == Repeat {
+		b.repeated[a.cell]++
 		b.pool.repeatLater(a, b)
 	}
 	return err

@@ -149,19 +149,18 @@ func (p *pool) watchLoad(ctx context.Context) {
 
 // repeatLater queues the next attempt of a disturbed trial. The slow period is then probably over. The caller holds the lock.
 func (p *pool) repeatLater(a attempt, current *batch) {
-	hasCell := func(b *batch) bool {
-		return slices.ContainsFunc(b.attempts, func(o attempt) bool { return o.cell == a.cell })
-	}
+	hasCell := func(b *batch) bool { return b.countAttempts(a.cell) > 0 }
 	bootsForEachTrial := a.cell.Boots >= a.cell.Trials
+	bootLacksResult := current.repeated[a.cell] == current.countAttempts(a.cell)
 	switch next := slices.IndexFunc(p.queue, hasCell); {
 	case bootsForEachTrial && next >= 0 && !p.deadline.IsZero(): // the budget may not reach the end of the queue
 		p.queue = slices.Insert(p.queue, next, newBatch(a))
 	case bootsForEachTrial:
 		p.queue = append(p.queue, newBatch(a))
-	case next >= 0:
-		p.queue[next].attempts = append(p.queue[next].attempts, a)
-	default: // the scenario allows no further boot
+	case next < 0, bootLacksResult: // the scenario allows no further boot, and intervals need a result from each boot
 		current.attempts = append(current.attempts, a)
+	default:
+		p.queue[next].attempts = append(p.queue[next].attempts, a)
 	}
 }
 
