@@ -105,6 +105,7 @@ func TestWrongUsageExits2AndSaysWhatToDo(t *testing.T) {
 		{[]string{"replay", scenario}, []string{"4 cells match; choose one per system with --case and --set", "election-latency sim raft crash"}},
 		{[]string{"replay", scenario, "--case", "crash", "--trial", "-1"}, []string{"--trial: -1 is not a trial; trials are numbered from 0"}},
 		{[]string{"replay", scenario, "--case", "crash", "--system", "hashicorp"}, []string{"trials of hashicorp are not reproducible", "--system"}},
+		{[]string{"replay", scenario, "--case", "crash", "--system", "rafft"}, []string{`--system: no simulated cell has "rafft"; write one of raft, `}},
 		{[]string{"replay", scenario, "--case", "crash", "--trace", "svg"}, []string{`--trace: unknown format "svg"; write text, json, html, perfetto, shiviz or lab`}},
 		{[]string{"replay", scenario, "--case", "crash", "--system", "raft,zab"}, []string{"--system: --trace text can show only one system; html, perfetto and lab can show several"}},
 		{[]string{"replay", scenario, "--case", "crash", "--from", "1s"}, []string{"--from, --to: the text format always has the whole run"}},

@@ -113,7 +113,7 @@ the end of the trial:
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")
 	f.StringVar(&r.file, "out", "", "write to this `file` instead of standard output; it replaces only an earlier trace")
 	registerCompletion(cmd, "case", completeCases)
-	registerCompletion(cmd, "system", completeSystems(append([]string{"raft", "zab", "etcd"}, registeredNames()...)))
+	registerCompletion(cmd, "system", completeSystems(append([]string{"raft", "zab", "etcd", "zookeeper"}, registeredNames()...)))
 	return cmd
 }
 
@@ -186,12 +186,10 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 		return err
 	}
 	r.flags.options.Mode = string(run.Sim)
-	if !cmd.Flags().Changed("system") { // fall back to the first system if the scenario lacks the default one
-		if all, err := scenario.Load(files, r.flags.options); err == nil && len(all[0].Cells) > 0 && countCells(all[0].Cells, r.system) == 0 {
-			r.system = all[0].Cells[0].System
-		}
+	systems, err := r.chooseSystems(cmd, files)
+	if err != nil {
+		return err
 	}
-	systems := strings.Split(r.system, ",")
 	r.flags.options.Systems = systems
 	scenarios, err := r.flags.load(cmd, files)
 	if err != nil {
@@ -207,7 +205,7 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 	}
 	for i := range cells {
 		if s, err := run.Lookup(cells[i].System); err != nil || !s.Reproducible {
-			return exit.Errorf(exit.Usage, "replay: trials of %s are not reproducible; choose raft, zab or etcd with --system", cells[i].System)
+			return exit.Errorf(exit.Usage, "replay: trials of %s are not reproducible; choose raft, zab, etcd or zookeeper with --system", cells[i].System)
 		}
 	}
 	switch r.format {
@@ -232,6 +230,31 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 		return err
 	}
 	return violated
+}
+
+// chooseSystems returns the systems to replay. If the scenario lacks the default system, it returns the scenario's first system.
+func (r *replayer) chooseSystems(cmd *cobra.Command, files []string) ([]string, error) {
+	chosen := strings.Split(r.system, ",")
+	all, _ := scenario.Load(files, r.flags.options) // the caller reports errors
+	if all == nil || len(all[0].Cells) == 0 {
+		return chosen, nil
+	}
+	var present []string
+	for _, c := range all[0].Cells {
+		if !slices.Contains(present, c.System) {
+			present = append(present, c.System)
+		}
+	}
+	for _, name := range chosen {
+		if slices.Contains(present, name) || isRegistered(name) {
+			continue
+		}
+		if !cmd.Flags().Changed("system") {
+			return present[:1], nil
+		}
+		return nil, exit.Errorf(exit.Usage, "--system: no simulated cell has %q; write one of %s", name, strings.Join(present, ", "))
+	}
+	return chosen, nil
 }
 
 // countCells returns the number of cells of a system.
