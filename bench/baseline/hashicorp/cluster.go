@@ -39,7 +39,7 @@ type Cluster struct {
 	wakeup        chan struct{} // wakes the goroutine of Run
 	panicked      error         // the first panic of the library; see store.GetLog
 
-	mayLeak []*incarnation // processes that were asked for several leadership transfers; see Trial
+	mayLeak []*incarnation // stopped processes whose goroutines can be blocked forever
 }
 
 // A clientConn identifies a client's connection to a node. Cluster.conns counts how often each connection was
@@ -91,8 +91,7 @@ func Trial(cfg Config, run func(bench.System) error) error {
 		runErr = run(c)
 	})
 	if errors.Is(bubbleErr, errLeak) && len(c.mayLeak) > 0 {
-		// A second leadership transfer can block two of the library's goroutines forever, even after Shutdown
-		// (hashicorp/raft issue 696). The trial is valid. The goroutines must not keep its memory alive.
+		// The trial is valid. The goroutines must not keep its memory alive.
 		for _, inc := range c.mayLeak {
 			*inc.store, *inc.trans = store{}, transport{}
 			*inc = incarnation{}

@@ -87,9 +87,6 @@ func (c *Cluster) transfer(to NodeID) {
 		if n.current != nil && n.id != to && n.current.watch.Raft.State() == raft.Leader {
 			n.current.watch.Raft.LeadershipTransferToServer(ServerID(to), addressOf(to))
 			n.current.transfers++
-			if n.current.transfers == 2 {
-				c.mayLeak = append(c.mayLeak, n.current)
-			}
 		}
 	}
 }

@@ -88,6 +88,9 @@ func (n *node) kill(powerOff bool) {
 	c.mu.Lock()
 	n.current, inc.stopped = nil, true
 	close(inc.done)
+	if inc.mayLeak() {
+		c.mayLeak = append(c.mayLeak, inc)
+	}
 	for _, w := range inc.writes { // a random prefix of the pending writes becomes durable
 		if n.diskRand.IntN(2) == 0 {
 			break
@@ -106,6 +109,14 @@ func (n *node) kill(powerOff bool) {
 	// machine, and every waiting write gets its result. Waiting for the shutdown takes no virtual time,
 	// because a stopped store or transport returns at once.
 	_ = inc.watch.Raft.Shutdown().Error() // the error is always nil
+}
+
+// mayLeak reports whether a known bug of the library can have blocked goroutines of a running process forever.
+//   - A second leadership transfer can block two goroutines, even after Shutdown (hashicorp/raft issue 696).
+//   - A leader that has lost its vote shuts itself down. It then never completes the futures of the entries that
+//     wait for the state machine (issue 498).
+func (inc *incarnation) mayLeak() bool {
+	return inc.transfers >= 2 || inc.watch.Raft.State() == raft.Shutdown
 }
 
 // observe handles a change of the Raft state. It runs in the goroutine that makes the change.
