@@ -220,7 +220,7 @@ test-race:
 race: ## tests of all that has goroutines, with the race detector
 	@$(RACE) -timeout 90m ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
 
-slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages; 95 minutes
+slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages; 2 hours or more
 	@$(MAKE) --no-print-directory -k -j1 race bugs swarm fuzz dist
 
 fuzz: ## every fuzz target for FUZZTIME=20s
