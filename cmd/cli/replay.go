@@ -205,7 +205,8 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 	}
 	for i := range cells {
 		if s, err := run.Lookup(cells[i].System); err != nil || !s.Reproducible {
-			return exit.Errorf(exit.Usage, "replay: trials of %s are not reproducible; choose raft, zab, etcd or zookeeper with --system", cells[i].System)
+			return exit.Errorf(exit.Usage,
+				"replay: trials of %s are not reproducible; choose raft, zab, etcd or zookeeper with --system", cells[i].System)
 		}
 	}
 	switch r.format {

@@ -36,7 +36,13 @@ type sharedCluster struct {
 
 func newBatch(attempts ...attempt) *batch {
 	c := attempts[0].cell
-	return &batch{attempts: attempts, class: c.Class, demand: c.Demand, clusters: map[*Cell]*sharedCluster{}, repeated: map[*Cell]int{}}
+	return &batch{
+		attempts: attempts,
+		class:    c.Class,
+		demand:   c.Demand,
+		clusters: map[*Cell]*sharedCluster{},
+		repeated: map[*Cell]int{},
+	}
 }
 
 // countAttempts returns the number of a cell's attempts in the batch, including those that have run.
