@@ -31,8 +31,8 @@ import (
 func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
 	r := newLiveRun(ctx, cells, options)
 	before := schedstat.ReadMachine()
-	if budget := options[0].Budget; budget >= 0 {
-		err = r.run(ctx, budget)
+	if o := &options[0]; o.Budget >= 0 {
+		err = r.run(ctx, o.Budget, o.Overtime)
 	}
 	stolen := schedstat.ReadMachine().StolenSince(before)
 	for _, c := range r.cells {
@@ -96,13 +96,13 @@ func locked[T any](mu *sync.Mutex, f func(T)) func(T) {
 	}
 }
 
-func (r *liveRun) run(ctx context.Context, budget time.Duration) error {
+func (r *liveRun) run(ctx context.Context, budget, overtime time.Duration) error {
 	fsync, err := r.measureMachine()
 	if err != nil {
 		return err
 	}
 	first := r.cells[0].cell
-	o := pool.Options{Interleave: first.Turns, Budget: budget, Control: newController(first)}
+	o := pool.Options{Interleave: first.Turns, Budget: budget, Overtime: overtime, Control: newController(first)}
 	if first.LiveJobs == AutoJobs {
 		o.IsDiskSlow = (&diskWatch{idle: fsync}).isSlow
 	}

@@ -33,6 +33,9 @@ type Options struct {
 	// negative budget, no trial starts. In Turns, all cells share the budget of the first one.
 	Budget time.Duration
 
+	// Overtime extends a positive Budget for the first trials of each cell, which it needs for a confidence interval.
+	Overtime time.Duration
+
 	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
 	// the order in which trials end.
 	Ended func(i int, t *TrialResult)

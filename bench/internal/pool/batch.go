@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftzab/bench/internal/admission"
+	"raftzab/results"
 )
 
 // A batch is a sequence of attempts that run on one boot of their servers.
@@ -22,10 +23,14 @@ type batch struct {
 type attempt struct {
 	cell *Cell
 	Trial
+	isRepeat bool // the trial has a disturbed result, which counts until this attempt ends
 }
 
 // isFirst reports whether the attempt gives its cell the first result. The caller holds the lock of the pool.
 func (a attempt) isFirst() bool { return a.Index == 0 && !a.cell.HasResult }
+
+// isForInterval reports whether the attempt adds one of the first results of its cell, which together give a confidence interval.
+func (a attempt) isForInterval() bool { return a.Index < results.LeastForInterval && !a.isRepeat }
 
 // A sharedCluster is a cluster with the cells that use it.
 type sharedCluster struct {

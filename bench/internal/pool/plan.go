@@ -51,8 +51,9 @@ func (b *batch) progress() float64 {
 // maxLead is the most trials that a cell gets within a budget for each trial of the smallest cell.
 const maxLead = 10
 
-// planForBudget returns batches in an order that treats the cells alike, wherever the run stops. Each cell first gets one trial.
-// The cells then advance in proportion to their numbers of trials, in rounds that grow longer.
+// planForBudget returns batches in an order that treats the cells alike, wherever the run stops. Each cell first gets one trial,
+// and then the trials that a confidence interval needs. Only then do the cells advance in proportion to their numbers of trials.
+// The rounds grow longer, because the last clusters of each round leave the machine idle.
 func planForBudget(cells []*Cell) (batches []*batch) {
 	fewest := math.MaxInt
 	for _, c := range cells {
@@ -61,15 +62,24 @@ func planForBudget(cells []*Cell) (batches []*batch) {
 			batches = append(batches, newBatch(attempts...))
 		}
 	}
+	const enough = results.LeastForInterval
 	advance := func(b *batch) float64 {
 		a := b.attempts[0]
-		return float64(a.Index) / min(maxLead, float64(a.cell.Trials)/float64(fewest))
+		if a.isForInterval() {
+			return float64(a.Index)
+		}
+		return float64(a.Index-enough) / min(maxLead, float64(a.cell.Trials)/float64(fewest))
 	}
 	round := func(b *batch) int {
-		if b.attempts[0].isFirst() {
+		switch a := b.attempts[0]; {
+		case a.isFirst():
 			return 0
+		case a.Index < enough/2:
+			return 1
+		case a.Index < enough:
+			return 2
 		}
-		return max(1, int(math.Sqrt(2*advance(b))))
+		return 3 + int(math.Sqrt(2*advance(b)))
 	}
 	slices.SortStableFunc(batches, func(a, b *batch) int {
 		return cmp.Or(cmp.Compare(round(a), round(b)), cmp.Compare(a.class, b.class), cmp.Compare(advance(a), advance(b)))
@@ -79,16 +89,23 @@ func planForBudget(cells []*Cell) (batches []*batch) {
 
 // growingBoots is like attemptsByBoot, but a boot has at most one trial more than all earlier boots together. So no boot uses up the
 // budget of the other cells.
+//
+// The six trials for a confidence interval thus get three boots, with one, two and three trials, unless the scenario needs more
+// boots than the later trials can supply. More boots would narrow the interval. But a boot of ZooKeeper with its discarded trial
+// takes as long as two trials, so that a short budget would often give no interval at all.
 func (c *Cell) growingBoots() (boots [][]attempt) {
-	most := (c.Trials + c.Boots - 1) / c.Boots
 	leastBoots, room := len(c.attemptsByBoot()), 0
 	for n, trial := range c.Todo {
 		if room == 0 {
 			boots = append(boots, nil)
+			most := (c.Trials + c.Boots - 1) / c.Boots
+			if trial.Index < results.LeastForInterval {
+				most = results.LeastForInterval - trial.Index
+			}
 			forLaterBoots := leastBoots - len(boots)
 			room = min(most, trial.Index+1, len(c.Todo)-n-forLaterBoots)
 		}
-		boots[len(boots)-1] = append(boots[len(boots)-1], attempt{c, trial})
+		boots[len(boots)-1] = append(boots[len(boots)-1], attempt{cell: c, Trial: trial})
 		room--
 	}
 	return boots
@@ -124,7 +141,7 @@ func planRounds(cells []*Cell) (batches []*batch) {
 func (c *Cell) attemptsByBoot() (boots [][]attempt) {
 	previous := -1
 	for _, trial := range c.Todo {
-		a := attempt{c, trial}
+		a := attempt{cell: c, Trial: trial}
 		if boot := c.bootOf(a.Trial); boot != previous {
 			boots = append(boots, nil)
 			previous = boot

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"raftzab/results"
 )
 
 // newCell returns a cell of which only the given trials have run.
@@ -59,6 +61,32 @@ func TestAPlanForABudgetIsFairWhereverItStops(t *testing.T) {
 		for _, c := range cells {
 			if trials[c] != c.Trials || boots[c] < c.Boots {
 				t.Fatalf("seed %d: %d trials on %d boots, want %d on at least %d", seed, trials[c], boots[c], c.Trials, c.Boots)
+			}
+		}
+	}
+}
+
+func TestEachCellGetsItsIntervalBeforeAnyCellGetsMore(t *testing.T) {
+	const enough = results.LeastForInterval
+	for seed := range uint64(200) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		var cells []*Cell
+		for _, class := range []Class{Light, Exclusive, Light, JVM} {
+			n := enough + rng.IntN(100)
+			cells = append(cells, newCell(class, n, 1+rng.IntN(n)))
+		}
+		trials, boots := map[*Cell]int{}, map[*Cell]int{}
+		for _, b := range plan(cells, Options{Budget: time.Minute}) {
+			c := b.attempts[0].cell
+			trials[c] += len(b.attempts)
+			boots[c]++
+			if trials[c] == enough && boots[c] < 3 {
+				t.Fatalf("seed %d: the first trials of a cell have only %d boots", seed, boots[c])
+			}
+			for _, other := range cells {
+				if trials[c] > enough && trials[other] < enough {
+					t.Fatalf("seed %d: one cell has %d trials, while another has %d", seed, trials[c], trials[other])
+				}
 			}
 		}
 	}

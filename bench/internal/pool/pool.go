@@ -22,6 +22,9 @@ type Options struct {
 	// Budget, if positive, is the time after which no further trial starts. Each cell still gets its first trial.
 	Budget time.Duration
 
+	// Overtime extends the Budget for the trials that a cell needs for a confidence interval.
+	Overtime time.Duration
+
 	Control *admission.Controller
 
 	// IsDiskSlow reports whether the clusters slow each other's fsyncs. It is nil if their number does not follow the load.
@@ -108,7 +111,11 @@ func (p *pool) isActive(c *Cell) bool { return !c.ended && p.ctx.Err() == nil }
 
 // mayStart reports whether an attempt may begin now. The caller holds the lock.
 func (p *pool) mayStart(a attempt) bool {
-	return p.isActive(a.cell) && (p.deadline.IsZero() || time.Now().Before(p.deadline) || a.isFirst())
+	deadline := p.deadline
+	if a.isForInterval() {
+		deadline = deadline.Add(p.Overtime)
+	}
+	return p.isActive(a.cell) && (p.deadline.IsZero() || time.Now().Before(deadline) || a.isFirst())
 }
 
 func (p *pool) endBatch(b *batch) {
@@ -149,6 +156,7 @@ func (p *pool) watchLoad(ctx context.Context) {
 
 // repeatLater queues the next attempt of a disturbed trial. The slow period is then probably over. The caller holds the lock.
 func (p *pool) repeatLater(a attempt, current *batch) {
+	a.isRepeat = true
 	hasCell := func(b *batch) bool { return b.countAttempts(a.cell) > 0 }
 	bootsForEachTrial := a.cell.Boots >= a.cell.Trials
 	bootLacksResult := current.repeated[a.cell] == current.countAttempts(a.cell)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/internal/admission"
+	"raftzab/results"
 )
 
 // A scriptedCluster has no servers. A table says which of its attempts are disturbed.
@@ -70,5 +71,19 @@ func TestRepeatedTrialsLeaveEachBootAResult(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestOvertimeIsOnlyForTheTrialsOfAnInterval(t *testing.T) {
+	for overtime, want := range map[time.Duration]int{0: 1, time.Hour: results.LeastForInterval} {
+		c := newCell(Exclusive, 20, 6)
+		cluster := &scriptedCluster{repeats: make([]int, c.Trials)}
+		c.Boot = func(Placement) (Cluster, error) { return cluster, nil }
+		if err := Run(t.Context(), []*Cell{c}, Options{Budget: 1, Overtime: overtime, Control: admission.New(1, 2, 1<<30)}); err != nil {
+			t.Fatal(err)
+		}
+		if cluster.results != want {
+			t.Errorf("an overtime of %v gives %d trials, want %d", overtime, cluster.results, want)
+		}
 	}
 }

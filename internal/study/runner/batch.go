@@ -112,7 +112,7 @@ func (sr *scenarioRun) runTrials(ctx context.Context, cells []*run.Cell, options
 		return []*run.Summary{sum}, err
 	}
 	if sr.allowance != nil {
-		options[0].Budget = sr.allowance.take(cells)
+		options[0].Budget, options[0].Overtime = sr.allowance.take(cells)
 		start := time.Now()
 		defer func() { sr.allowance.spend(time.Since(start)) }()
 	}

@@ -13,46 +13,81 @@ import (
 type Budget struct {
 	Time time.Duration
 
-	// Strict defers whole scenarios when the time is over. Otherwise each cell gets at least one trial.
+	// Overtime is further time, but only for the trials that a cell needs for a confidence interval. The scenarios do not divide
+	// it, because estimates cannot tell which of them will need it.
+	Overtime time.Duration
+
+	// Strict defers a whole scenario if the remaining time is far too short for one trial of each cell. Otherwise each cell gets
+	// at least one trial.
 	Strict bool
 }
 
-// An allowance divides a budget among batches of live cells, in proportion to their expected times. A batch that ends early or
-// late changes the shares of the later ones.
+// An allowance divides a budget among batches of live cells. A batch that ends early or late changes the shares of the later ones.
 type allowance struct {
 	left     Budget
-	expected map[*run.Cell]time.Duration // of the live cells that have yet to run
+	expected map[*run.Cell]expectation // of the live cells that have yet to run
 }
 
-// take returns the value of run.Options.Budget for the next batch.
-func (a *allowance) take(cells []*run.Cell) time.Duration {
-	var all, own time.Duration
-	for _, d := range a.expected {
-		all += d
+// An expectation has the expected times of the trials that some cells lack.
+type expectation struct {
+	first    time.Duration // until each cell has a trial
+	interval time.Duration // until each cell has enough trials for a confidence interval
+	all      time.Duration
+}
+
+func (e expectation) plus(o expectation) expectation {
+	return expectation{e.first + o.first, e.interval + o.interval, e.all + o.all}
+}
+
+func (a *allowance) sum() (total expectation) {
+	for _, e := range a.expected {
+		total = total.plus(e)
 	}
+	return total
+}
+
+// startNoTrial is the value of run.Options.Budget that defers all trials.
+const startNoTrial = -1
+
+// tolerance is the factor by which an expected time can be wrong.
+const tolerance = 2
+
+// take returns the values of run.Options.Budget and Overtime for the next batch.
+//
+// Intervals come first, so each batch gets time in proportion to what its intervals need. Only the time that they certainly do
+// not need goes to the batches in proportion to all their trials.
+func (a *allowance) take(cells []*run.Cell) (budget, overtime time.Duration) {
+	total := a.sum()
+	var own expectation
 	for _, cell := range cells {
-		own += a.expected[cell]
+		own = own.plus(a.expected[cell])
 		delete(a.expected, cell)
 	}
-	if a.left.Strict && a.left.Time <= 0 {
-		return -1
+	if a.left.Strict && tolerance*a.left.Time <= own.first {
+		return startNoTrial, 0
 	}
-	share := float64(own) / float64(max(1, all))
-	return max(1, time.Duration(share*float64(a.left.Time)))
+	left := max(0, a.left.Time)
+	reserved := min(left, tolerance*total.interval)
+	budget = share(reserved, own.interval, total.interval) + share(left-reserved, own.all, total.all)
+	overtime = max(0, a.left.Overtime+min(0, a.left.Time))
+	return max(1, budget), overtime // 0 would mean no limit
+}
+
+// share returns the part of d that corresponds to a part of a whole.
+func share(d, part, whole time.Duration) time.Duration {
+	return time.Duration(float64(d) * (float64(part) / float64(max(1, whole))))
 }
 
 func (a *allowance) spend(d time.Duration) { a.left.Time -= d }
 
-// expectedLimit returns the budget, or the time for the first trial of each cell if the run will need more for these.
+// expectedLimit returns the time that the run will probably use at most. That can be more than the budget, because each cell
+// gets its first trial.
 func (a *allowance) expectedLimit() time.Duration {
 	if a.left.Strict {
 		return a.left.Time
 	}
-	var first time.Duration
-	for cell, all := range a.expected {
-		first += min(all, liveTime(cell, 1, len(a.expected)))
-	}
-	return max(a.left.Time, first)
+	total := a.sum()
+	return max(a.left.Time, total.first, min(total.interval, a.left.Time+a.left.Overtime))
 }
 
 // wasStopped reports whether a run has ended before its last cell. Unlike such a run, one with deferred trials has all its

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"path/filepath"
 	"reflect"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"raftzab/internal/study/progress"
 	"raftzab/internal/study/store"
 	"raftzab/internal/trial/limit"
+	"raftzab/results"
 )
 
 // The longest times for which trials are simulated only to estimate the time of a run.
@@ -53,41 +53,57 @@ func (j *job) startProgress(out string, scenarios []*scenario.Scenario, selected
 // startRunProgress is like startProgress, for a run that can continue an earlier one, and can have a budget.
 func (j *job) startRunProgress(scenarios []*scenario.Scenario, selected func(*run.Cell) bool) {
 	j.progress = progress.New(j.Log)
-	live := map[*run.Cell]time.Duration{}
+	live := map[*run.Cell]expectation{}
 	for _, s := range scenarios {
 		times, _, _ := j.expectedTimes(s, j.Out, sampleTime(scenarios), selected)
-		j.discountFinished(s, times)
+		finished := j.countFinished(s)
+		for cell, whole := range times {
+			e := j.expectationOf(cell, whole, finished[cell])
+			times[cell] = e.all
+			if cell.Mode == run.Live {
+				live[cell] = e
+			}
+		}
 		j.progress.Add(times, OutputTime(s))
-		maps.Copy(live, times)
 	}
 	if j.Budget != nil {
-		maps.DeleteFunc(live, func(cell *run.Cell, _ time.Duration) bool { return cell.Mode != run.Live })
 		j.allowance = &allowance{left: *j.Budget, expected: live}
 		j.progress.LimitLive(j.allowance.expectedLimit())
 	}
+}
+
+// expectationOf returns the expected times of a cell's missing trials, given the time of all its trials.
+func (j *job) expectationOf(cell *run.Cell, whole time.Duration, finished int) expectation {
+	total := max(1, j.trialsOf(cell))
+	upTo := func(trials int) time.Duration {
+		missing := max(0, min(trials, total)-finished)
+		return whole / time.Duration(total) * time.Duration(missing)
+	}
+	return expectation{first: upTo(1), interval: upTo(results.LeastForInterval), all: upTo(total)}
 }
 
 func sampleTime(scenarios []*scenario.Scenario) time.Duration {
 	return min(sampleScenario, sampleJob/time.Duration(len(scenarios)))
 }
 
-// discountFinished reduces the expected times of cells by the trials that an incomplete run has finished.
-func (j *job) discountFinished(s *scenario.Scenario, times map[*run.Cell]time.Duration) {
+// countFinished returns the number of trials that an incomplete run has finished, for each cell.
+func (j *job) countFinished(s *scenario.Scenario) map[*run.Cell]int {
 	dir := j.dirOf(s)
 	old := cmp.Or(readStored(filepath.Join(dir, store.Unfinished)), readStored(dir))
 	if j.Force || old == nil || !old.Manifest.Interrupted || !store.HasJournal(dir, j.identity(s)) {
-		return
+		return nil
 	}
-	for cell := range times {
+	finished := map[*run.Cell]int{}
+	for i := range s.Cells {
+		cell := &s.Cells[i]
 		if ran := old.cellRuns[keyOf(cell)]; ran != nil {
-			total := max(1, j.trialsOf(cell))
-			missing := max(0, total-ran.Rows/len(cell.Passes()))
+			finished[cell] = ran.Rows / len(cell.Passes())
 			if ran.Live != nil {
-				missing += ran.Live.Kept // these may get a further attempt
+				finished[cell] -= ran.Live.Kept // these may get a further attempt
 			}
-			times[cell] = times[cell] / time.Duration(total) * time.Duration(missing)
 		}
 	}
+	return finished
 }
 
 // expectedTimes returns the expected time of each selected cell. It scales the time of an earlier run with the same
