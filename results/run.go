@@ -34,6 +34,7 @@ type Run struct {
 	Replaced    []File            `json:"replaced,omitempty"` // files with the disturbed attempts of live trials
 	LeftOut     []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
 	Deferred    int               `json:"deferred,omitempty"` // live trials that did not fit into the time budget; all simulated trials have run
+	Omitted     []OmittedCell     `json:"omitted,omitempty"`  // live cells that the tier or --mode has excluded
 	Compared    []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
 	Observed    []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
 	Verdicts    []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
@@ -130,6 +131,13 @@ type LeftOut struct {
 	Mode   string `json:"mode"`
 	System string `json:"system"`
 	Reason string `json:"reason"`
+}
+
+// An OmittedCell is a live cell that the scenario has, but the run does not.
+type OmittedCell struct {
+	Case   string    `json:"case"`
+	System string    `json:"system"`
+	Swept  []Setting `json:"swept,omitempty"`
 }
 
 // NewRun returns a Run that starts now on this machine.

@@ -27,7 +27,7 @@ type expansion struct {
 	flagSets []assignment
 	cases    []caseSpec
 	sweep    []sweepSpec
-	quick    selection       // cases and swept values of the quick tier
+	quick    selection       // cases, systems and swept values of the quick tier
 	runOf    map[string]int  // index of the [[run]] that defines each cell
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	allCells []verdict.Cell  // all cells, including those that flags exclude

@@ -64,6 +64,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	x.runOf[id] = i
 	x.allCells = append(x.allCells, verdict.Cell{Mode: e.Mode, Case: c.name, System: s.Name, Swept: settingsOf})
 	if !x.o.selects(run.Mode(e.Mode), c.name, s.Name) {
+		x.noteOmitted(run.Mode(e.Mode), c.name, s.Name, settingsOf)
 		return true
 	}
 	cell := run.Cell{Scenario: x.f.name, File: x.f.path, Flags: x.o.Set, Case: c.name, Mode: run.Mode(e.Mode), System: s.Name, Swept: settingsOf, Loopback: e.Loopback, Turns: e.Turns, Seed: x.f.scenario.Seed}
@@ -73,6 +74,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	cell.Trials = x.trialCount(e, &cell)
 	if cell.Trials == 0 {
 		x.f.scenario.omitsLive = x.f.scenario.omitsLive || cell.Mode == run.Live
+		x.noteOmitted(cell.Mode, c.name, s.Name, settingsOf)
 		return true
 	}
 	x.finishCell(&cell, tree, e, path, s)

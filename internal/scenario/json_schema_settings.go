@@ -35,6 +35,7 @@ func (b *schemaBuilder) tableOfSettings(name string) *shape {
 	case "quick":
 		s := pathTable(settingsType, "", b.selectedValues)
 		s.Properties["cases"] = &shape{Type: "array", Description: "names of the cases that the quick tier runs; default: all"}
+		s.Properties["systems"] = &shape{Type: "array", Description: "names of the systems that the quick tier runs; default: all"}
 		return s
 	}
 	return &shape{}

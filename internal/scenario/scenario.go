@@ -48,7 +48,8 @@ type Scenario struct {
 	advice   Problems
 	keys     *node // of the file, for the lines of later advice
 
-	omitsLive bool // the tier omits a live cell
+	omitsLive bool                  // the tier omits a live cell
+	omitted   []results.OmittedCell // see OmittedLive
 }
 
 // Topic returns the question of a scenario, or else its title. It returns "" if the file has neither.

@@ -31,7 +31,7 @@ type document struct {
 	Figures  []figure.Figure `toml:"figure" doc:"a [figure](../figures.md) of the results; changing it does not change the run. It also takes all keys of [style]. Without this section, raftzab chooses the figures"`
 	Style    figure.Style    `toml:"style" doc:"the [look of all figures](../figures.md#style). A key in a [[figure]] overrides the same key here"`
 	Verdicts []verdictSpec   `toml:"verdict" doc:"a [rule](../verdicts.md) that tests a part of a claim. Each claim of the scenario needs at least one rule"`
-	Quick    *node           `toml:"quick" doc:"cases and swept values of the quick tier: cases = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
+	Quick    *node           `toml:"quick" doc:"cases, systems and swept values of the quick tier: cases = [names], systems = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
 

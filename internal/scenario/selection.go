@@ -19,15 +19,16 @@ func (s selection) containsCell(swept []results.Setting) bool {
 	})
 }
 
-// readSelection reads a table with lists of swept values. If withCases is true, the table can also list
-// cases.
-func (x *expansion) readSelection(n *node, withCases bool) selection {
+// readSelection reads a table with lists of swept values. The section [quick] can also list cases and systems.
+func (x *expansion) readSelection(n *node, isQuick bool) selection {
 	if n == nil {
 		return nil
 	}
 	keys, unknown, example := x.f.scenario.SweptKeys, "is not a swept key", `"cluster.voters" = [3]`
-	if withCases {
-		keys, unknown, example = append([]string{"cases"}, keys...), "is neither cases nor a swept key", `cases = ["crash"] or `+example
+	if isQuick {
+		keys = append([]string{"cases", "systems"}, keys...)
+		unknown = "is neither cases, systems nor a swept key"
+		example = `cases = ["crash"] or ` + example
 	}
 	t, ok := n.value.(*table)
 	switch {
@@ -70,11 +71,16 @@ func (x *expansion) selectValues(list []*node, choices []string) (selected []str
 	return selected
 }
 
-// selectableValues returns the case names if path is "cases", and otherwise the values of the swept key.
+// selectableValues returns the names of the cases or of the systems, or the values of a swept key.
 func (x *expansion) selectableValues(path string) (texts []string) {
-	if path == "cases" {
+	switch path {
+	case "cases":
 		for _, c := range x.cases {
 			texts = append(texts, c.name)
+		}
+	case "systems":
+		for _, r := range x.doc.Runs {
+			texts = append(texts, r.Systems...)
 		}
 	}
 	for _, s := range x.sweep {

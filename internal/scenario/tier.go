@@ -23,8 +23,11 @@ func (x *expansion) trialCount(e *runSpec, cell *run.Cell) int {
 		if e.Quick != nil {
 			n = *e.Quick
 		}
-		kase := []results.Setting{{Key: "cases", Value: cell.Case}}
-		if !x.quick.containsCell(kase) || !x.quick.containsCell(cell.Swept) || !e.quickSweep.containsCell(cell.Swept) {
+		names := []results.Setting{{Key: "cases", Value: cell.Case}}
+		if slices.Contains(e.Systems, cell.System) { // otherwise --systems has added it
+			names = append(names, results.Setting{Key: "systems", Value: cell.System})
+		}
+		if !x.quick.containsCell(names) || !x.quick.containsCell(cell.Swept) || !e.quickSweep.containsCell(cell.Swept) {
 			n = 0
 		}
 	}
@@ -41,6 +44,19 @@ func HasMode(s *Scenario, mode run.Mode) bool {
 
 // IsLiveOnlyInFullTier reports whether the tier has omitted all live cells of a scenario.
 func IsLiveOnlyInFullTier(s *Scenario) bool { return s.omitsLive && !HasMode(s, run.Live) }
+
+// OmittedLive returns the live cells that the tier or --mode has excluded, so that a figure can say what it lacks. A user who
+// names systems or cases does not miss the others.
+func OmittedLive(s *Scenario) []results.OmittedCell { return s.omitted }
+
+// noteOmitted records an excluded cell for OmittedLive.
+func (x *expansion) noteOmitted(mode run.Mode, caseName, system string, swept []results.Setting) {
+	inAnyMode := x.o
+	inAnyMode.Mode = ""
+	if mode == run.Live && inAnyMode.selects(mode, caseName, system) {
+		x.f.scenario.omitted = append(x.f.scenario.omitted, results.OmittedCell{Case: caseName, System: system, Swept: swept})
+	}
+}
 
 // trialsPerBoot is the default for servers whose start is expensive.
 const trialsPerBoot = 10

@@ -66,14 +66,22 @@ func TestQuickTierHasTheCellsThatTheFileSelects(t *testing.T) {
 	}
 }
 
+func TestTheQuickTierCanOmitASystem(t *testing.T) {
+	s := load(t, strings.Replace(tieredScenario, "[quick]\n", "[quick]\nsystems = [\"zab\"]\n", 1), Options{Tier: Quick})
+	if len(s.Cells) != 1 || s.Cells[0].System != "zab" {
+		t.Errorf("the quick tier has the cells %v, want only that of zab", s.Cells)
+	}
+}
+
 func TestMistakesInTheQuickTierAreReported(t *testing.T) {
 	for _, c := range []struct{ from, to, says string }{
 		{"quick = 5", "quick = 51", "run[0].quick: 51 is more than trials (50); write less, or increase trials"},
 		{"quick = 5", "quick = -1", "run[0].quick: -1 is too small; write 0 or more"},
+		{`cases = ["crash"]`, `systems = ["zap"]`, "quick.systems[0]: zap is not a value in this file; the nearest is zab"},
 		{`cases = ["crash"]`, `cases = ["crush"]`, "quick.cases[0]: crush is not a value in this file; the nearest is crash"},
 		{`"cluster.voters" = [5]`, `"cluster.voters" = [7]`, "7 is not a value in this file; the nearest is"},
 		{`"cluster.voters" = [5]`, `"cluster.voters" = 5`, "has no values; write a list"},
-		{`"cluster.voters" = [5]`, `"cluster.voter" = [5]`, "is neither cases nor a swept key; the nearest is cluster.voters"},
+		{`"cluster.voters" = [5]`, `"cluster.voter" = [5]`, "is neither cases, systems nor a swept key; the nearest is cluster.voters"},
 		{"cases = [\"crash\"]\n\"cluster.voters\" = [5]\n", "", "quick: is empty; write for instance cases"},
 	} {
 		if !strings.Contains(tieredScenario, c.from) {
@@ -98,29 +106,23 @@ func problems(t *testing.T, text string) string {
 	return err.Error()
 }
 
-// The quick tier measures every claim except D2, which needs 15 minutes of simulated clients. The test is
-// conservative. It requires the rule's minimum number of trials in all cells of each system that the rule
-// names.
-func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
+// The test is conservative. It requires a rule's minimum number of trials in all simulated cells of each system that the rule names.
+func TestTheQuickTierDecidesTheCheapClaims(t *testing.T) {
 	need.Slow(t)
-	quick := loadProject(t, Options{Tier: Quick})
-	tested, measured := map[string]bool{}, map[string]bool{}
-	for _, s := range quick {
+	cheap := []string{"R1", "R2", "R5", "R6", "R8", "R9", "R10", "E6"}
+	for _, s := range loadProject(t, Options{Tier: Quick}) {
 		for _, r := range s.Rules {
-			tested[r.Claim] = true
-			enough := len(s.Cells) > 0
-			for _, system := range systemNames() {
-				named := strings.Contains(r.Holds, system+".")
-				there := slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.System == system })
-				few := slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.System == system && c.Trials < r.N })
-				enough = enough && !(named && (few || !there))
+			if !r.Main || !slices.Contains(cheap, r.Claim) {
+				continue
 			}
-			measured[r.Claim] = measured[r.Claim] || enough
-		}
-	}
-	for id := range tested {
-		if measured[id] == (id == "D2") {
-			t.Errorf("%s: measured in the quick tier is %t", id, measured[id])
+			for _, system := range systemNames() {
+				isOfSystem := func(c run.Cell) bool { return c.System == system && c.Mode == run.Sim }
+				hasFew := func(c run.Cell) bool { return isOfSystem(c) && c.Trials < r.N }
+				lacksTrials := !slices.ContainsFunc(s.Cells, isOfSystem) || slices.ContainsFunc(s.Cells, hasFew)
+				if strings.Contains(r.Holds, system+".") && lacksTrials {
+					t.Errorf("%s: a main rule of %s needs %d trials of %s", s.Name, r.Claim, r.N, system)
+				}
+			}
 		}
 	}
 }

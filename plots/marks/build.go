@@ -76,6 +76,7 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (*builder, err
 		}
 	}
 	b.chart.remarks.OpenEnds = b.chart.drawsOpenEnd()
+	b.chart.remarks.Gaps = s.GapsOf(f)
 	r.addNeeds(b.chart)
 	b.caption = caption.Of(caption.Subject{
 		Figure:   f,

@@ -59,6 +59,7 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.runInfo.Corrections = warning.Corrections()
+	sr.runInfo.Omitted = scenario.OmittedLive(s)
 	sr.origin = results.Origin{Corrections: sr.runInfo.Corrections, Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
 	sr.scenarioFS, sr.evidence = texts.Beside(s.Path), map[string][]string{}
 	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {

@@ -8,6 +8,7 @@
 //	statistics.go  the number of trials; tally.go counts them
 //	incomplete.go  the trials that are unfinished or left out
 //	warnings.go    why numbers can mislead
+//	gaps.go        what a partial run lacks
 //	origin.go      what was measured
 //
 // Further details go to the file of [Notes].
@@ -49,6 +50,8 @@ type Remarks struct {
 	OnlyLive     bool     // timeline: it shows only real processes
 	FaultsDiffer bool     // rate: the trials had their faults at different times
 	Reads        int      // visibility: the number of reads
+
+	Gaps figure.Gaps
 }
 
 // A Caption holds the texts that accompany a figure.

@@ -2,13 +2,11 @@ package caption
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 // DisturbedSign marks the data of cells with disturbed trials. The footer explains it. The terminal uses the same sign.
@@ -16,30 +14,12 @@ const DisturbedSign = number.DisturbedSign
 
 // addOrigin adds what was measured.
 func (c *draft) addOrigin() {
-	c.addLeftOut()
+	c.addGaps()
 	if versions := figure.Versions(c.live); versions != "" {
 		c.addf("Measured: %s", versions)
 	}
 	if system := c.firstModel(); system != "" {
 		c.addf("%s", catalog.ModelNote(system))
-	}
-}
-
-// addLeftOut adds a sentence for an incomplete run, and for each system of the figure that could not run here.
-func (c *draft) addLeftOut() {
-	run := &c.Data.Run
-	isLive := func(cell results.Cell) bool { return cell.Mode == "live" }
-	switch {
-	case c.Data.Manifest.Interrupted && run.Deferred == 0:
-		c.add("The run was interrupted, so values can be missing")
-	case run.Deferred > 0 && slices.ContainsFunc(c.cells, isLive):
-		c.add("The run had a time budget, so trials of real processes can be missing")
-	}
-	for _, l := range run.LeftOut {
-		isLeftOut := func(cell results.Cell) bool { return cell.System == l.System && cell.Mode == l.Mode }
-		if i := slices.IndexFunc(c.cells, isLeftOut); i >= 0 {
-			c.addf("Not run here: real processes of %s", c.cells[i].Title())
-		}
 	}
 }
 
@@ -50,6 +30,7 @@ func (c *draft) footer() string {
 		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
 	}
 	if c.Figure.Footer == nil || *c.Figure.Footer {
+		parts = append(parts, c.gapsInShort()...)
 		if versions := figure.Versions(c.live); versions != "" {
 			parts = append(parts, versions)
 		}

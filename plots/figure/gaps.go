@@ -1,0 +1,63 @@
+package figure
+
+import (
+	"slices"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/system/catalog"
+	"raftzab/results"
+)
+
+// Gaps says what a figure lacks, because its run did not have all trials of the scenario.
+type Gaps struct {
+	WithoutLive []string // titles of the systems whose real servers belong into the figure, but have no trial
+	FewTrials   bool     // a cell has too few trials for an interval
+}
+
+// GapsOf returns the gaps of a figure.
+func (s *Source) GapsOf(f *Figure) (g Gaps) {
+	m := &s.Data.Manifest
+	// In a complete run, the scenario's author has chosen the number of trials, and the caption only states it.
+	isPartial := m.Interrupted || slices.Contains(m.Flags, "--tier quick")
+	shows := s.selection(f)
+	var wanted, measured []string // live systems
+	for i := range s.scope.Cells {
+		c := &s.scope.Cells[i]
+		if !shows(c) {
+			continue
+		}
+		trials := min(s.trials[c.String()].measured, s.cells[c].Trials) // A simulated trial can have two rows.
+		g.FewTrials = g.FewTrials || isPartial && trials > 0 && trials < results.LeastForInterval
+		if c.Mode == "live" {
+			wanted = appendNew(wanted, c.System)
+		}
+		if c.Mode == "live" && trials > 0 {
+			measured = appendNew(measured, c.System)
+		}
+	}
+	for _, c := range s.Data.Run.Omitted {
+		if shows(&verdict.Cell{Mode: "live", Case: c.Case, System: c.System, Swept: c.Swept}) {
+			wanted = appendNew(wanted, c.System)
+		}
+	}
+	slices.SortStableFunc(wanted, catalog.Compare)
+	for _, system := range wanted {
+		if !slices.Contains(measured, system) {
+			g.WithoutLive = append(g.WithoutLive, (&results.Cell{Mode: "live", System: system, Own: m.Own(system)}).Title())
+		}
+	}
+	return g
+}
+
+// selection returns a function that reports whether a cell belongs into a figure. The cell need not be in the results.
+func (s *Source) selection(f *Figure) func(*verdict.Cell) bool {
+	var layouts []layout
+	for _, group := range f.groups() {
+		if l, err := s.layoutOf(f, group); err == nil { // Placed reports the error.
+			layouts = append(layouts, l)
+		}
+	}
+	return func(c *verdict.Cell) bool {
+		return slices.ContainsFunc(layouts, func(l layout) bool { return l.where(c) && l.comparison.shows(c) })
+	}
+}
