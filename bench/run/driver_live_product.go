@@ -34,7 +34,8 @@ func (p *product) path() (string, error) {
 	if path, err := exec.LookPath(p.program); err == nil {
 		return path, nil
 	}
-	return "", fmt.Errorf("%s is not here. To measure an installed %s instead: raftzab init my.toml --from %[2]s. Only a clone can build %[1]s, with make servers", p.program, p.name)
+	return "", fmt.Errorf("%s is not here; in a clone, make servers builds it. "+
+		"To measure an installed %s instead: raftzab init my.toml --from %[2]s", p.program, p.name)
 }
 
 // whyMissing returns the reason why the program cannot be found, or "" if the program is installed.

@@ -8,9 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
-	"raftzab/internal/study/warning"
+	"raftzab/internal/study/conclusion"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"
@@ -19,47 +17,20 @@ import (
 
 // An answer has the numbers of the first figure of a main scenario.
 type answer struct {
-	scenario   *scenario.Scenario
-	expression string
-	panels     []figure.Panel
-	warnings   []warning.Warning // without that of disturbed trials, which realNotes explains
+	scenario *scenario.Scenario
+	*conclusion.Question
 }
 
-// readAnswer returns the answer of the results in dir. It returns nil if their run was interrupted, or if they lack the numbers.
+// readAnswer returns the answer of the results in dir, or nil if they have none.
 func readAnswer(s *scenario.Scenario, dir string) *answer {
-	if dir == "" {
-		return nil
-	}
 	d, err := results.Load(dir)
-	if err != nil || d.Manifest.Interrupted && d.Run.Deferred == 0 {
-		return nil
-	}
-	return answerOf(s, d)
-}
-
-func answerOf(s *scenario.Scenario, d *results.Data) *answer {
-	file, err := figure.Read(string(s.Text))
 	if err != nil {
 		return nil
 	}
-	f := &file.Figures[0]
-	source := figure.NewSource(d, file)
-	cells, err := source.Placed(f)
-	if err != nil {
-		return nil
+	if q := conclusion.QuestionOf(d); q != nil {
+		return &answer{s, q}
 	}
-	source, sheet := source.WithWarnings(f, cells)
-	panels, err := source.Panels(f)
-	if err != nil || len(panels) == 0 {
-		return nil
-	}
-	if f.Mark == figure.Dots { // each system has its own row there, but all have the same setting
-		for _, series := range panels[0].Series {
-			series.Points[0].X = 0
-		}
-	}
-	isDisturbed := func(w warning.Warning) bool { return w.Name == warning.Disturbed }
-	return &answer{s, f.Y, panels, slices.DeleteFunc(sheet.Warnings(), isDisturbed)}
+	return nil
 }
 
 // answerParts selects the tables of an answer.
@@ -77,31 +48,21 @@ func (a *answer) print(out io.Writer, parts answerParts) {
 	fmt.Fprintf(out, "%s\n%s\n", question, strings.Repeat("=", len(question)))
 	if parts != onlyReal && a.has(run.Sim) {
 		terminal.PrintIndented(out, "", "", conditionsOf(a.scenario))
-		for i := range a.panels {
-			printPanel(out, &a.panels[i], a.heading(&a.panels[i]), a.realPosition(&a.panels[i]))
+		for i := range a.Panels {
+			p := &a.Panels[i]
+			printPanel(out, p, p.Heading(), p.RealPosition())
 		}
 		fmt.Fprintln(out)
 	}
 	if parts != onlySimulated && a.has(run.Live) {
-		var table strings.Builder
-		a.printReal(&table)
-		fmt.Fprint(out, table.String(), realNotes(table.String()))
+		a.PrintReal(out)
 	}
-	for _, w := range a.warnings {
+	for _, w := range a.Warnings {
 		terminal.PrintWrapped(out, "note: "+w.String())
 	}
 }
 
-func (a *answer) has(mode run.Mode) bool { return positionsOf(&a.panels[0], mode) != nil }
-
-// heading says what the numbers of a panel are.
-func (a *answer) heading(p *figure.Panel) string {
-	heading := analysis.LabelledHeading(a.expression, p.Axis)
-	if !p.Milliseconds {
-		heading += " (%)"
-	}
-	return strings.TrimSuffix(strings.ToUpper(heading[:1])+heading[1:]+": "+p.Title, ": ")
-}
+func (a *answer) has(mode run.Mode) bool { return a.Panels[0].Positions(string(mode)) != nil }
 
 // answerLegend explains the tables of an answer.
 const answerLegend = `
@@ -135,10 +96,10 @@ func conditionsOf(s *scenario.Scenario) string {
 
 // printPanel prints the simulated points at both ends of the axis and at a position between them, with a row for each system.
 // Below the table it compares Raft and Zab.
-func printPanel(out io.Writer, p *figure.Panel, heading string, between float64) {
+func printPanel(out io.Writer, p *conclusion.Panel, heading string, between float64) {
 	var positions []float64
 	columns := []terminal.Column{{Header: "system"}}
-	all := positionsOf(p, run.Sim)
+	all := p.Positions(string(run.Sim))
 	for i, x := range all {
 		if i == 0 || i == len(all)-1 || x == between {
 			positions = append(positions, x)
@@ -153,7 +114,7 @@ func printPanel(out io.Writer, p *figure.Panel, heading string, between float64)
 	}
 	for _, series := range p.Series {
 		if series.Mode == string(run.Sim) {
-			addRow(figure.SystemName(series.System), func(x float64) string { return formatPoint(p, pointOf(p, series.System, run.Sim, x)) })
+			addRow(figure.SystemName(series.System), func(x float64) string { return p.Format(p.Point(series.System, string(run.Sim), x)) })
 		}
 	}
 	addRow("(trials)", func(x float64) string { return trialsAt(p, x) })
@@ -165,36 +126,11 @@ func printPanel(out io.Writer, p *figure.Panel, heading string, between float64)
 	}
 }
 
-// positionsOf returns the sorted values on the horizontal axis that have points of a mode.
-func positionsOf(p *figure.Panel, mode run.Mode) (all []float64) {
-	for _, series := range p.Series {
-		for _, point := range series.Points {
-			if series.Mode == string(mode) {
-				all = append(all, point.X)
-			}
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// pointOf returns the point of a system in a mode at a position, or nil.
-func pointOf(p *figure.Panel, system string, mode run.Mode, x float64) *figure.Point {
-	for _, series := range p.Series {
-		for i, point := range series.Points {
-			if series.System == system && series.Mode == string(mode) && point.X == x {
-				return &series.Points[i]
-			}
-		}
-	}
-	return nil
-}
-
 // trialsAt returns the numbers of simulated trials that the systems have at a position.
-func trialsAt(p *figure.Panel, x float64) string {
+func trialsAt(p *conclusion.Panel, x float64) string {
 	var counts []int
 	for _, series := range p.Series {
-		if point := pointOf(p, series.System, run.Sim, x); point != nil {
+		if point := p.Point(series.System, string(run.Sim), x); point != nil {
 			counts = append(counts, point.Values[0].N)
 		}
 	}
@@ -204,44 +140,23 @@ func trialsAt(p *figure.Panel, x float64) string {
 	return fmt.Sprint(counts[0])
 }
 
-// formatPoint formats a point of a panel with its interval. A share is given in per cent.
-func formatPoint(p *figure.Panel, point *figure.Point) string {
-	if point == nil {
-		return ""
-	}
-	e := estimate.OfValue(point.Values[0])
-	if !p.Milliseconds {
-		e = e.InPercent()
-	}
-	return e.String() + marksOf(point)
-}
-
-// marksOf returns the signs for the censored, the left-out and the disturbed trials of a point.
-func marksOf(point *figure.Point) (text string) {
-	text = number.Incomplete(point.Values[0].Censored, point.Values[0].LeftOut())
-	if point.Disturbed > 0 {
-		text += "!"
-	}
-	return text
-}
-
 // compareProtocols says at which simulated positions Raft or Zab has the lower number. It returns "" if no
 // such position has intervals for both.
-func compareProtocols(p *figure.Panel, positions []float64) string {
+func compareProtocols(p *conclusion.Panel, positions []float64) string {
 	var findings []string
 	values := map[string][]string{} // by finding
 	for _, x := range positions {
-		raft, zab := pointOf(p, "raft", run.Sim, x), pointOf(p, "zab", run.Sim, x)
-		if raft == nil || zab == nil || raft.Values[0].Interval == nil || zab.Values[0].Interval == nil {
+		raft, zab := p.Point("raft", string(run.Sim), x), p.Point("zab", string(run.Sim), x)
+		if !conclusion.HasInterval(raft) || !conclusion.HasInterval(zab) {
 			continue
 		}
 		finding := "neither is clearly better"
-		switch raft, zab := raft.Values[0], zab.Values[0]; {
-		case raft.Bounds != nil || zab.Bounds != nil:
+		switch {
+		case raft.Values[0].Bounds != nil || zab.Values[0].Bounds != nil:
 			finding = "unfinished trials leave the order open"
-		case raft.Interval.High < zab.Interval.Low:
+		case conclusion.IsLower(raft, zab):
 			finding = "Raft is better"
-		case zab.Interval.High < raft.Interval.Low:
+		case conclusion.IsLower(zab, raft):
 			finding = "Zab is better"
 		}
 		if values[finding] == nil {

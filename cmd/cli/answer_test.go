@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
+	"raftzab/internal/study/conclusion"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
@@ -25,12 +26,12 @@ func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
 		return figure.Point{X: x, Values: []verdict.Value{v}}
 	}
 	var out bytes.Buffer
-	printPanel(&out, &figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true, Series: []figure.Series{
+	printPanel(&out, &conclusion.Panel{Panel: figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true, Series: []figure.Series{
 		{System: "raft", Mode: "sim", Points: []figure.Point{point(100, 150, 50), point(200, 250, 50), point(400, 315, 50), point(900, 990, 50)}},
 		{System: "raft", Mode: "live", Points: []figure.Point{point(400, 555, 3)}},
 		{System: "zab", Mode: "sim", Points: []figure.Point{point(100, 300, 90), point(400, 300, 50), point(900, 300, 50)}},
 		{System: "zookeeper", Mode: "live", Points: []figure.Point{point(400, 777, 3)}},
-	}}, "Time (ms): crash", 400)
+	}}}, "Time (ms): crash", 400)
 	const want = `
 Time (ms): crash
           timeout:

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,24 +18,30 @@ import (
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/plots/report"
 )
 
-// The budgets for the live trials of the main scenarios, and of all others.
-const (
-	mainLiveTime  = 4 * time.Minute
-	otherLiveTime = 2 * time.Minute
+// The budgets for the live trials. The main scenarios get their fourth minute only if a cell still lacks its interval.
+var (
+	mainBudget  = runner.Budget{Time: 3 * time.Minute, Overtime: time.Minute}
+	otherBudget = runner.Budget{Time: time.Minute, Strict: true}
 )
 
 func experimentsCommand() *cobra.Command {
 	var out, tier string
+	var numbers []int
+	var verbose bool
 	cmd := &cobra.Command{
 		Use:   "experiments",
 		Short: "Answer the three main questions, run the other built-in scenarios, and write the report",
 		Long: `Run the built-in scenarios with a few trials each, in three stages. OUT/report.html is valid after each stage.
 
   1. The simulator answers the three main questions.
-  2. Real servers answer them, within about four minutes. A slower machine gives fewer trials.
-  3. The other scenarios run. Their real servers share about two minutes.
+  2. Real servers answer them in three to four minutes. Each cell first gets the six trials that an interval needs.
+  3. The other scenarios run. Their real servers share about one minute.
+
+The last screen sums up the answers, compares them with the published results, and gives the status of each claim. The
+report begins with the same summary.
 
 The same command later adds trials that did not fit. Ctrl-C loses no finished trial. With --tier, all trials of that
 tier run, without a time budget.
@@ -48,6 +53,9 @@ measures the failover after a crash and the stale time, into folders of their ow
 			if err := checkOut(out); err != nil {
 				return err
 			}
+			if len(numbers) == 0 || slices.Min(numbers) < 1 || slices.Max(numbers) > lastStage {
+				return exit.Errorf(exit.Usage, "--stages: the stages are 1, 2 and 3; write for instance --stages 2,3")
+			}
 			flags := scenarioFlags{options: scenario.Options{Tier: cmp.Or(tier, scenario.Quick)}}
 			scenarios, err := flags.load(cmd, texts.ScenarioNames())
 			if err != nil {
@@ -55,28 +63,34 @@ measures the failover after a crash and the stale time, into folders of their ow
 			}
 			stages := planStages(scenarios, lan.Possible() == nil)
 			if tier == "" {
-				stages[1].budget = &runner.Budget{Time: mainLiveTime}
-				stages[2].budget = &runner.Budget{Time: otherLiveTime, Strict: true}
+				stages[1].budget = &mainBudget
+				stages[2].budget = &otherBudget
 			}
 			config := runner.Config{Out: out, Options: flags.options, Log: cmd.ErrOrStderr()}
-			return runStages(cmd.Context(), cmd.OutOrStdout(), stages, config)
+			chosen := slices.DeleteFunc(stages[:], func(s stage) bool { return !slices.Contains(numbers, s.number) })
+			return runStages(cmd.Context(), cmd.OutOrStdout(), chosen, config, verbose)
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
 	cmd.Flags().StringVar(&tier, "tier", "", "`tier`: run all trials of quick or full; full takes hours")
+	cmd.Flags().IntSliceVar(&numbers, "stages", []int{1, 2, 3}, "`numbers` of the stages that run")
+	cmd.Flags().BoolVar(&verbose, "verbose", false, "print a short answer for each scenario of the third stage")
 	return cmd
 }
 
 // A stage is a run of some scenarios, after which the report is written.
 type stage struct {
+	number    int
 	title     string
 	scenarios []*scenario.Scenario
 	budget    *runner.Budget
 	parts     answerParts
 }
 
-// planStages returns the three stages. Only the first one has a budget, which defers all live trials.
-func planStages(all []*scenario.Scenario, hasNetwork bool) [3]stage {
+const lastStage = 3
+
+// planStages returns the stages. Stage 1 gets no time for live trials, so it only simulates. The caller sets the other budgets.
+func planStages(all []*scenario.Scenario, hasNetwork bool) [lastStage]stage {
 	var main, loopback, onlyLive, others []*scenario.Scenario
 	for _, s := range all {
 		switch {
@@ -93,37 +107,38 @@ func planStages(all []*scenario.Scenario, hasNetwork bool) [3]stage {
 	slices.SortFunc(main, func(a, b *scenario.Scenario) int { return headline.Compare(a.Name, b.Name) })
 	// A scenario that has begun gets a trial in each cell, so a large one could leave no time for the small ones.
 	slices.SortStableFunc(onlyLive, func(a, b *scenario.Scenario) int { return len(a.Cells) - len(b.Cells) })
-	live := stage{title: "the three main questions, with real servers", scenarios: main, parts: onlyReal}
+	live := stage{number: 2, title: "the three main questions, with real servers", scenarios: main, parts: onlyReal}
 	if !hasNetwork {
 		live.title = "real servers on loopback, because this machine has no private network"
 		live.scenarios = loopback
 	}
-	return [3]stage{
-		{title: "the three main questions, simulated", scenarios: main, budget: &runner.Budget{Strict: true}, parts: onlySimulated},
+	return [lastStage]stage{
+		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: &runner.Budget{Strict: true}, parts: onlySimulated},
 		live,
-		{title: "the other scenarios", scenarios: slices.Concat(onlyLive, others)},
+		{number: lastStage, title: "the other scenarios", scenarios: slices.Concat(onlyLive, others)},
 	}
 }
 
-// runStages runs the stages, and prints the last screen.
-func runStages(ctx context.Context, out io.Writer, stages [3]stage, config runner.Config) (err error) {
-	done, err := runner.PrepareLive(slices.Concat(stages[1].scenarios, stages[2].scenarios))
+// runStages runs some stages, and writes the report after each. The last stage ends with the report's conclusion.
+func runStages(ctx context.Context, out io.Writer, stages []stage, config runner.Config, verbose bool) (err error) {
+	var all []*scenario.Scenario
+	for _, s := range stages {
+		all = append(all, s.scenarios...)
+	}
+	done, err := runner.PrepareLive(all)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	summary := newLastScreen(out)
-	config.Listener = summary
 	config.Prepared = true
 	config.Terse = true
 	var failures error
-	for i, s := range stages {
-		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", i+1, len(stages), s.title)
+	for _, s := range stages {
+		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", s.number, lastStage, s.title)
 		config.Budget = s.budget
-		summary.parts = s.parts
+		config.Listener = s.listener(out, verbose)
 		dirs, err := runner.Run(ctx, s.scenarios, config)
-		maps.Copy(summary.dirs, dirs)
-		if errors.Is(err, runner.ErrNothingRuns) { // the last screen says why
+		if errors.Is(err, runner.ErrNothingRuns) { // the conclusion says why
 			fmt.Fprintln(out, "no real server can run here")
 			continue
 		}
@@ -131,21 +146,47 @@ func runStages(ctx context.Context, out io.Writer, stages [3]stage, config runne
 		if errors.Is(err, run.ErrInterrupted) || (err != nil && len(dirs) == 0) {
 			return failures
 		}
-		reportErr := exit.UntilInterrupted(ctx, func() error { return writeReport(config.Out, config.Out) })
-		switch isLast := i == len(stages)-1; {
-		case errors.Is(reportErr, run.ErrInterrupted):
-			return errors.Join(failures, reportErr)
-		case isLast:
-			failures = errors.Join(failures, reportErr)
-			summary.print(stages)
-		case reportErr != nil: // the next stages do not need the report
-			fmt.Fprintln(config.Log, "warning:", reportErr)
-		default:
-			fmt.Fprintln(out, "You can stop with Ctrl-C: finished trials are kept, and the same command continues the run.")
+		if verbose && s.number == lastStage {
+			printLiveGaps(out, dirs, false)
 		}
-		if reportErr == nil {
-			printReportPath(out, config.Out)
+		switch err := s.report(ctx, out, config.Out); {
+		case errors.Is(err, run.ErrInterrupted), s.number == lastStage:
+			return errors.Join(failures, err)
+		case err != nil: // the next stages do not need the report
+			fmt.Fprintln(config.Log, "warning:", err)
 		}
 	}
 	return failures
+}
+
+// listener returns what prints the results of the stage's scenarios, or nil.
+func (s *stage) listener(out io.Writer, verbose bool) runner.Listener {
+	p := &resultPrinter{out: out, parts: s.parts, explained: s.number > 1}
+	switch {
+	case s.number < lastStage:
+		return p
+	case verbose:
+		return answerPrinter{p}
+	}
+	return nil
+}
+
+// report writes the report of the results in dir, and prints the lines with which the stage ends.
+func (s *stage) report(ctx context.Context, out io.Writer, dir string) error {
+	var r *report.Report
+	err := exit.UntilInterrupted(ctx, func() (err error) {
+		r, err = writeReport(dir, dir)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if s.number < lastStage {
+		fmt.Fprintln(out, "You can stop with Ctrl-C: finished trials are kept, and the same command continues the run.")
+	} else if c := r.Conclusion(); c != nil {
+		fmt.Fprintln(out)
+		c.Print(out)
+	}
+	printReportPath(out, dir)
+	return nil
 }

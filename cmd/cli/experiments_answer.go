@@ -14,6 +14,16 @@ import (
 
 const answerIndent = "    "
 
+// An answerPrinter prints one line for each scenario, and then its short answer. It is a runner.Listener.
+type answerPrinter struct{ *resultPrinter }
+
+func (p answerPrinter) Written(dir string, hasFigures bool) {
+	p.resultPrinter.Written(dir, hasFigures)
+	if hasFigures {
+		printShortAnswer(p.out, p.scenario, dir)
+	}
+}
+
 // printShortAnswer prints the number that answers a scenario, for each system. Without such a number, it prints the
 // path of the first figure.
 func printShortAnswer(out io.Writer, s *scenario.Scenario, dir string) {

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"html"
+	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -11,7 +13,11 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/need"
+	"raftzab/internal/trial/limit"
+	"raftzab/plots/report"
 )
 
 func TestTheStagesHaveAllScenarios(t *testing.T) {
@@ -32,36 +38,81 @@ func TestTheStagesHaveAllScenarios(t *testing.T) {
 	}
 }
 
-func TestTheStagesEndWithRealServersSafetyAndGaps(t *testing.T) {
+func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFile(t, "late.toml", budgetScenario)
 	options := scenario.Options{Tier: scenario.Quick, Trials: 2, Systems: []string{"zab"}}
-	all, err := scenario.Load(slices.Concat(headline.OnLoopback, []string{"failover", "election-rounds", "hops", "wan-commits", "late.toml"}), options)
+	names := slices.Concat(headline.OnLoopback, headline.Scenarios, []string{"hops", "wan-commits", "late.toml"})
+	all, err := scenario.Load(names, options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	stages := planStages(all, false)
 	stages[1].budget, stages[2].budget = &runner.Budget{Time: 1}, &runner.Budget{Strict: true}
-	var out strings.Builder
 	options.Systems = nil // otherwise a machine without the private network is an error
-	if err := runStages(t.Context(), &out, stages, runner.Config{Out: "results", Options: options}); err != nil {
-		t.Fatal(err)
+	run := func(stages []stage, verbose bool) string {
+		var out strings.Builder
+		if err := runStages(t.Context(), &out, stages, runner.Config{Out: "results", Options: options}, verbose); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
 	}
-	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*loopback-failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n` +
-		`late +\[no time for real servers\].*at the leader:\n +Zab, simulated  4 \(n = 2\)\n.*figure: results/wan-commits/figures/\S+png\n` +
-		`.*SUMMARY.*  simulated .*no delay is injected.*  real [- ]+\d+!? n=1 +-\n  reference .*` +
-		`Safety held in \d+ simulated and 2 live trials.*Did not fit.*late.*report\.html\n$`)
-	if !want.MatchString(out.String()) {
-		t.Errorf("the output does not match %s:\n%s", want, &out)
+
+	out := run(stages[:], false)
+	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*loopback-failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n\n` +
+		`SUMMARY.*  simulated .*  loopback [- ]+\d+!? n=1 +-\n.*Claims: .*Safety held in \d+ simulated and 2 live trials.*report\.html\n$`)
+	if !want.MatchString(out) {
+		t.Errorf("the output does not match %s:\n%s", want, out)
 	}
 	if d := load(t, filepath.Join("results", "late")); d.Run.Deferred != 2 {
 		t.Errorf("the scenario without time has %d deferred trials, want 2", d.Run.Deferred)
 	}
+	page, err := report.Unpacked(read(t, "results/report.html"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	claims := regexp.MustCompile(`(?s)Claims: .*?\nSafety`).FindString(out)
+	beginning, _, _ := strings.Cut(html.UnescapeString(string(page)), `class="questions"`)
+	claims = oneLine(strings.TrimSuffix(claims, "Safety"))
+	if claims == "" || !strings.Contains(beginning, claims) {
+		t.Errorf("the report does not begin with the terminal's text %q", claims)
+	}
+
+	want = regexp.MustCompile(`(?s)late +\[no time for real servers\].*Did not fit.*late.*SUMMARY`)
+	short := regexp.MustCompile(`at the leader:\n +Zab, simulated  4 \(n = 2\)\n(?s:.*)figure: results/wan-commits/figures/\S+png\n`)
+	if out := run(stages[2:], true); !want.MatchString(out) || !short.MatchString(out) {
+		t.Errorf("the verbose output does not match %s and %s:\n%s", want, short, out)
+	}
 }
 
-func TestTheLastScreenNamesEachViolation(t *testing.T) {
-	l := lastScreen{safety: map[string]safetyCount{"a": {simulated: 5, violated: 2}, "b": {passed: 3, lost: 1}}}
-	if text := l.describeSafety(); !strings.HasPrefix(text, "SAFETY WAS VIOLATED in 2 trials of a.") || !strings.Contains(text, "write in 1 trial of b") {
-		t.Errorf("the text on safety is %q", text)
+// The simulated events determine most of the time of the first run, and do not depend on the machine.
+func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
+	need.Slow(t)
+	const recorded = 0 // millions
+	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
+	if err != nil {
+		t.Fatal(err)
 	}
+	var total float64
+	for _, s := range all {
+		var events float64
+		for _, cell := range s.Cells {
+			trials := cell.Trials
+			cell.Trials = 1 // The first trial stands for all.
+			ctx, progress := limit.WithProgress(t.Context())
+			if _, err := run.Run(ctx, &cell, run.Options{Jobs: 1}); err != nil {
+				t.Fatal(err)
+			}
+			events += float64(progress.Events()) * float64(trials) / 1e6
+		}
+		t.Logf("%-22s %6.1f million events", s.Name, events)
+		total += events
+	}
+	if math.Abs(total-recorded) > 0.05*recorded {
+		t.Errorf("the first run has %.0f million events instead of %d; lower the key quick of a scenario, or record the new number", total, recorded)
+	}
+}
+
+func TestTheStagesMustExist(t *testing.T) {
+	wantRun(t, t.TempDir(), exit.Usage, "--stages: the stages are 1, 2 and 3", "experiments", "--stages", "2,4")
 }

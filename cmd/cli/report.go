@@ -39,7 +39,7 @@ reference results.
 			}
 			dir := args[0]
 			out = cmp.Or(out, dir)
-			if err := writeReport(dir, out); err != nil {
+			if _, err := writeReport(dir, out); err != nil {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", filepath.Join(out, "report.html"), filepath.Join(out, "CLAIMS.md"))
@@ -57,20 +57,20 @@ reference results.
 
 // writeReport writes the report of the results in dir into the folder out. It puts the lab beside the report, if this
 // program has the lab.
-func writeReport(dir, out string) error {
+func writeReport(dir, out string) (*report.Report, error) {
 	r, err := report.Read(dir, "experiments")
 	if err != nil {
-		return exit.Errorf(exit.Usage, "report: %w", err)
+		return nil, exit.Errorf(exit.Usage, "report: %w", err)
 	}
 	if err := r.Replay("experiments"); err != nil {
-		return err
+		return nil, err
 	}
 	if hasLab() {
 		var lab bytes.Buffer
 		if err := writeLab(&lab, "", nil); err != nil {
-			return err
+			return nil, err
 		}
 		r.Lab = lab.Bytes()
 	}
-	return r.Write(out)
+	return r, r.Write(out)
 }

@@ -121,3 +121,27 @@ func TestAProgramWithoutTheLabWritesTheReportAndSaysWhatIsMissing(t *testing.T) 
 		t.Errorf("want exit code 0, no lab, and advice; got exit code %d, the files %q and the message %q", code, out, errs)
 	}
 }
+
+func TestAShortRunSaysWhatItFoundAndWhatItLacks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "x.toml", `claims = ["H1"]
+run = [{mode = "sim", systems = ["raft"], trials = 100, quick = 8}, {mode = "sim", systems = ["zab"], trials = 100, quick = 3},
+	{mode = "live", systems = ["raft"], trials = 6, quick = 0}]
+fault = [{at = "2s", kind = "crash", target = "leader"}]
+verdict = [{claim = "H1", says = "Raft elects.", n = 100, holds = 'max(where(raft.elect_ms, mode == "sim")) < 5000'}]
+figure = [{name = "both", mark = "dots", y = "mean(elect_ms)"},
+	{name = "whole", mark = "dots", y = "mean(elect_ms)", where = 'mode == "sim" && system == "raft"'}]
+`)
+	mustRun(t, "run", "x.toml", "--tier", "quick", "--report")
+	wantInFile(t, "results", "CLAIMS.md", `holds in a small sample`)
+	wantInFile(t, "results/x", "manifest.json", `"verdict": "not measured"`)
+	wantInFile(t, "results/x", "figures/both.txt", `Not run here: real processes of Raft\. Some values have fewer than 6 trials`)
+	wantInFile(t, "results/x", "figures/both.svg", `(?s)no real processes ran.*fewer than 6 trials`)
+	if caption := string(read(t, "results/x/figures/whole.txt")); strings.Contains(caption, "Not run") || strings.Contains(caption, "fewer") {
+		t.Errorf("a figure without gaps has the caption %q", caption)
+	}
+	page, err := report.Unpacked(read(t, "results/report.html"))
+	if want := "To complete the figures: <code>raftzab run x.toml</code>"; err != nil || !strings.Contains(string(page), want) {
+		t.Errorf("the report lacks %q (%v)", want, err)
+	}
+}

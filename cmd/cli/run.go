@@ -134,7 +134,7 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.Scenario, config runner.Config, withReport bool) error {
 	out, dir := cmd.OutOrStdout(), config.Out
 	report := func() error {
-		err := writeReport(dir, dir)
+		_, err := writeReport(dir, dir)
 		if err == nil {
 			printReportPath(out, dir)
 		}
@@ -171,6 +171,6 @@ func printReportPath(out io.Writer, dir string) {
 const afterMainText = `
 The rest takes about %s (scenarios left: %d). The report is then written again, with their answers.
 Ctrl-C loses nothing: finished trials are kept, and the same command continues the run.
-A line can end with verdicts on parts of common claims, which %s explains.
+A line can end with the verdicts of single rules. %s has the status of whole claims.
 
 `

@@ -115,9 +115,10 @@ func (p *resultPrinter) answer(dir string) bool {
 	return true
 }
 
-// formatOneLine returns the name and the question of a scenario, and its verdicts.
+// formatOneLine returns the name and the question of a scenario, and the verdicts of its rules. These are not the verdicts on
+// whole claims, which need the rules of other scenarios too.
 func formatOneLine(m *runner.Measurement) string {
-	const mixed = "parts have different verdicts"
+	const mixed = "different verdicts"
 	verdictOf := map[string]string{} // by claim
 	for _, v := range m.Verdicts {
 		switch other := verdictOf[v.Claim]; {
@@ -132,7 +133,7 @@ func formatOneLine(m *runner.Measurement) string {
 	for _, kind := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided, mixed} {
 		claims := slices.DeleteFunc(slices.Sorted(maps.Keys(verdictOf)), func(claim string) bool { return verdictOf[claim] != kind })
 		if len(claims) > 0 {
-			notes = append(notes, kind+": "+strings.Join(claims, ", "))
+			notes = append(notes, "rules on "+strings.Join(claims, ", ")+": "+kind)
 		}
 	}
 	ranLive := slices.ContainsFunc(m.Cells, func(c runner.Cell) bool { return c.Spec.Mode == run.Live })

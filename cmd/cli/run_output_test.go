@@ -78,7 +78,7 @@ func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
 	m := &runner.Measurement{Scenario: &experiments.Scenario{Name: "x", Question: "Is it\nso?"}, Cells: []runner.Cell{{Spec: &run.Cell{}}}, Verdicts: []results.Verdict{
 		{Claim: "R1", Verdict: results.Holds}, {Claim: "R2", Verdict: results.Holds}, {Claim: "R1", Verdict: results.Refuted}, {Claim: "R3", Verdict: results.NotMeasured},
 	}}
-	if got := oneLine(formatOneLine(m)); got != "x Is it so? [holds: R2; parts have different verdicts: R1]" {
+	if got := oneLine(formatOneLine(m)); got != "x Is it so? [rules on R2: holds; rules on R1: different verdicts]" {
 		t.Errorf("line = %q, want the question, R2 as holding, and R1 with different verdicts", got)
 	}
 	m.Interrupted = true

@@ -38,6 +38,10 @@ func (r *Report) markdownFor(out string) []byte {
 	if own != nil {
 		source = "The scenarios' own claims come first. The source of the built-in claims is " + builtIn
 	}
+	statuses := explainStatuses(r)
+	if statuses != "" {
+		statuses = "\n" + statuses + "\n"
+	}
 	w.WriteString(`# Claims
 
 ` + source + ` Each part of a claim has a main rule, and the worst verdict counts.
@@ -47,7 +51,7 @@ func (r *Report) markdownFor(out string) []byte {
 - **Refuted:** a part is false even in that case. The verdict names this part.
 - **Undecided:** chance could explain the data.
 - *Unconfirmed:* a rule was written after its live trials, so it may fit only these trials.
-
+` + statuses + `
 Numbers have their 95 % interval.` + r.productVersions() + `
 [report.html](report.html) has all rules with their numbers, and ` + r.verdictsPage(out) + " explains them. `raftzab report`" + ` writes this page.
 `)
@@ -134,7 +138,10 @@ func (w *claimsWriter) table(title, introduction string, header []string, rows [
 }
 
 func (w *claimsWriter) claimRow(c *Claim) []string {
-	verdict := bold(c.Verdict)
+	verdict := c.Status()
+	if c.hasVerdict() {
+		verdict = "**" + verdict + "**"
+	}
 	if c.Verdict == results.Refuted && slices.ContainsFunc(decidingParts(c.Parts), func(p Part) bool { return p.Verdict.Verdict != results.Refuted }) {
 		verdict += " in one part"
 	}
@@ -142,7 +149,9 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 		verdict += ", *unconfirmed*"
 	}
 	var evidence []string
-	if m := c.Main(); m != nil {
+	if c.Status() != c.Verdict {
+		evidence = w.findings(c)
+	} else if m := c.Main(); m != nil {
 		evidence = append(evidence, w.evidence(m))
 	} else {
 		for _, p := range c.Parts {
@@ -150,10 +159,30 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 		}
 	}
 	lines := []string{verdict}
+	if published := publishedBeside(c); published != "" {
+		lines = append(lines, "Published: "+published+".")
+	}
 	for _, caveat := range c.But {
 		lines = append(lines, escape.Markdown(caveat))
 	}
 	return []string{"**" + escape.Markdown(c.ID) + "** " + escape.Markdown(c.Says), tableCell(lines), tableCell(evidence)}
+}
+
+// findings returns a line for some of the rules on which the status of a claim without a verdict rests: the first rule, the
+// main rules, and those that do not simply hold.
+func (w *claimsWriter) findings(c *Claim) (lines []string) {
+	found, _ := c.evidence()
+	for i, p := range found {
+		outcome := p.Verdict.Verdict
+		if i > 0 && !p.Main && outcome == results.Holds {
+			continue
+		}
+		if inSample(c, p) != nil {
+			outcome += ", with fewer trials than the rule needs"
+		}
+		lines = append(lines, outcome+": "+w.evidence(&p))
+	}
+	return lines
 }
 
 // evidence returns the deciding number of a rule and the link to its scenario. The sentence of the rule
@@ -279,13 +308,6 @@ func linkTo(folder, path string) string {
 		parts[i] = strings.ReplaceAll(url.QueryEscape(parts[i]), "+", "%20")
 	}
 	return strings.Join(parts, "/")
-}
-
-func bold(verdict string) string {
-	if verdict == results.NotMeasured {
-		return verdict
-	}
-	return "**" + verdict + "**"
 }
 
 // tableCell joins several lines into one Markdown table cell.

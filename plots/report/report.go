@@ -23,6 +23,7 @@ import (
 	"raftzab/internal/scenario/outline"
 	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/answer"
+	"raftzab/internal/study/conclusion"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
@@ -56,6 +57,11 @@ type Scenario struct {
 	rules    []ruleHeader // rules in Text
 	warnings scenarioWarnings
 	answer   answer.Answer
+
+	// These need the rows, and are empty if data files are missing.
+	sample   map[ruleKey]results.Verdict // see judgeSample
+	question *conclusion.Question
+	safety   conclusion.Safety
 }
 
 // A ruleHeader is what the report shows of a rule that has no verdict.
@@ -155,6 +161,11 @@ func readScenario(dir string) (*Scenario, error) {
 	if err == nil && isOld && errRows == nil {
 		s.Summaries = summary.Of(whole)
 	}
+	if errRows == nil {
+		s.sample = s.judgeSample(whole)
+		s.question = conclusion.QuestionOf(whole)
+		s.safety = conclusion.SafetyOf(whole)
+	}
 	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
 	s.warnings = s.findWarnings(source.Warnings(), isOld && errRows != nil)
 	s.warnings.lackTrials = errRows != nil
@@ -247,10 +258,7 @@ func (s *Scenario) Took() string {
 		}
 		return minutes(seconds / 60)
 	}
-	if s.Minutes > 0 {
-		return "about " + minutes(s.Minutes)
-	}
-	return ""
+	return fullTime(s)
 }
 
 // Tolerance returns how far the numbers of another run may differ: "none", "intervals" or "not run".

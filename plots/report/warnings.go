@@ -31,6 +31,9 @@ func (s *Scenario) findWarnings(finder *warning.Finder, isOld bool) (w scenarioW
 	w.byRule = map[string][]warning.Warning{}
 	rules := finder.Sheet()
 	for _, v := range slices.Concat(s.Data.Manifest.Verdicts, s.Data.Run.Verdicts) {
+		if small, ok := s.sample[keyOf(&v)]; ok { // The report shows these numbers.
+			v = small
+		}
 		sheet := finder.ForStored().Sheet()
 		sheet.AddVerdicts(v)
 		w.byRule[v.Rule] = sheet.Warnings()

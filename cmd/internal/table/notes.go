@@ -28,9 +28,6 @@ func hasPrintedBound(c terminal.Column, printed string) bool {
 	})
 }
 
-// DisturbedNote explains the sign that follows a number from disturbed trials.
-const DisturbedNote = "!: other work on this machine disturbed trials, so times can be too long"
-
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
 	"censored":  "trials in n that ended before a measurement did, or whose latency falls on a failed request",

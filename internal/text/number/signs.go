@@ -11,6 +11,9 @@ const (
 	BetweenModes, ModesSign  = "between-modes", "~"
 )
 
+// DisturbedNote explains the sign that follows a number from disturbed trials.
+const DisturbedNote = DisturbedSign + ": other work on this machine disturbed trials, so times can be too long"
+
 // Signs returns the signs that follow a number with the named warnings. All other warnings share an asterisk.
 func Signs(warnings ...string) (signs string) {
 	own := map[string]string{Disturbed: DisturbedSign, BetweenModes: ModesSign}

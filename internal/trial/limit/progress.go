@@ -8,6 +8,7 @@ type Progress struct {
 	Begun int     // number of passes that have begun; a trial has one or two passes
 	Share float64 // finished part of the last pass, from 0 to 1
 
+	earlier uint64  // events of the passes before the last one
 	events  uint64  // events of the last pass
 	instant uint64  // those of these events that happened at the current simulated time
 	heap    float64 // bytes in use before the first pass
@@ -26,10 +27,13 @@ func WithProgress(parent context.Context) (context.Context, *Progress) {
 func BeginPass(ctx context.Context) *Progress {
 	p, _ := ctx.Value(progressKey{}).(*Progress)
 	if p != nil {
-		*p = Progress{Begun: p.Begun + 1, heap: p.heap}
+		*p = Progress{Begun: p.Begun + 1, earlier: p.Events(), heap: p.heap}
 	}
 	return p
 }
+
+// Events returns the events of all passes, as far as their last checks have counted them.
+func (p *Progress) Events() uint64 { return p.earlier + p.events }
 
 // NearsWorkLimit reports whether the last pass would reach a limit on events at its pace so far.
 func (p *Progress) NearsWorkLimit() bool {

@@ -1,0 +1,118 @@
+package conclusion
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftzab/internal/text/number"
+	"raftzab/plots/figure"
+)
+
+// A quantity is one panel of a main question.
+type quantity struct {
+	name       string
+	scenario   string
+	panel      string // the end of its title
+	onLoopback string // the scenario that measures it without a private network, or ""
+	unit       string
+	finding    string // a format for the protocols with the lower and the higher value
+}
+
+var quantities = []quantity{
+	{
+		name: "failover after a crash", scenario: "failover", panel: "crashes", onLoopback: "loopback-failover", unit: "ms",
+		finding: "%s recovers from a crash sooner than %s",
+	},
+	{
+		name: "silent failover", scenario: "failover", panel: "silent", unit: "ms",
+		finding: "%s recovers from a silent failure sooner than %s",
+	},
+	{
+		name: "second rounds", scenario: "election-rounds", unit: "%",
+		finding: "%s needs a second round less often than %s",
+	},
+	{
+		name: "stale time", scenario: "stale-reads", onLoopback: "loopback-stale-reads", unit: "ms",
+		finding: "followers are stale for less time in %s than in %s",
+	},
+}
+
+// An Answer has one sentence on a quantity, and at most two rows of numbers.
+type Answer struct {
+	Sentence string
+	Rows     []Row
+}
+
+func (a Answer) isDisturbed() bool {
+	return slices.ContainsFunc(a.Rows, func(r Row) bool { return strings.Contains(strings.Join(r.Texts, ""), number.DisturbedSign) })
+}
+
+// answer returns the answer from a main question and its counterpart on loopback, which can both be nil. It compares the
+// points with the published ones. The sentence rests on real servers if these show a difference, and otherwise on the simulator.
+func (q quantity) answer(main, onLoopback *Question, with *agreement) (a Answer, ok bool) {
+	p := main.panel(q.panel)
+	if p == nil {
+		return a, false
+	}
+	real := p
+	if other := onLoopback.panel(""); other != nil && p.Positions(live) == nil {
+		real = other
+	}
+	hasReal := real.Positions(live) != nil
+	finding, inSimulator := q.compare(p, live), q.compare(p, simulated)
+	switch {
+	case finding != "":
+		a.Rows = []Row{p.realRow(), p.publishedRow(live)}
+	case hasReal:
+		a.Rows = []Row{p.simulatedRow(), real.realRow()}
+	default:
+		a.Rows = []Row{p.simulatedRow(), p.publishedRow(simulated)}
+	}
+	if finding == "" && inSimulator != "" {
+		finding = "in the simulator, " + inSimulator
+	} else if finding == "" {
+		finding = q.name + ": these trials show no difference between Raft and Zab"
+	}
+	a.Sentence = fmt.Sprintf("%s (%s; %s).", capital(finding), q.unit, p.setting())
+	if hasReal {
+		with.add(q.name, real, live)
+	} else {
+		with.add(q.name, p, simulated)
+	}
+	return a, true
+}
+
+// panel returns the panel whose title has the given end, or nil. The question can be nil.
+func (q *Question) panel(end string) *Panel {
+	for i := 0; q != nil && i < len(q.Panels); i++ {
+		if strings.HasSuffix(q.Panels[i].Title, end) {
+			return &q.Panels[i]
+		}
+	}
+	return nil
+}
+
+// compare returns the finding on Raft and Zab in a mode, or "" if their intervals do not show one.
+func (q quantity) compare(p *Panel, mode string) string {
+	raft, zab := p.shown("raft", mode), p.shown("zab", mode)
+	switch {
+	case IsLower(raft, zab):
+		return fmt.Sprintf(q.finding, "Raft", "Zab")
+	case IsLower(zab, raft):
+		return fmt.Sprintf(q.finding, "Zab", "Raft")
+	}
+	return ""
+}
+
+// HasInterval reports whether a point exists and has an interval.
+func HasInterval(p *figure.Point) bool { return p != nil && p.Values[0].Interval != nil }
+
+// IsLower reports whether the interval of a lies below that of b. Unfinished trials leave the order open.
+func IsLower(a, b *figure.Point) bool {
+	if !HasInterval(a) || !HasInterval(b) {
+		return false
+	}
+	x, y := a.Values[0], b.Values[0]
+	return x.Bounds == nil && y.Bounds == nil && x.Interval.High < y.Interval.Low
+}

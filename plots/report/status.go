@@ -1,0 +1,162 @@
+package report
+
+import (
+	"slices"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/scenario"
+	"raftzab/internal/study/published"
+	"raftzab/results"
+)
+
+// This file gives a claim its status. The status is the verdict, if the results decide the claim. But a short run lacks the
+// trials or the real servers for many rules, and "not measured" would hide what it did find. So the status then says that, in
+// words that nobody can take for a verdict.
+
+// A ruleKey identifies a rule of a scenario, whatever its wording is.
+type ruleKey struct{ claim, holds, limited, refuted string }
+
+func keyOf(v *results.Verdict) ruleKey { return ruleKey{v.Claim, v.Rule, v.Limited, v.RefutedBy} }
+
+// judgeSample evaluates the rules without a verdict again, with the trials that the results have. It omits the rules that lack a
+// cell, or have too few trials even for an interval.
+func (s *Scenario) judgeSample(whole *results.Data) map[ruleKey]results.Verdict {
+	var open []ruleKey
+	for _, v := range s.Verdicts() {
+		if v.Verdict == results.NotMeasured && v.N > results.LeastForInterval {
+			open = append(open, keyOf(&v))
+		}
+	}
+	if open == nil {
+		return nil
+	}
+	rules, _ := scenario.Rules(s.Name, []byte(s.Text)) // A program that lacks a system of the results gets no rules.
+	rows, all := verdict.DataOf(whole), map[ruleKey]results.Verdict{}
+	for _, rule := range rules {
+		key := ruleKey{rule.Claim, rule.Holds, rule.Limited, rule.Refuted}
+		if !slices.Contains(open, key) {
+			continue
+		}
+		rule.N = results.LeastForInterval
+		if v := rule.Judge(rows, whole.Manifest.Seed); v.Verdict != results.NotMeasured {
+			all[key] = v
+		}
+	}
+	return all
+}
+
+// inSample returns a part that lacks trials, with the outcome that its rule has in the smaller sample. It returns nil if there is
+// no such outcome.
+func inSample(c *Claim, p Part) *Part {
+	for _, s := range c.By {
+		if v, ok := s.sample[keyOf(&p.Verdict)]; ok && s.Name == p.Scenario {
+			return &Part{p.Scenario, v}
+		}
+	}
+	return nil
+}
+
+// outcomes returns the parts of a claim. A part that lacks trials has the outcome of its smaller sample, if there is one.
+//
+// Some rules demand that a rare event occurs, so a small sample refutes them by chance. A main rule that fails must be visible
+// nevertheless. A side rule stays open, because even all its trials would not change the claim's verdict.
+func (c *Claim) outcomes() (all []Part) {
+	isDeciding := func(p Part) bool { return p.Main == c.Parts[0].Main } // main rules come first
+	for _, p := range c.Parts {
+		if small := inSample(c, p); small != nil && (isDeciding(p) || small.Verdict.Verdict != results.Refuted) {
+			p = *small
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// isOpen reports whether a part shows nothing about its claim.
+func isOpen(p Part) bool {
+	return p.Verdict.Verdict == results.NotMeasured || p.Verdict.Verdict == results.Undecided
+}
+
+func isSimulated(p Part) bool { return p.Repeat == results.Bytes || p.Repeat == results.Distribution }
+
+// hasVerdict reports whether the results decide the claim.
+func (c *Claim) hasVerdict() bool { return c.Verdict != results.NotMeasured }
+
+// Status returns the verdict on the claim. If the results lack data for one, it returns what they do show, such as "holds in
+// the simulator".
+func (c *Claim) Status() string {
+	if c.hasVerdict() || len(c.Parts) == 0 {
+		return c.Verdict
+	}
+	found, scope := c.evidence()
+	has := func(verdict string) bool {
+		return slices.ContainsFunc(found, func(p Part) bool { return p.Verdict.Verdict == verdict })
+	}
+	switch {
+	case len(found) == 0:
+		return "needs more trials"
+	case has(results.Refuted) && (has(results.Holds) || has(results.Limited)):
+		return "mixed " + scope
+	case has(results.Refuted):
+		return "fails " + scope
+	case has(results.Limited):
+		return results.Limited + " " + scope
+	}
+	return results.Holds + " " + scope
+}
+
+// evidence returns the parts on which the status of a claim without a verdict rests, and words that say how far they reach.
+func (c *Claim) evidence() (found []Part, scope string) {
+	all := c.outcomes()
+	if deciding := decidingParts(all); !slices.ContainsFunc(deciding, isOpen) {
+		return deciding, "in a small sample"
+	}
+	// An open rule on simulated trials could still fail, so the simulator has answered only if there is none.
+	onlyRealIsOpen := !slices.ContainsFunc(all, func(p Part) bool { return isSimulated(p) == isOpen(p) })
+	found = slices.DeleteFunc(all, isOpen)
+	if onlyRealIsOpen {
+		return found, "in the simulator"
+	}
+	return found, "in the parts tested"
+}
+
+// publishedBeside returns the published verdict of a claim that the results do not decide, or "".
+func publishedBeside(c *Claim) string {
+	if c.hasVerdict() {
+		return ""
+	}
+	return published.Verdict(c.ID)
+}
+
+// explainStatuses returns a paragraph on the status of claims without a verdict, or "" if all claims have one.
+func explainStatuses(r *Report) string {
+	if !slices.ContainsFunc(r.allClaims(), func(c *Claim) bool { return !c.hasVerdict() }) {
+		return ""
+	}
+	return "These results lack the trials or the real servers to decide some claims. " +
+		"The status of such a claim says what they do show: in a small sample, in the simulator, or in the parts tested. " +
+		"A published verdict comes from the reference results, and is no result of this run."
+}
+
+// A statusCount is the number of claims that have a status.
+type statusCount struct {
+	Status, Verdict string
+	N               int
+}
+
+// countStatuses counts the built-in claims by status. Verdicts come first.
+func countStatuses(r *Report) (all []statusCount) {
+	for _, t := range r.Tallies() {
+		for _, c := range r.Claims {
+			if c.Verdict != t.Verdict {
+				continue
+			}
+			i := slices.IndexFunc(all, func(n statusCount) bool { return n.Status == c.Status() })
+			if i < 0 {
+				i = len(all)
+				all = append(all, statusCount{Status: c.Status(), Verdict: c.Verdict})
+			}
+			all[i].N++
+		}
+	}
+	return all
+}

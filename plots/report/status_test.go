@@ -1,0 +1,62 @@
+package report
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"raftzab/results"
+)
+
+var publishedOfE4 = regexp.MustCompile(`Each round of ZooKeeper.*[Pp]ublished: holds with a limit`)
+
+func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
+	const open = results.NotMeasured
+	type rule struct {
+		isMain, isLive    bool
+		verdict, inSample string
+	}
+	lacksServers := rule{isMain: true, isLive: true, verdict: open}
+	for _, c := range []struct {
+		want  string
+		rules []rule
+	}{
+		{"holds", []rule{{isMain: true, verdict: results.Holds}, {verdict: open}}},
+		{"holds in the simulator", []rule{lacksServers, {verdict: results.Holds}}},
+		{"holds with a limit in the simulator", []rule{lacksServers, {isMain: true, verdict: open, inSample: results.Limited}}},
+		{"mixed in the simulator", []rule{lacksServers, {verdict: results.Holds}, {verdict: results.Refuted}}},
+		{"holds in the parts tested", []rule{lacksServers, {isLive: true, verdict: results.Holds}}},
+		{"holds in the parts tested", []rule{{isMain: true, verdict: open, inSample: results.Undecided}, {verdict: results.Holds}}},
+		{"holds in the parts tested", []rule{lacksServers, {verdict: results.Holds}, {verdict: open}}},
+		{"holds in the parts tested", []rule{lacksServers, {verdict: results.Holds}, {verdict: open, inSample: results.Refuted}}},
+		{"holds in a small sample", []rule{{isMain: true, verdict: open, inSample: results.Holds}, {verdict: results.Refuted}}},
+		{"fails in a small sample", []rule{{isMain: true, verdict: open, inSample: results.Refuted}}},
+		{"needs more trials", []rule{lacksServers, {verdict: results.Undecided}}},
+	} {
+		var verdicts []results.Verdict
+		sample := map[ruleKey]results.Verdict{}
+		for i, r := range c.rules {
+			name := strconv.Itoa(i)
+			v := results.Verdict{Claim: "E4", Main: r.isMain, Says: name, Rule: name, Verdict: r.verdict, Repeat: results.Bytes}
+			if r.isLive {
+				v.Repeat = results.Nothing
+			}
+			verdicts = append(verdicts, v)
+			if r.inSample != "" {
+				v.Verdict = r.inSample
+				sample[keyOf(&v)] = v
+			}
+		}
+		s := scenarioWith("x", verdicts...)
+		s.sample = sample
+		r := &Report{Scenarios: []*Scenario{s}, Claims: collectClaims([]*Scenario{s})}
+		for name, text := range map[string]string{"CLAIMS.md": string(r.Markdown()), "the page": html(t, r)} {
+			text = strings.NewReplacer("*", "", "</span><span><b>E4", "<br>", " |", "<br>").Replace(text)
+			hasPublished := publishedOfE4.MatchString(text)
+			if !strings.Contains(text, " "+c.want+"<br>") || hasPublished == (c.want == results.Holds) {
+				t.Errorf("%+v: %s lacks the status %q, or the published verdict", c.rules, name, c.want)
+			}
+		}
+	}
+}
