@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"testing"
 )
 
@@ -20,16 +21,19 @@ func TestACopyOfEachCoreCompilesInAnotherModule(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// Without a go line, the go command would download the go.mod files of all indirect dependencies.
+	goLine := regexp.MustCompile(`(?m)^go .*`).Find(read(t, filepath.Join(checkout, "go.mod")))
 	for name, text := range map[string][]byte{
-		"go.mod": fmt.Appendf(nil, "module variant\nrequire raftzab v0.0.0\nreplace raftzab => %q\n", checkout),
+		"go.mod": fmt.Appendf(nil, "module variant\n%s\nrequire raftzab v0.0.0\nreplace raftzab => %q\n", goLine, checkout),
 		"go.sum": read(t, filepath.Join(checkout, "go.sum")),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	build := exec.CommandContext(t.Context(), "go", "build", "-mod=mod", "./...")
+	build := exec.CommandContext(t.Context(), "go", "build", "./...")
 	build.Dir = dir
+	build.Env = append(os.Environ(), "GOPROXY=off")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Errorf("the copies do not compile: %v\n%s", err, out)
 	}
