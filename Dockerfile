@@ -5,7 +5,7 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN make bin/raftzab
+RUN packaging/build.sh bin/raftzab
 
 FROM debian:bookworm-slim
 # The package zookeeper would only add scripts, and Java with desktop libraries.

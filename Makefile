@@ -12,11 +12,13 @@ FUZZTIME ?= 20s
 OUT     ?= results
 .DEFAULT_GOAL := help
 
+include packaging/flags.mk
+
 # make help shows these targets in this order, each with its comment after ##.
 FOR_USERS        := install uninstall setup servers experiments figures report paper data verify clean help
 FOR_CONTRIBUTORS := quick golden lint test test-all compat ci bench
 FOR_MAINTAINERS  := reference repeated zookeeper agreement gallery profile pages check-tag dist
-SLOW_CHECKS      := slow-checks race bugs node-bugs swarm fuzz controls generated coverage evidence answers formulas operations advice theory live
+SLOW_CHECKS      := slow-checks portable race bugs node-bugs swarm fuzz controls generated coverage evidence answers formulas operations advice theory live
 
 describe = echo '$(1):'; for target in $(2); do printf '  make %-12s ' $$target; sed -n "s/^$$target:.*\#\# //p" Makefile; done
 
@@ -28,13 +30,15 @@ help: ## list the targets
 
 $(BIN): FORCE
 	@[ -e $@ ] || echo 'building $@; the first build takes a few minutes'
-	@packaging/build.sh $@
+	@$(SHARED) $(RARE_GC) packaging/build.sh $@
 
 # Where users expect a program: root installs for all, others install where go install does.
 BINDIR = $(or $(PREFIX:%=%/bin),$(if $(filter 0,$(shell id -u)),/usr/local/bin),$(shell $(GO) env GOBIN),$(firstword $(subst :, ,$(shell $(GO) env GOPATH)))/bin)
 
 install: export PGO ?= $(PROFILE)
-install: $(BIN) ## install raftzab into PREFIX/bin; without PREFIX into /usr/local/bin as root, into Go's bin folder otherwise
+install: ## install raftzab into PREFIX/bin; without PREFIX into /usr/local/bin as root, into Go's bin folder otherwise
+	@echo 'building raftzab with full optimization; the first build takes a few minutes'
+	@$(OPTIMIZED) packaging/build.sh $(BIN)
 	@mkdir -p '$(DESTDIR)$(BINDIR)' && install -m 755 $(BIN) '$(DESTDIR)$(BINDIR)/raftzab'
 	@echo 'installed $(DESTDIR)$(BINDIR)/raftzab'
 	@case ":$$PATH:" in *':$(BINDIR):'*) ;; *) echo 'to call it by its name, add $(BINDIR) to your PATH';; esac
@@ -63,10 +67,16 @@ servers: $(SERVERS:%=bin/raftzab-%-server) ## build the etcd, Consul and Dragonb
 
 bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
-	@$(SHARED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
+	@$(OPTIMIZED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
 
-experiments: setup $(BIN) ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
-	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER)
+# The first answers should come early, so the downloads run beside the build, and the lab is built after the first stage.
+# Nothing is compiled during the later stages, because that would disturb the real servers.
+experiments: ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
+	@LAB=later $(MAKE) --no-print-directory -j3 setup-zookeeper setup-program $(BIN)
+	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER) --stages 1
+	@[ -e cmd/cli/lab/lab.wasm.gz ] || { echo 'building the lab for the report; this takes less than a minute' && \
+		$(MAKE) --no-print-directory $(BIN); }
+	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER) --stages 2,3
 
 # Some warnings of CLAIMS.md need all data. report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## bring results/reference up to date; live trials run only where they are outdated
@@ -94,10 +104,10 @@ zookeeper: $(BIN) ## measure the ZooKeeper in ZOOKEEPER_HOME, into results/refer
 agreement: ## compare the simulator with real servers, in random scenarios; missing live trials take 45 minutes
 	@$(GO) run ./internal/tools/agreement
 
-# bin/raftzab, the tests, the programs that they build, and the linters have the same build settings, so they share
-# the build cache. Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
-SHARED := CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) -trimpath'
-TEST    = $(SHARED) $(GO) run ./internal/tools/testrun -vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+# Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
+# Some tests measure memory, so -exec takes RARE_GC away from the tests themselves.
+TEST    = $(SHARED) $(RARE_GC) $(GO) run ./internal/tools/testrun -exec 'env GOGC=400 GOMEMLIMIT=off' \
+	-vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
 RACE    = $(subst CGO_ENABLED=0,CGO_ENABLED=1,$(TEST)) -race
 
 # These targets also run the tests that call need.Slow.
@@ -150,10 +160,10 @@ golden: ## rewrite golden files and generated pages, and show what changed
 	git diff --stat
 
 PROFILE := packaging/simulator.pgo
-BENCH   := CGO_ENABLED=0 GOGC=400 $(GO) test -trimpath -run '^$$' -cpu 1
+BENCH   := $(OPTIMIZED) $(GO) test -run '^$$' -cpu 1
 
 bench: ## the simulator's instructions and speed; writes per second of the live systems, side by side
-	@$(SHARED) $(GO) run ./internal/tools/instructions
+	@$(OPTIMIZED) $(GO) run ./internal/tools/instructions
 	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare
 	@$(GO) run ./bench/load/compare -size 4096 -servers 3 -clients 64
@@ -220,8 +230,8 @@ test-race:
 race: ## tests of all that has goroutines, with the race detector
 	@$(RACE) -timeout 90m ./cmd/cli ./bench/run ./bench/live/... ./bench/baseline/... ./results $(CONCURRENT)
 
-slow-checks: ## what is too slow for make ci: race detector, planted bugs, swarms, short fuzzing, packages; 2 hours or more
-	@$(MAKE) --no-print-directory -k -j1 race bugs swarm fuzz dist
+slow-checks: ## what is too slow for make ci: vet for other systems, race detector, planted bugs, swarms, short fuzzing, packages; 2 hours or more
+	@$(MAKE) --no-print-directory -k -j1 portable race bugs swarm fuzz dist
 
 fuzz: ## every fuzz target for FUZZTIME=20s
 	@$(GO) list -f '{{.Dir}}' ./... | xargs grep -Hso '^func Fuzz[A-Za-z0-9_]*' --include='*_test.go' -r | sort -u | \
@@ -247,6 +257,17 @@ lint-python: $(PYTHON_BIN)/mypy
 # go vet compiles all imported packages. Code that no test runs needs no optimization.
 VET_ONLY := $(SHARED) $(GO) vet -gcflags='all=-N -l -dwarf=false'
 
+portable: ## go vet of all packages for macOS and Windows
+	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
+
+# Each system compiles everything again. So this checks only the packages with files that Linux does not compile.
+# The lab has the compiler flags of packaging/build.sh, whose compiled packages it shares.
+go_files = <(GOOS=$(1) $(GO) list -f '{{range .GoFiles}}{{$$.Dir}}/{{.}}{{"\n"}}{{end}}' ./... | sort)
+
+lint-other-systems:
+	@GOOS=windows $(VET_ONLY) $$(comm -13 $(call go_files,linux) $(call go_files,windows) | sed 's|/[^/]*$$||' | uniq)
+	@GOOS=js GOARCH=wasm $(SHARED) $(GO) vet -gcflags=all=-l ./bench/lab/wasm
+
 lint-ci:
 	@for linter in 'shellcheck .ci/install' actionlint; do \
 		if [ "$$CI" = true ] || command -v $${linter%% *} >/dev/null; then $$linter || exit 1; else echo "skipped, because it is not installed: $$linter"; fi; done
@@ -254,12 +275,11 @@ lint-ci:
 lint-paths:
 	@$(TEST) ./internal/tests -run '^TestFilesHaveNoPrivatePaths$$' -count 1 -lint
 
-lint: lint-python lint-ci lint-paths ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff, mypy, shellcheck, actionlint; private paths
+lint: lint-python lint-ci lint-paths lint-other-systems ## gofmt, vet, staticcheck; ruff, mypy, shellcheck, actionlint; private paths
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
 	@$(SHARED) GOOS=linux $(GO) vet ./...
-	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
 	@$(SHARED) $(GO) tool staticcheck ./...
-	@for s in $(SERVERS); do $(SHARED) $(GO) -C bench/baseline/$${s}server vet ./... || exit 1; done
+	@for s in $(SERVERS); do $(OPTIMIZED) $(GO) -C bench/baseline/$${s}server vet ./... || exit 1; done
 	@cd examples/priorities && export $(SHARED) && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
 
 ci: lint bin/raftzab-etcd-server bin/raftzab-consul-server test-all ## what .ci/run calls
@@ -270,8 +290,14 @@ smoke: $(BIN)
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && $(BIN) run experiments/election-latency.toml --trials 5 --out "$$out" && \
 		$(BIN) run experiments/live-failover.toml --tier quick --trials 2 --out "$$out" && ls "$$out"/*/figures
 
-setup: ## download the Go modules; as root with apt-get, also install Java and ZooKeeper
+setup: setup-zookeeper ## download the Go modules; as root with apt-get, also install Java and ZooKeeper
 	@$(GO) mod download
+
+# go list downloads only the modules of the program. If that fails, the build fails too, and says why.
+setup-program:
+	@$(GO) list -deps ./cmd/raftzab >/dev/null 2>&1 || true
+
+setup-zookeeper:
 	@if command -v java >/dev/null && { [ -n "$$ZOOKEEPER_HOME" ] || [ -e /usr/share/java/zookeeper.jar ]; }; then :; \
 	elif [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
 		echo 'installing ZooKeeper and Java with apt-get'; \
@@ -286,4 +312,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python install uninstall pages check-tag dist servers data help experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup verify answers formulas operations advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python lint-other-systems portable install uninstall pages check-tag dist servers data help experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup setup-program setup-zookeeper verify answers formulas operations advice theory live clean FORCE

@@ -6,19 +6,22 @@
 # the same with and without a C compiler, and runs on every distribution of Linux.
 set -e
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0 GOGC=400 # the compiler is faster with fewer collections
+export CGO_ENABLED=0 GOGC=${GOGC:-400} # the compiler is faster with fewer collections
 go=${GO:-go}
-# Without PGO, these are the settings of the tests, so both share their compiled packages.
+# Without PGO, and with the Makefile's GOFLAGS, these are the settings of the tests, so both share their compiled packages.
 flags="-trimpath -buildvcs=false -pgo=${PGO:-off}"
 
 # The page of raftzab lab contains the simulation as WebAssembly. Without inlining it is smaller.
 lab=cmd/cli/lab
 wasm=bin/.lab.wasm # go build does not link this file again while it is up to date
-(GOOS=js GOARCH=wasm && export GOOS GOARCH && $go build -trimpath -buildvcs=false -gcflags=all=-l -ldflags='-s -w' -o $wasm ./bench/lab/wasm)
-if ! gzip -d -c $lab/lab.wasm.gz 2>/dev/null | cmp -s - $wasm; then
-	gzip -9 -n -c $wasm >$lab/lab.wasm.gz
+# LAB=later leaves out a lab that was never built. An existing lab is always updated, so it cannot be older than the code.
+if [ "$LAB" != later ] || [ -e $lab/lab.wasm.gz ]; then
+	(GOOS=js GOARCH=wasm && export GOOS GOARCH && $go build -trimpath -buildvcs=false -gcflags=all=-l -ldflags='-s -w' -o $wasm ./bench/lab/wasm)
+	cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
+	if ! gzip -d -c $lab/lab.wasm.gz 2>/dev/null | cmp -s - $wasm; then
+		gzip -9 -n -c $wasm >$lab/lab.wasm.gz
+	fi
 fi
-cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
 
 code=$(GOOS= GOARCH= $go run -trimpath ./internal/tools/sourcesum)
 stamp="-X raftzab/internal/study/stamp.sourceSum=$code"

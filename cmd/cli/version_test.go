@@ -49,7 +49,8 @@ func mustExec(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "LDFLAGS=-s -w", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "LDFLAGS=-s -w", "GOBIN="+filepath.Join(dir, "gobin"),
+		"GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath -buildvcs=auto")
 	var errs strings.Builder
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
