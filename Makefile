@@ -30,7 +30,7 @@ help: ## list the targets
 
 $(BIN): FORCE
 	@[ -e $@ ] || echo 'building $@; the first build takes a few minutes'
-	@$(SHARED) $(RARE_GC) packaging/build.sh $@
+	@$(SHARED) packaging/build.sh $@
 
 # Where users expect a program: root installs for all, others install where go install does.
 BINDIR = $(or $(PREFIX:%=%/bin),$(if $(filter 0,$(shell id -u)),/usr/local/bin),$(shell $(GO) env GOBIN),$(firstword $(subst :, ,$(shell $(GO) env GOPATH)))/bin)
@@ -105,9 +105,7 @@ agreement: ## compare the simulator with real servers, in random scenarios; miss
 	@$(GO) run ./internal/tools/agreement
 
 # Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
-# Some tests measure memory, so -exec takes RARE_GC away from the tests themselves.
-TEST    = $(SHARED) $(RARE_GC) $(GO) run ./internal/tools/testrun -exec 'env GOGC=400 GOMEMLIMIT=off' \
-	-vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+TEST    = $(SHARED) $(GO) run ./internal/tools/testrun -vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
 RACE    = $(subst CGO_ENABLED=0,CGO_ENABLED=1,$(TEST)) -race
 
 # These targets also run the tests that call need.Slow.

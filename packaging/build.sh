@@ -6,7 +6,7 @@
 # the same with and without a C compiler, and runs on every distribution of Linux.
 set -e
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0 GOGC=${GOGC:-400} # the compiler is faster with fewer collections
+export CGO_ENABLED=0 GOGC=400 # the compiler is faster with fewer collections
 go=${GO:-go}
 # Without PGO, and with the Makefile's GOFLAGS, these are the settings of the tests, so both share their compiled packages.
 flags="-trimpath -buildvcs=false -pgo=${PGO:-off}"

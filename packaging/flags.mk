@@ -17,9 +17,8 @@ settings = CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) -trimpath -gcflags=all=-dw
 # OPTIMIZED is for programs that are installed, for servers, and for benchmarks.
 OPTIMIZED := $(call settings)
 
-# SHARED is for bin/raftzab, the tests, the programs that they build, and the linters. The last matching pattern wins.
-SHARED := $(call settings,$(NOT_INLINED:%="-gcflags=%=-dwarf=false -l"))
+# The compiler is faster if it collects garbage only near a limit. With -toolexec, the tests do not inherit this setting.
+RARE_GC := "-toolexec=env GOGC=off GOMEMLIMIT=768MiB"
 
-# The compiler and the linker are faster if they collect garbage only near a limit. The linters and the larger servers
-# need more memory than this limit, so they do not get it.
-RARE_GC := GOGC=off GOMEMLIMIT=768MiB
+# SHARED is for bin/raftzab, the tests, the programs that they build, and the linters. The last matching pattern wins.
+SHARED := $(call settings,$(RARE_GC) $(NOT_INLINED:%="-gcflags=%=-dwarf=false -l"))
