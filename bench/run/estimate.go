@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/system/catalog"
+	"raftzab/internal/trial/cputime"
 	"raftzab/results"
 )
 
@@ -16,7 +17,7 @@ import (
 func Jobs() int { return runtime.GOMAXPROCS(0) }
 
 // Estimate returns roughly how long a cell takes on this machine. For a simulated cell, Estimate runs a few
-// trials and measures their duration.
+// trials and measures their CPU time, so other work on the machine does not change the result.
 //
 // For a live cell, Estimate computes the time from the settings. Each trial needs the warm-up, the observed
 // time, an election and the repair of its faults. Each boot adds the start-up time. Clusters may run side by side.
@@ -40,11 +41,11 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	var each time.Duration
 	for _, n := range []int{2, 20} { // two trials are enough if the cell is slow
 		few.Trials = min(cell.Trials, n)
-		start := time.Now()
+		watch := cputime.Start()
 		if _, err := Run(ctx, &few, Options{Jobs: 1}); err != nil {
 			return 0, err
 		}
-		each = time.Since(start) / time.Duration(few.Trials)
+		each = watch.Elapsed() / time.Duration(few.Trials)
 		if each > 20*time.Millisecond {
 			break
 		}

@@ -32,6 +32,7 @@ system in one mode and case, with one value of each swept key. For each file wit
 All errors in all files are reported at once. A warning names each figure or rule with a column that a system cannot measure.
 
 The expected time comes from earlier results with the same settings, or from less than a second of simulation.
+The simulation counts only CPU time, so a run on a busy machine takes longer than expected.
 
   raftzab check election-latency
   raftzab check election-latency --set network.loss=0.05 --systems raft,zab

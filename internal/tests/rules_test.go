@@ -25,7 +25,7 @@ import (
 // layers.
 var floors = [][]string{
 	{"bench/internal", "internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
-	{"internal/text/terminal", "internal/text/terminal/terminaltest", "internal/text/number"},
+	{"internal/text/terminal", "internal/text/terminal/terminaltest", "internal/text/number", "internal/trial/cputime"},
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
 		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/trial/reuse", "internal/trial/states"},

@@ -10,5 +10,6 @@
 //	safety       linearizability and lost writes of live systems; bench/check has the invariants of simulated ones
 //	evidence     the files of a failed live trial
 //	schedstat    how long processes have waited for a core
+//	cputime      how long work takes without such waits
 //	disturbance  whether other work on the machine has spoiled a live trial
 package trial

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/trial/cputime"
 	"raftzab/internal/trial/limit"
 )
 
@@ -15,17 +16,19 @@ import (
 // worker.
 const minSample = 15 * time.Millisecond
 
-// Sample predicts the processor time of one trial of each simulated cell, and takes about as long as the budget.
-// It simulates as many cells as the budget allows. Each other cell gets the pace of the sampled cells of its system.
+// Sample predicts the CPU time of one trial of each simulated cell. It simulates as many cells as the budget allows. Each
+// other cell gets the pace of the sampled cells of its system.
+//
+// The budget is CPU time too. So on a busy machine Sample takes longer, but it simulates the same work.
 //
 // The result risky lists the cells whose trials may pass a limit on work or memory. The error is non-nil if a
 // trial has passed such a limit, or if ctx has ended.
 func Sample(ctx context.Context, cells []*run.Cell, budget time.Duration) (perTrial map[*run.Cell]time.Duration, risky []*run.Cell, err error) {
 	perTrial = map[*run.Cell]time.Duration{}
 	times, sizes := map[string]float64{}, map[string]float64{} // sums over the sampled cells of each system; "" has all
-	end, shortest := time.Now().Add(budget), minSample
+	watch, shortest := cputime.Start(), minSample
 	for i, cell := range sampleOrder(cells) {
-		left := time.Until(end)
+		left := budget - watch.Elapsed()
 		if i > 0 && left < shortest {
 			break
 		}
@@ -86,16 +89,16 @@ func sizeOf(cell *run.Cell) float64 {
 }
 
 // sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial. That time is 0
-// if the budget has ended before the clients began.
+// if the budget has ended too early for a forecast.
 func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (each time.Duration, nearsLimit bool, err error) {
-	ctx, stop := context.WithTimeout(parent, budget)
+	watch := cputime.Start()
+	ctx, stop := watch.WithTimeout(parent, budget)
 	defer stop()
 	ctx, reached := limit.WithProgress(ctx)
 	few := *cell
 	few.Trials = max(1, cell.Trials/10)
-	start := time.Now()
 	_, err = run.Run(ctx, &few, run.Options{Jobs: 1})
-	took := time.Since(start)
+	took := watch.Elapsed()
 	switch {
 	case parent.Err() != nil:
 		return 0, false, run.ErrInterrupted
@@ -104,7 +107,7 @@ func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (e
 	case !errors.Is(err, run.ErrInterrupted): // the real run reports other errors
 		return took / time.Duration(few.Trials), false, nil
 	}
-	trials := (float64(reached.Begun-1) + reached.Share) / float64(len(cell.Passes()))
+	trials := reached.Passes() / float64(len(cell.Passes()))
 	if trials > 0 {
 		each = time.Duration(float64(took) / trials)
 	}

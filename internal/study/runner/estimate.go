@@ -16,13 +16,13 @@ import (
 	"raftzab/results"
 )
 
-// The longest times for which trials are simulated only to estimate the time of a run.
+// The longest CPU times for which trials are simulated only to estimate the time of a run.
 const (
 	sampleScenario = 600 * time.Millisecond // for one scenario
 	sampleJob      = 5 * time.Second        // for all scenarios of a run
 )
 
-// Estimate returns the expected time of each cell of a scenario. It takes less than a second,
+// Estimate returns the expected time of each cell of a scenario. It takes less than a second of CPU time,
 // unless a trial seems to pass a limit on work or memory. It then continues that trial, and returns its error.
 func Estimate(ctx context.Context, s *scenario.Scenario) (map[*run.Cell]time.Duration, error) {
 	j := newJob(ctx, Config{})

@@ -1,6 +1,9 @@
 package limit
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // A Progress records how far the trials of one worker have come. It allows a forecast from a trial that was
 // stopped early. Read it only after the worker has stopped.
@@ -12,6 +15,28 @@ type Progress struct {
 	events  uint64  // events of the last pass
 	instant uint64  // those of these events that happened at the current simulated time
 	heap    float64 // bytes in use before the first pass
+
+	idleEvents uint64        // events of the last pass before Work.Start
+	simulated  time.Duration // simulated time of the last pass since Work.Start
+}
+
+// A forecast from a part of the first pass needs this much work after Work.Start.
+const (
+	forecastEvents = 4000
+	forecastTime   = time.Millisecond
+)
+
+// Passes returns the number of finished passes, plus the finished part of the last one. It returns 0 if the first pass has
+// stopped too early for a forecast.
+//
+// Such a pass has spent its time on the start of the servers, and on the first requests, which all clients may send at once.
+// Its Share can be a millionth, and a forecast would multiply these one-time costs by a million.
+func (p *Progress) Passes() float64 {
+	hasPace := p.events-p.idleEvents >= forecastEvents && p.simulated >= forecastTime
+	if p.Begun <= 1 && p.Share < 1 && !hasPace {
+		return 0
+	}
+	return float64(p.Begun-1) + p.Share
 }
 
 type progressKey struct{}

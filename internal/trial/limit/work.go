@@ -63,8 +63,12 @@ func (w *Work) Check(now protocols.Time, events uint64) error {
 		w.instant = mark{now, events}
 	}
 	if p := w.Progress; p != nil {
-		p.Share = min(1, float64(max(0, now-w.Delay-w.Start))/float64(max(1, w.End-w.Start)))
+		p.simulated = time.Duration(max(0, now-w.Delay-w.Start))
+		p.Share = min(1, float64(p.simulated)/float64(max(1, w.End-w.Start)))
 		p.events, p.instant = events, events-w.instant.events
+		if p.simulated == 0 {
+			p.idleEvents = events
+		}
 	}
 	allowed := InstantEvents + InstantEventsPerParty*uint64(w.Parties) + InstantEventsPerEarlier*w.instant.events
 	if events-w.instant.events > allowed {
