@@ -53,6 +53,13 @@ var jsonOf1148e9b3 = []jsonCommand{
 	{"run", 0, "run scenarios/requests.toml --force"},
 }
 
+var jsonOfE18a3ee7 = []jsonCommand{
+	{"check", 0, "check scenarios/live.toml"},
+	{"verdicts", 0, "verdicts results/live"},
+	{"compare", 0, "compare results/live results/live --measures elect_ms"},
+	{"run", 0, "run scenarios/states.toml --force"},
+}
+
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {

@@ -5,9 +5,12 @@ import (
 	"encoding/csv"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"raftzab/internal/files/glob"
@@ -153,6 +156,52 @@ func TestReleasedResultsAreVerifiedAndRestored(t *testing.T) {
 			if !bytes.Equal(read(t, file), want) {
 				r.reportBreak(t, "raftzab data writes another %s", file)
 			}
+		}
+	})
+}
+
+// States, messages by type, counters and latencies by window must keep their meaning. A reader that ignored a state would
+// still load every row, but it would turn a bound into an exact number. So the test compares the numbers of figures.
+func TestReleasedRowsGiveTheSameNumbers(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return len(r.redrawn) > 0 }, func(t *testing.T, r release) {
+		for _, name := range r.redrawn {
+			stored, dir := r.path(t, name), r.copyFolder(t, path.Dir(path.Dir(name)))
+			redrawn := filepath.Join(dir, "figures", path.Base(name))
+			if err := os.Remove(redrawn); err != nil {
+				t.Fatal(err)
+			}
+			r.mustStillRun(t, "plot", dir)
+			for _, heading := range headingsOf(t, stored) {
+				if mayChange.MatchString(heading) {
+					continue
+				}
+				if got, want := columnIn(t, redrawn, heading), columnIn(t, stored, heading); !slices.Equal(got, want) {
+					r.reportBreak(t, "%s: the column %q has %q, want %q", name, heading, got, want)
+				}
+			}
+		}
+	})
+}
+
+// mayChange matches the headings of labels, intervals and warnings. A later version may improve these.
+var mayChange = regexp.MustCompile(`^(|panel|series|measure)$|\b(low|high|warnings)$`)
+
+// A run with deferred trials has the mark "interrupted" in its manifest, but it is a result. Commands that skip an interrupted
+// run must not skip this one. TestReleasedResultsLoadCompletely also opens the folder.
+func TestReleasedRunWithABudgetIsAResult(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return r.deferred > 0 }, func(t *testing.T, r release) {
+		dir := r.copyFolder(t, "results/live")
+		if got := load(t, dir).Run.Deferred; got != r.deferred {
+			r.reportBreak(t, "%d trials are deferred, want %d", got, r.deferred)
+		}
+		if out := r.mustStillRun(t, "verify", "--all", dir); !strings.Contains(out, "trials-sim-zab.csv") {
+			r.reportBreak(t, "verify does not compare the simulated trials:\n%s", out)
+		}
+		r.mustStillRun(t, "plot", dir)
+		if notes := string(read(t, filepath.Join(dir, "figures", "notes.csv"))); !strings.Contains(notes, fmt.Sprint("budget: ", r.deferred)) {
+			r.reportBreak(t, "the notes of the figures do not count the deferred trials:\n%s", notes)
 		}
 	})
 }

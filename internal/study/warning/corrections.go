@@ -37,6 +37,7 @@ const (
 	release11 = -1
 	release12 = 0
 	release13 = 3
+	release14 = 9
 )
 
 var corrections = []correction{
