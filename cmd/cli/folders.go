@@ -25,6 +25,7 @@ func defaultResults(errs io.Writer) string {
 
 // foldersIn returns the folders in dir that hold the results of a scenario.
 func foldersIn(dir string) (dirs []string) {
+	store.Recover(dir)
 	entries, _ := fs.ReadDir(owned.Dir(dir), ".") // the error is ignored, because an unreadable folder has no results
 	for _, e := range entries {
 		if sub := filepath.Join(dir, e.Name()); runner.HasManifest(sub) {
@@ -58,6 +59,7 @@ func resultsFolders(command string, args []string, errs io.Writer) (dirs []strin
 // requireManifests returns an error if a folder does not hold the results of a scenario.
 func requireManifests(command string, dirs []string) error {
 	for _, dir := range dirs {
+		store.Recover(dir)
 		if !runner.HasManifest(dir) && results.HasJournal(dir) {
 			return exit.Errorf(exit.Usage, "%s: %s has no manifest.json, because its run was stopped; %s", command, dir, store.HowToContinue(dir))
 		}

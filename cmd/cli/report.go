@@ -10,6 +10,7 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/study/store"
 	"raftzab/plots/report"
 )
 
@@ -58,6 +59,7 @@ reference results.
 // writeReport writes the report of the results in dir into the folder out. It puts the lab beside the report, if this
 // program has the lab.
 func writeReport(dir, out string) (*report.Report, error) {
+	store.Recover(dir)
 	r, err := report.Read(dir, "experiments")
 	if err != nil {
 		return nil, exit.Errorf(exit.Usage, "report: %w", err)

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"raftzab/internal/files/owned"
+	"raftzab/results"
 )
 
 const (
@@ -48,6 +49,25 @@ func (r *Run) applyMoves(moves []move) error {
 		return err
 	}
 	return r.finishMoves()
+}
+
+// Recover finishes the moves of a process that was killed while it replaced results, in dir or in a folder directly below dir.
+// Such a folder has no manifest, so commands would see neither the old results nor the new ones.
+//
+// Recover ignores errors. A folder that is locked or not writable stays as it is, and the caller finds no results there.
+func Recover(dir string) {
+	parent := owned.Dir(dir)
+	for _, name := range append(parent.Glob(movesName), parent.Glob("*/"+movesName)...) {
+		folder := filepath.Join(dir, path.Dir(name))
+		r := &Run{Dir: folder, files: owned.Dir(folder)}
+		if r.files.Exists(Manifest) {
+			continue
+		}
+		if lock, err := results.LockDir(folder); err == nil {
+			r.finishMoves()
+			lock.Release()
+		}
+	}
 }
 
 // finishMoves executes the stored moves. It skips a move whose target exists, because that move is already
