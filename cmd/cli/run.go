@@ -32,9 +32,9 @@ func runCommand() *cobra.Command {
 folders are checked before the first trial runs. Only one process at a time can write into a folder.
 The number of --jobs does not change the results.
 
-A new run replaces finished results only when it is complete. The earlier results then move to
-OUT/<scenario>/earlier/<scenario>-N, where every command can open them. raftzab never deletes them, and never replaces a
-file that it did not write.
+Results that a new run replaces move to OUT/<scenario>/earlier/<scenario>-N, where every command can open them. raftzab
+never deletes them, and never replaces a file that it did not write. If the old results stay, the output says why. An
+interruption never lowers the number of trials in the results; raftzab manual measurement has all rules.
 
 To stop a run, press Ctrl-C. Finished trials are kept. After kill -9 or a power failure, at most the trials of the last
 second are lost. To continue, run the same command again: the result files are the same as without the interruption.

@@ -1,11 +1,9 @@
 package runner
 
 import (
-	"slices"
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/results"
 )
 
 // A Budget limits the time for the live trials of a run. The trials that do not fit are deferred: the journal stays, and the
@@ -88,26 +86,4 @@ func (a *allowance) expectedLimit() time.Duration {
 	}
 	total := a.sum()
 	return max(a.left.Time, total.first, min(total.interval, a.left.Time+a.left.Overtime))
-}
-
-// wasStopped reports whether a run has ended before its last cell. Unlike such a run, one with deferred trials has all its
-// simulated trials.
-func wasStopped(d *results.Data) bool { return d.Manifest.Interrupted && d.Run.Deferred == 0 }
-
-// hasDeferred reports whether stored results, which can be nil, lack trials because of a budget.
-func (o *storedResults) hasDeferred() bool { return o != nil && o.Run.Deferred > 0 }
-
-// hasFewerTrials reports whether the budget has left a cell with fewer trials than the results in dir have.
-func (sr *scenarioRun) hasFewerTrials(dir string) bool {
-	old := readStored(dir)
-	return old != nil && slices.ContainsFunc(sr.cutShort, func(c cutCell) bool {
-		ran := old.cellRuns[c.key]
-		return ran != nil && ran.Rows > c.trials
-	})
-}
-
-// A cutCell is a cell with deferred trials.
-type cutCell struct {
-	key    string
-	trials int // those that need no further attempt
 }

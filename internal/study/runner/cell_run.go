@@ -35,7 +35,7 @@ func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Option
 			checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
 		}
 	}
-	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
+	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.notToRun(c.total),
 		Recorded:  func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
 		Preparing: func(step string) { sr.progress.Preparing(c.cell, step) },
 		Disturbed: keep,
@@ -54,9 +54,11 @@ func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Option
 
 // endCell records the summary of a cell.
 func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
-	if sr.allowance != nil && c.cell.Mode == run.Live && c.final < c.total {
+	if (sr.allowance != nil || c.finished.isPart) && c.cell.Mode == run.Live && c.final < c.total {
 		sr.runInfo.Deferred += c.total - c.final
-		sr.cutShort = append(sr.cutShort, cutCell{keyOf(c.cell), c.final})
+		if !c.finished.isPart {
+			sr.cutShort = append(sr.cutShort, c.cell)
+		}
 		if sum.Rows == 0 {
 			return recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, nil, nil)
 		}

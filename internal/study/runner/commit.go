@@ -18,37 +18,42 @@ import (
 	"raftzab/results"
 )
 
-// commit writes the manifest, the summary and the figures, and then replaces the old results in the folder.
-// It returns the folder that holds the new results.
-func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err error) {
-	manifest, hasDeferred := sr.manifest, sr.runInfo.Deferred > 0
-	manifest.Interrupted = manifest.Interrupted || hasDeferred
+// commit writes the manifest, the summary and the figures. The new results then replace the old ones, unless whyOldResultsStay
+// has a reason.
+func (sr *scenarioRun) commit(dest *store.Run) error {
+	manifest := sr.manifest
+	manifest.Interrupted = manifest.Interrupted || sr.runInfo.Deferred > 0
 	if err := sr.folder.Place(manifest, sr.runInfo); err != nil {
 		sr.folder.Abandon()
-		return "", false, writeFailure(err)
+		return writeFailure(err)
 	}
 	written, drawErr := sr.draw(dest.Staged())
 	if drawErr != nil {
 		drawErr = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", sr.s.Name, drawErr)
 	}
 	if err := errors.Join(sr.keepConfirmation(dest), sr.folder.Close()); err != nil {
-		return "", false, errors.Join(drawErr, writeFailure(err))
+		return errors.Join(drawErr, writeFailure(err))
 	}
-	nothingRan := len(sr.runInfo.Cells) == 0 && store.Finished(dest.Dir)
-	succeeded := drawErr == nil && sr.trialErr == nil && !sr.unresumable && !nothingRan
-	if succeeded && hasDeferred && !sr.isReference() && !sr.hasFewerTrials(dest.Dir) {
-		dir, err = dest.Install(false)
-	} else {
-		dir, err = dest.Commit(succeeded && !hasDeferred)
-	}
-	if err != nil {
-		return "", false, errors.Join(drawErr, writeFailure(err))
+	old := readStored(dest.Dir)
+	end := sr.ending(old, drawErr)
+	dir, why := dest.Staged(), sr.whyOldResultsStay(old, dest, end)
+	if why == "" {
+		var err error
+		dir, err = dest.Install(end == complete)
+		if err != nil {
+			return errors.Join(drawErr, writeFailure(err))
+		}
 	}
 	sr.written[sr.s.Name] = dir
-	if dir != dest.Dir {
-		fmt.Fprintf(sr.Log, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", sr.s.Name, dest.Dir, dir)
+	if sr.Listener != nil && drawErr == nil {
+		sr.Listener.Written(dir, len(written) > 1) // the first file is the summary
 	}
-	return dir, len(written) > 1, drawErr // the first file is the summary
+	if why != "" { // after the numbers, where the reader looks last
+		fmt.Fprintf(sr.Log, "%s: this run is not complete, so the results in %s stay: %s\n", sr.s.Name, dest.Dir, why)
+		fmt.Fprintf(sr.Log, "%s: plot and report show those older results; the numbers printed here are from this run, in %s\n",
+			sr.s.Name, dir)
+	}
+	return drawErr
 }
 
 // draw writes the summary and the figures of the results in dir, if all rows fit into memory.

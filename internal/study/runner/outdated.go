@@ -22,7 +22,7 @@ func isEmpty(s *scenario.Scenario) bool { return len(s.Cells)+len(s.Skipped()) =
 func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 	old, id := readStored(dir), j.identity(s)
 	switch {
-	case store.HasJournal(dir, id) && old.hasDeferred():
+	case store.HasJournal(dir, id) && endedAtBudget(dir, id):
 		return "adding the trials that did not fit"
 	case store.HasJournal(dir, id), old != nil && wasStopped(old.Data):
 		return "interrupted"

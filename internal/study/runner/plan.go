@@ -23,6 +23,7 @@ type action int
 const (
 	runCell  action = iota
 	keepCell        // take its trials from the stored results
+	keepPart        // take the trials that the stored results have, and do not run the missing ones
 	skipCell        // it cannot run on this machine
 )
 
@@ -41,6 +42,10 @@ func (j *job) planCell(old *storedResults, s *scenario.Scenario, cell *run.Cell)
 	}
 	ran := old.cellRuns[keyOf(cell)]
 	if !isReproducible(cell) {
+		// A run that includes an incomplete cell gets its trials from the journal instead, and can add the missing ones.
+		if (p.action == skipCell || slices.Contains(j.added[s.Name], cell.String())) && j.mayKeepPart(old, s, cell) {
+			return cellPlan{action: keepPart}
+		}
 		origin := old.OriginOf(ran)
 		if j.Shard == "" && old.hasAllTrials(s, cell) && j.mayKeep(old, s, cell) {
 			p.action = keepCell
@@ -60,7 +65,15 @@ func (j *job) planCell(old *storedResults, s *scenario.Scenario, cell *run.Cell)
 	return p
 }
 
-// mayKeep reports whether a run takes over the complete stored trials of a cell that is not reproducible.
+// mayKeepPart reports whether a budget or an interruption has left a live cell incomplete, and a run may take over its trials.
+func (j *job) mayKeepPart(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
+	if j.isReference() || j.Shard != "" || !old.Manifest.Interrupted {
+		return false
+	}
+	return cell.Mode == run.Live && old.hasTrials(s, cell) && !old.hasAllTrials(s, cell) && j.mayKeep(old, s, cell)
+}
+
+// mayKeep reports whether a run takes over the stored trials of a cell that is not reproducible.
 func (j *job) mayKeep(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
 	switch origin := old.OriginOf(old.cellRuns[keyOf(cell)]); {
 	case programChanged(cell, origin):

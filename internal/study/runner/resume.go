@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,7 +18,20 @@ type finishedTrials struct {
 	trials   map[int]*run.TrialResult // by index among this process's trials
 	sessions []results.Session        // one record per earlier process that ran the cell
 	cleared  []string                 // columns whose stored values were wrong, and are left out
+	isPart   bool                     // the other trials of the cell stay deferred; see keepPart
+}
 
+// notToRun returns the value of run.Options.Kept for a cell with the given number of trials. A result without rows stands for
+// each trial that stays deferred.
+func (k *finishedTrials) notToRun(total int) map[int]*run.TrialResult {
+	if !k.isPart {
+		return k.trials
+	}
+	all := map[int]*run.TrialResult{}
+	for i := range total {
+		all[i] = cmp.Or(k.trials[i], &run.TrialResult{})
+	}
+	return all
 }
 
 // resume makes the run continue from the journal of a run with the same identity. That run was interrupted, or has deferred

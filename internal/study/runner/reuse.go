@@ -39,14 +39,16 @@ func (j *job) addKeptCells(s *scenario.Scenario) {
 		}
 		return all[0], nil
 	}
-	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool { return j.planCell(old, s, cell).action == keepCell })
+	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool {
+		return j.planCell(old, s, cell).action == keepCell || j.mayKeepPart(old, s, cell)
+	})
 }
 
 // keptTrials reads the stored trials that the run keeps. The keys of the map come from cellKey.
 func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*finishedTrials, error) {
 	var cells []*run.Cell
 	for i := range s.Cells {
-		if j.planCell(old, s, &s.Cells[i]).action == keepCell {
+		if action := j.planCell(old, s, &s.Cells[i]).action; action == keepCell || action == keepPart {
 			cells = append(cells, &s.Cells[i])
 		}
 	}
@@ -68,14 +70,24 @@ func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*
 	trials := map[string]*finishedTrials{}
 	for _, cell := range cells {
 		if k := all[keyOf(cell)]; k != nil {
-			maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= cell.Trials || trialFailed(t) }) // the scenario may ask for fewer trials
-			if len(k.trials) == cell.Trials {
+			k.isPart = j.planCell(old, s, cell).action == keepPart
+			k.limitTo(cell.Trials) // the scenario may ask for fewer trials
+			if k.isPart || len(k.trials) == cell.Trials {
 				k.clear(warnings.WrongColumns(IDOf(cell)))
 				trials[keyOf(cell)] = k
 			}
 		}
 	}
 	return trials, nil
+}
+
+// limitTo leaves only the trials that have succeeded, and whose indexes are below n.
+func (k *finishedTrials) limitTo(n int) {
+	first := k.trials[0] // holds the histogram of the whole cell, even if that trial has not run
+	maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= n || len(t.Rows) == 0 || trialFailed(t) })
+	if left := slices.Sorted(maps.Keys(k.trials)); first != nil && left != nil {
+		k.trials[left[0]].Visible = first.Visible
+	}
 }
 
 // clear empties some columns, so that their old values do not stand beside corrected ones.

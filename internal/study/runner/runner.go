@@ -128,6 +128,9 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 }
 
 func (j *job) run(scenarios []*scenario.Scenario) error {
+	for _, s := range scenarios {
+		store.Recover(j.dirOf(s)) // the plan depends on the stored results
+	}
 	if err := j.allowCommands(scenarios, otherSystems); err != nil {
 		return err
 	}
@@ -171,6 +174,9 @@ func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Sc
 			current = append(current, s)
 		case !j.Force && j.hasFullTier(s, dir):
 			fmt.Fprintf(j.Log, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
+			if old := readStored(dir); old != nil && canonicalScenario(old.Manifest.Text) != j.identity(s).Text {
+				continue // only the journal is of this scenario, so the stored results must not get its texts
+			}
 		default:
 			j.reasons[why], outdated = append(j.reasons[why], s.Name), append(outdated, s)
 			continue

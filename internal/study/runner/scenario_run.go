@@ -49,7 +49,7 @@ type scenarioRun struct {
 	evidence     map[string][]string // pages of the failed live trials, by system
 	trialErr     error               // failures of the machine or its servers, and interruptions
 	unresumable  bool                // the journal has trials of a system that cannot run here
-	cutShort     []cutCell
+	cutShort     []*run.Cell         // cells whose trials did not all fit into the budget of this run
 }
 
 // newScenarioRun returns a scenarioRun that writes to folder.
@@ -75,12 +75,13 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 // results provide.
 func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 	old := readStored(dest.Dir)
-	kept, err := j.keptTrials(old, s) // must precede Resume, which can move the stored results
+	kept, err := j.keptTrials(old, s)
 	if err != nil {
 		return err
 	}
-	wasDeferred := old.hasDeferred() || readStored(dest.Staged()).hasDeferred()
-	journaled, err := dest.Resume(j.identity(s), j.Force)
+	id := j.identity(s)
+	wasDeferred := endedAtBudget(dest.Dir, id)
+	journaled, err := dest.Resume(id, j.Force)
 	if err != nil {
 		return err
 	}
@@ -118,12 +119,8 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 			sr.runInfo.Verdicts = append(sr.runInfo.Verdicts, v)
 		}
 	}
-	dir, hasFigures, err := sr.commit(dest)
-	if err != nil {
+	if err := sr.commit(dest); err != nil {
 		return err
-	}
-	if sr.Listener != nil {
-		sr.Listener.Written(dir, hasFigures)
 	}
 	return sr.reportOutcome()
 }

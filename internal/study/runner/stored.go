@@ -1,7 +1,9 @@
 package runner
 
 import (
+	"cmp"
 	"encoding/json"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -73,6 +75,24 @@ func readStored(dir string) *storedResults {
 	return o
 }
 
+// wasStopped reports whether a run has ended before its last cell. Unlike such a run, one with deferred trials has all its
+// simulated trials.
+func wasStopped(d *results.Data) bool { return d.Manifest.Interrupted && d.Run.Deferred == 0 }
+
+// endedAtBudget reports whether the run with this identity, which has a journal in dir, last ended at its budget.
+func endedAtBudget(dir string, id identity) bool {
+	last := cmp.Or(readStored(filepath.Join(dir, store.Unfinished)), readStored(dir))
+	return last != nil && last.Run.Deferred > 0 && id.matches(last.Data)
+}
+
+// rowsOf returns the number of rows of a cell in results that can be nil. The key comes from cellKey.
+func (o *storedResults) rowsOf(key string) int {
+	if o == nil || o.cellRuns[key] == nil {
+		return 0
+	}
+	return o.cellRuns[key].Rows
+}
+
 // sameSettings reports whether a cell has the same settings as the stored cell, even if the scenario texts
 // differ. If a key did not exist when the results were stored, the key must have its default value.
 func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {
@@ -115,17 +135,21 @@ func containsJSON(whole, part any) bool {
 	return whole == part
 }
 
-// hasAllTrials reports whether the folder has all trials of a cell, intact and with the same settings. It
-// returns false for a reproducible cell, because such a cell is always simulated again.
+// hasTrials reports whether the folder has trials of a cell, intact and with the same settings. It returns false for a
+// reproducible cell, because such a cell is always simulated again.
+func (o *storedResults) hasTrials(s *scenario.Scenario, cell *run.Cell) bool {
+	if o.rowsOf(keyOf(cell)) == 0 || isReproducible(cell) || o.Manifest.Shard != "" || !o.sameSettings(s, cell) {
+		return false
+	}
+	if s.Histograms() && o.cells()[keyOf(cell)].Trials > cell.Trials { // a histogram cannot be reduced to fewer trials
+		return false
+	}
+	return !slices.ContainsFunc(o.damaged(), func(name string) bool { return strings.HasSuffix(name, fileSuffix(cell)) })
+}
+
+// hasAllTrials is like hasTrials, but no trial of the cell may be missing.
 func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool {
-	if o == nil || isReproducible(cell) || o.Manifest.Shard != "" {
-		return false
-	}
-	ran, rows := o.cellRuns[keyOf(cell)], cell.Trials*len(cell.Passes())
-	if ran == nil || ran.Rows < rows || ran.Rows > rows && s.Histograms() { // a histogram cannot be reduced to fewer trials
-		return false
-	}
-	return o.sameSettings(s, cell) && !slices.ContainsFunc(o.damaged(), func(name string) bool { return strings.HasSuffix(name, fileSuffix(cell)) })
+	return o.rowsOf(keyOf(cell)) >= cell.Trials*len(cell.Passes()) && o.hasTrials(s, cell)
 }
 
 // HasManifest reports whether a folder has the results of a scenario.

@@ -92,7 +92,8 @@ func (r *Run) restoreJournal(identity any) error {
 	return nil
 }
 
-// SetAside moves the journal and the results of an unfinished run into the folder for earlier runs.
+// SetAside moves the journal and the staged results of an unfinished run into the folder for earlier runs. It never moves the
+// installed results, even if the journal is theirs, because the new run may be killed before it has anything to show.
 func (r *Run) SetAside() error {
 	head, hasTrials, err := readHead(r.files)
 	switch {
@@ -102,10 +103,7 @@ func (r *Run) SetAside() error {
 	case !bytes.HasPrefix(head, []byte(journalStart)) && (hasTrials || !bytes.HasPrefix([]byte(journalStart), head)):
 		return &owned.ConflictError{Path: r.path(Journal)}
 	}
-	from, files := Unfinished, Files(r.path(Unfinished), nil)
-	if hasTrials && !files.Exists(Manifest) && isInterrupted(r.Dir) {
-		from, files = ".", Files(r.Dir, nil)
-	}
+	files := Files(r.Staged(), nil)
 	hasResults := files.Has(Manifest) && files.Exists(Manifest)
 	to := trash
 	if (hasTrials || hasResults && slices.ContainsFunc(existingFiles(files), isTrials)) && (!r.isReference() || r.hasLiveTrials()) {
@@ -113,7 +111,7 @@ func (r *Run) SetAside() error {
 	}
 	var moves []move
 	if hasResults {
-		moves = movesOf(files, from, to)
+		moves = movesOf(files, Unfinished, to)
 	}
 	if err == nil {
 		moves = append(moves, move{Journal, path.Join(to, Journal)})
@@ -124,13 +122,20 @@ func (r *Run) SetAside() error {
 	if err := r.applyMoves(moves); err != nil {
 		return r.unwritable(err)
 	}
-	switch {
-	case to == trash:
-	case isOfOtherProgram(head):
-		r.notifyf("an unfinished run was moved to %s; only the version of raftzab that began the run can continue it", r.path(to))
-	default:
-		r.notifyf("an unfinished run was moved to %s; the same command and program can continue it", r.path(to))
+	if to == trash {
+		return nil
 	}
+	what, advice := "an unfinished run", "the same command and program can continue it"
+	if !hasResults {
+		what = "the journal of " + what
+		if isInterrupted(r.Dir) {
+			r.oldHome = to
+		}
+	}
+	if isOfOtherProgram(head) {
+		advice = "only the version of raftzab that began the run can continue it"
+	}
+	r.notifyf("%s was moved to %s; %s", what, r.path(to), advice)
 	return nil
 }
 

@@ -22,10 +22,18 @@ func (r *Run) worthKeeping(old, staged *owned.List) bool {
 		return slices.ContainsFunc(live, hasOtherTrials) && !inGit(r.Dir, live)
 	case slices.ContainsFunc(names, old.Edited):
 		return true
-	case !Finished(r.Dir):
+	case !Finished(r.Dir) && programOf(old) == programOf(staged): // the new run may have continued the old one
 		return slices.ContainsFunc(names, hasOtherTrials)
 	}
 	return !hasCopy(staged, old)
+}
+
+// programOf returns the program that wrote some results, or "".
+func programOf(l *owned.List) string {
+	if d := readManifest(l); d != nil {
+		return d.Run.Program
+	}
+	return ""
 }
 
 // hasCopy reports whether a folder has all files of some results. Only run.json can differ.

@@ -1,7 +1,7 @@
 // Package store replaces the results in a folder without losing any.
 //
-// A run keeps its journal in the folder, and writes data and figures into the subfolder "unfinished". When
-// the run is complete, the old results move to earlier/NAME-N and the new results take their place.
+// A run keeps its journal in the folder, and writes data and figures into the subfolder "unfinished". The old
+// results stay in place until the run calls Install. They then move to earlier/NAME-N, and the new results take their place.
 package store
 
 import (
@@ -32,7 +32,8 @@ type Run struct {
 	names    []string
 	figures  []figure.Figure
 	notify   func(line string)
-	complete bool // Commit has installed a complete run
+	complete bool   // Install has installed a complete run
+	oldHome  string // folder to which SetAside has moved the journal of the old results, or ""
 }
 
 // Begin locks a folder for a run that will write the given data files and figures. If the run would overwrite
@@ -110,17 +111,8 @@ func (r *Run) Stage() (*results.Folder, error) {
 	return results.Open(r.Staged())
 }
 
-// Commit ends a run that has written its results into the staged folder. It returns the folder that holds the
-// new results afterwards. A complete run replaces the old results. An incomplete run replaces the old results
-// only if they are incomplete too.
-func (r *Run) Commit(complete bool) (dir string, err error) {
-	if !complete && Finished(r.Dir) {
-		return r.Staged(), nil
-	}
-	return r.Install(complete)
-}
-
-// Install is like Commit, but always replaces the old results. The journal of an incomplete run stays.
+// Install replaces the old results by those in the staged folder. It returns the folder that holds the new results afterwards.
+// The journal of an incomplete run stays.
 func (r *Run) Install(complete bool) (dir string, err error) {
 	old, staged := Files(r.Dir, r.figures), Files(r.Staged(), nil)
 	for _, name := range SkippedFiles(old, r.figures) {
@@ -176,13 +168,16 @@ func (r *Run) Install(complete bool) (dir string, err error) {
 
 // placeFor returns the subfolder to which the old results move, and a message if they are not simply a copy of the new ones.
 func (r *Run) placeFor(old, staged *owned.List) (to, notice string) {
-	if !r.worthKeeping(old, staged) {
-		return trash, ""
+	to = r.oldHome
+	if to == "" {
+		if !r.worthKeeping(old, staged) {
+			return trash, ""
+		}
+		if kept := r.keptCopy(old); kept != "" {
+			return trash, "the earlier results are already in " + r.path(kept)
+		}
+		to = r.nextEarlier()
 	}
-	if kept := r.keptCopy(old); kept != "" {
-		return trash, "the earlier results are already in " + r.path(kept)
-	}
-	to = r.nextEarlier()
 	return to, "the earlier results were moved to " + r.path(to)
 }
 
@@ -212,7 +207,7 @@ func (r *Run) replaceLinkedFigures(old, staged *owned.List, to string) (err erro
 	return errors.Join(err, old.Save()) // the old list describes the copies
 }
 
-// Finished reports whether a folder has the results of a run that was not interrupted.
+// Finished reports whether a folder has the results of a run that was not interrupted, and has deferred no trials.
 func Finished(dir string) bool {
 	d := readManifest(owned.Read(dir))
 	return d != nil && !d.Manifest.Interrupted

@@ -32,7 +32,7 @@ func writeRun(t *testing.T, dir, word string) error {
 	if err := errors.Join(folder.Finish(results.Manifest{Scenario: word}, results.Run{}), owned.Read(r.Staged()).Write(files)); err != nil {
 		t.Fatal(err)
 	}
-	_, err = r.Commit(true)
+	_, err = r.Install(true)
 	return err
 }
 
@@ -76,6 +76,10 @@ func TestACrashBetweenAnyTwoMovesMixesAndLosesNothing(t *testing.T) {
 		}
 		if words := wordsIn(dir); len(words) > 1 || Finished(dir) && words["old"]+words["new"] != whole {
 			t.Errorf("after %d moves the folder has %v", n, words)
+		}
+		Recover(filepath.Dir(dir))
+		if words := wordsIn(dir); words["old"] != whole && words["new"] != whole {
+			t.Errorf("after %d moves, a reader finds %v; want all files of one run", n, words)
 		}
 		r, err := Begin(dir, nil, nil, nil)
 		if err != nil {
