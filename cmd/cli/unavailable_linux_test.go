@@ -96,3 +96,16 @@ func TestSlurmExits3IfNoNodeCanRunATrial(t *testing.T) {
 		t.Errorf("exit code %d, want %d and %q in\n%s", code, exit.Environment, want, out)
 	}
 }
+
+func TestAnIncompleteCellStaysWhereItsSystemCannotRun(t *testing.T) {
+	need.Slow(t)
+	t.Parallel()
+	needZooKeeper(t)
+	work := t.TempDir()
+	writeFile(t, filepath.Join(work, "x.toml"), alsoSimulated)
+	wantRun(t, work, exit.OK, "Did not fit", "run", "x.toml", "--live-time", "1ns")
+	runWithoutZooKeeper(t, work, "x.toml --force", exit.OK, "1 are kept")
+	if n := liveTrialsIn(t, filepath.Join(work, "results", "x")); n != 1 {
+		t.Errorf("there are %d live trials, want the one of the first run", n)
+	}
+}
