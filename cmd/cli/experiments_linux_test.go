@@ -88,22 +88,30 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 // The simulated events determine most of the time of the first run, and do not depend on the machine.
 func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
 	need.Slow(t)
-	const recorded = 0 // millions
+	const recorded = 318 // millions
 	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var total float64
 	for _, s := range all {
-		var events float64
+		// To save time, the first trial in the middle of a sweep stands for all trials of its case and system.
+		sweeps := map[[2]string][]run.Cell{}
 		for _, cell := range s.Cells {
-			trials := cell.Trials
-			cell.Trials = 1 // The first trial stands for all.
+			key := [2]string{cell.Case, cell.System}
+			sweeps[key] = append(sweeps[key], cell)
+		}
+		var events float64
+		for _, cells := range sweeps {
+			sample := cells[len(cells)/2]
+			sample.Trials = 1
 			ctx, progress := limit.WithProgress(t.Context())
-			if _, err := run.Run(ctx, &cell, run.Options{Jobs: 1}); err != nil {
+			if _, err := run.Run(ctx, &sample, run.Options{Jobs: 1}); err != nil {
 				t.Fatal(err)
 			}
-			events += float64(progress.Events()) * float64(trials) / 1e6
+			for _, cell := range cells {
+				events += float64(progress.Events()) * float64(cell.Trials) / 1e6
+			}
 		}
 		t.Logf("%-22s %6.1f million events", s.Name, events)
 		total += events

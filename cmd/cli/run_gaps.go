@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
@@ -33,6 +35,9 @@ func readLiveGaps(dirs map[string]string) (g liveGaps) {
 		g.skipped = append(g.skipped, d.Run.LeftOut...)
 		hasTrial := slices.ContainsFunc(d.Run.Cells, func(c results.CellRun) bool { return c.Mode == string(run.Live) && c.Rows > 0 })
 		g.hasTrial = g.hasTrial || hasTrial
+		if !results.HasJournal(dirs[name]) && filepath.Base(dirs[name]) != store.Unfinished {
+			continue // --keep-live has kept an incomplete cell, to which the same command adds nothing
+		}
 		if d.Run.Deferred > 0 {
 			g.deferred += d.Run.Deferred
 			g.cutShort = append(g.cutShort, name)

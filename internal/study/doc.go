@@ -8,6 +8,8 @@
 //	confidence      the methods of the 95 % intervals
 //	warning         the list of reasons to doubt a number, with the errors of earlier versions
 //	answer          the one number that answers a built-in scenario
+//	conclusion      the summary of a first run, for the terminal and the report
+//	published       the main numbers and the verdicts of the reference results
 //	evidence        what needs each live cell of the reference results
 //	progress, exit  the remaining time; exit codes
 //	stamp           the commit and checksum of the running program

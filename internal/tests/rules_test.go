@@ -172,13 +172,15 @@ func crossesGroups(from, to string) bool {
 		in(from, "system", "trial") && to == "internal/scenario" || in(from, "system", "trial", "scenario") && in(to, "study")
 }
 
-// Report.Replay simulates, and programs can call it. All other code of plots works from result files.
-func TestOnlyOneFileOfPlotsImportsTheDrivers(t *testing.T) {
+// The report simulates two elections, and compiles the rules that lack trials. All other code of plots works from result files.
+func TestOnlyTwoFilesOfPlotsImportTheDrivers(t *testing.T) {
 	t.Chdir(root)
 	drivers := regexp.MustCompile(`"raftzab/(bench/run|internal/scenario)"`)
+	exceptions := []string{"plots/report/elections.go", "plots/report/sample.go"}
 	for _, name := range goFiles(t) {
-		if strings.HasPrefix(name, "plots/") && !strings.HasSuffix(name, "_test.go") && drivers.Match(read(t, name)) != (name == "plots/report/elections.go") {
-			t.Errorf("%s: in plots, report/elections.go and no other file must import bench/run or internal/scenario", name)
+		isOfPlots := strings.HasPrefix(name, "plots/") && !strings.HasSuffix(name, "_test.go")
+		if isOfPlots && drivers.Match(read(t, name)) != slices.Contains(exceptions, name) {
+			t.Errorf("%s: in plots, %v and no other file must import bench/run or internal/scenario", name, exceptions)
 		}
 	}
 }

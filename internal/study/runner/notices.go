@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/store"
 	"raftzab/internal/trial/disturbance"
 	"raftzab/internal/trial/schedstat"
 )
@@ -89,6 +91,19 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 		if why != noResults && !j.Terse {
 			fmt.Fprintf(j.Log, "%s: %s\n", why, strings.Join(j.reasons[why], ", "))
 		}
+	}
+}
+
+// logStoreNotice logs what has happened to the files of a scenario. After an upgrade, all scenarios move their old results, so a
+// terse log says that only once.
+func (j *job) logStoreNotice(s *scenario.Scenario, line string) {
+	isMove := strings.Contains(line, filepath.Join(j.dirOf(s), store.Earlier))
+	switch {
+	case !j.Terse || !isMove:
+		fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line)
+	case !j.saidMoved:
+		fmt.Fprintf(j.Log, "the older results of a scenario NAME are kept in %s\n", filepath.Join(j.Out, "NAME", store.Earlier))
+		j.saidMoved = true
 	}
 }
 

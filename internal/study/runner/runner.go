@@ -103,6 +103,7 @@ type job struct {
 	several   bool                // the call has more than one scenario with cells
 	reasons   map[string][]string // names of the scenarios that must run, by the reason for running
 	skipped   [][2]string         // systems that were already logged as skipped, with the reasons
+	saidMoved bool                // a terse log has said where older results are
 	progress  *progress.Display
 	allowance *allowance          // nil if there is no budget
 	written   map[string]string   // results folder of each scenario, by name
@@ -252,5 +253,5 @@ func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s
 
 // lock locks the results folder of a scenario. It fails if the run would overwrite a file of the user.
 func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
-	return store.Begin(j.dirOf(s), dataFiles(s), s.Figures(), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
+	return store.Begin(j.dirOf(s), dataFiles(s), s.Figures(), func(line string) { j.logStoreNotice(s, line) })
 }

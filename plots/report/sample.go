@@ -1,0 +1,55 @@
+package report
+
+import (
+	"slices"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// This file evaluates rules with fewer trials than they need. It takes the rules from the stored scenario, because a rule
+// refers to all cells of its scenario, and the manifest has only those of the run.
+
+// A ruleKey identifies a rule of a scenario, whatever its wording is.
+type ruleKey struct{ claim, holds, limited, refuted string }
+
+func keyOf(v *results.Verdict) ruleKey { return ruleKey{v.Claim, v.Rule, v.Limited, v.RefutedBy} }
+
+// judgeSample evaluates the rules without a verdict again, with the trials that the results have. It omits the rules that lack a
+// cell, or have too few trials even for an interval.
+func (s *Scenario) judgeSample(whole *results.Data) map[ruleKey]results.Verdict {
+	var open []ruleKey
+	for _, v := range s.Verdicts() {
+		if v.Verdict == results.NotMeasured && v.N > results.LeastForInterval {
+			open = append(open, keyOf(&v))
+		}
+	}
+	if open == nil {
+		return nil
+	}
+	rules, _ := scenario.Rules(s.Name, []byte(s.Text)) // A program that lacks a system of the results gets no rules.
+	rows, all := verdict.DataOf(whole), map[ruleKey]results.Verdict{}
+	for _, rule := range rules {
+		key := ruleKey{rule.Claim, rule.Holds, rule.Limited, rule.Refuted}
+		if !slices.Contains(open, key) {
+			continue
+		}
+		rule.N = results.LeastForInterval
+		if v := rule.Judge(rows, whole.Manifest.Seed); v.Verdict != results.NotMeasured {
+			all[key] = v
+		}
+	}
+	return all
+}
+
+// inSample returns a part that lacks trials, with the outcome that its rule has in the smaller sample. It returns nil if there is
+// no such outcome.
+func inSample(c *Claim, p Part) *Part {
+	for _, s := range c.By {
+		if v, ok := s.sample[keyOf(&p.Verdict)]; ok && s.Name == p.Scenario {
+			return &Part{p.Scenario, v}
+		}
+	}
+	return nil
+}
