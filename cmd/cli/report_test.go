@@ -125,6 +125,7 @@ func TestAProgramWithoutTheLabWritesTheReportAndSaysWhatIsMissing(t *testing.T) 
 func TestAShortRunSaysWhatItFoundAndWhatItLacks(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFile(t, "x.toml", `claims = ["H1"]
+cluster.voters = 3
 run = [{mode = "sim", systems = ["raft"], trials = 100, quick = 8}, {mode = "sim", systems = ["zab"], trials = 100, quick = 3},
 	{mode = "live", systems = ["raft"], trials = 6, quick = 0}]
 fault = [{at = "2s", kind = "crash", target = "leader"}]
@@ -134,7 +135,7 @@ figure = [{name = "both", mark = "dots", y = "mean(elect_ms)"},
 `)
 	mustRun(t, "run", "x.toml", "--tier", "quick", "--report")
 	wantInFile(t, "results", "CLAIMS.md", `holds in a small sample`)
-	wantInFile(t, "results/x", "manifest.json", `"verdict": "not measured"`)
+	wantInFile(t, "results/x", "manifest.json", `"verdict": ?"not measured"`)
 	wantInFile(t, "results/x", "figures/both.txt", `Not run here: real processes of Raft\. Some values have fewer than 6 trials`)
 	wantInFile(t, "results/x", "figures/both.svg", `(?s)no real processes ran.*fewer than 6 trials`)
 	if caption := string(read(t, "results/x/figures/whole.txt")); strings.Contains(caption, "Not run") || strings.Contains(caption, "fewer") {

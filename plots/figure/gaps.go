@@ -26,12 +26,13 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		if !shows(c) {
 			continue
 		}
-		trials := min(s.trials[c.String()].measured, s.cells[c].Trials) // A simulated trial can have two rows.
-		g.FewTrials = g.FewTrials || isPartial && trials > 0 && trials < results.LeastForInterval
+		rows := s.trials[c.String()].measured
+		trials := min(rows, s.cells[c].Trials) // A simulated trial can have two rows.
+		g.FewTrials = g.FewTrials || isPartial && rows > 0 && trials < results.LeastForInterval
 		if c.Mode == "live" {
 			wanted = appendNew(wanted, c.System)
 		}
-		if c.Mode == "live" && trials > 0 {
+		if c.Mode == "live" && rows > 0 {
 			measured = appendNew(measured, c.System)
 		}
 	}

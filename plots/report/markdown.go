@@ -149,11 +149,12 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 		verdict += ", *unconfirmed*"
 	}
 	var evidence []string
-	if c.Status() != c.Verdict {
-		evidence = w.findings(c)
-	} else if m := c.Main(); m != nil {
-		evidence = append(evidence, w.evidence(m))
-	} else {
+	switch found := w.findings(c); {
+	case found != nil:
+		evidence = found
+	case c.Main() != nil:
+		evidence = append(evidence, w.evidence(c.Main()))
+	default:
 		for _, p := range c.Parts {
 			evidence = append(evidence, w.evidence(&p))
 		}
@@ -171,6 +172,9 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 // findings returns a line for some of the rules on which the status of a claim without a verdict rests: the first rule, the
 // main rules, and those that do not simply hold.
 func (w *claimsWriter) findings(c *Claim) (lines []string) {
+	if c.hasVerdict() {
+		return nil
+	}
 	found, _ := c.evidence()
 	for i, p := range found {
 		outcome := p.Verdict.Verdict

@@ -51,9 +51,15 @@ func (b *batch) progress() float64 {
 // maxLead is the most trials that a cell gets within a budget for each trial of the smallest cell.
 const maxLead = 10
 
-// planForBudget returns batches in an order that treats the cells alike, wherever the run stops. Each cell first gets one trial,
-// and then the trials that a confidence interval needs. Only then do the cells advance in proportion to their numbers of trials.
-// The rounds grow longer, because the last clusters of each round leave the machine idle.
+// planForBudget returns batches in an order that gives the most useful results, wherever the run stops:
+//
+//  1. Each cell gets one trial.
+//  2. Each cell gets the trials that a confidence interval needs. Cells whose clusters run alone get them one cell after the
+//     other, because five trials in each of two cells would give no interval at all.
+//  3. The cells advance in proportion to their numbers of trials.
+//
+// The last clusters of a class leave the machine idle. So the light clusters end the first step and begin the second one, and
+// the third step has rounds that grow longer.
 func planForBudget(cells []*Cell) (batches []*batch) {
 	fewest := math.MaxInt
 	for _, c := range cells {
@@ -62,28 +68,21 @@ func planForBudget(cells []*Cell) (batches []*batch) {
 			batches = append(batches, newBatch(attempts...))
 		}
 	}
-	const enough = results.LeastForInterval
-	advance := func(b *batch) float64 {
-		a := b.attempts[0]
-		if a.isForInterval() {
-			return float64(a.Index)
-		}
-		return float64(a.Index-enough) / min(maxLead, float64(a.cell.Trials)/float64(fewest))
-	}
-	round := func(b *batch) int {
-		switch a := b.attempts[0]; {
+	rank := func(b *batch) []float64 {
+		a, class := b.attempts[0], float64(b.class)
+		switch {
 		case a.isFirst():
-			return 0
-		case a.Index < enough/2:
-			return 1
-		case a.Index < enough:
-			return 2
+			return []float64{1, -class}
+		case a.isForInterval() && b.class == Exclusive:
+			return []float64{2, class}
+		case a.isForInterval():
+			return []float64{2, class, float64(a.Index)}
 		}
-		return 3 + int(math.Sqrt(2*advance(b)))
+		advance := float64(a.Index-results.LeastForInterval) / min(maxLead, float64(a.cell.Trials)/float64(fewest))
+		round := math.Floor(math.Sqrt(2 * advance))
+		return []float64{3, round, class, advance}
 	}
-	slices.SortStableFunc(batches, func(a, b *batch) int {
-		return cmp.Or(cmp.Compare(round(a), round(b)), cmp.Compare(a.class, b.class), cmp.Compare(advance(a), advance(b)))
-	})
+	slices.SortStableFunc(batches, func(a, b *batch) int { return slices.Compare(rank(a), rank(b)) })
 	return batches
 }
 

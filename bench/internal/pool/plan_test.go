@@ -53,7 +53,7 @@ func TestAPlanForABudgetIsFairWhereverItStops(t *testing.T) {
 			trials[c] += len(b.attempts)
 			boots[c]++
 			for _, other := range cells {
-				if trials[c] > 1+3*trials[other] {
+				if trials[c] > 1+3*trials[other] && (trials[other] == 0 || trials[c] > results.LeastForInterval) {
 					t.Fatalf("seed %d: one cell has %d trials, while another has %d", seed, trials[c], trials[other])
 				}
 			}
