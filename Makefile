@@ -69,10 +69,10 @@ bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
 	@$(OPTIMIZED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
 
-# The first answers should come early, so the downloads run beside the build, and the lab is built after the first stage.
+# The first answers should come early, so apt-get runs beside the build, and the lab is built after the first stage.
 # Nothing is compiled during the later stages, because that would disturb the real servers.
 experiments: ## answer the three main questions, then run the other scenarios, into results/; TIER=quick or full has no time budget
-	@LAB=later $(MAKE) --no-print-directory -j3 setup-zookeeper setup-program $(BIN)
+	@LAB=later $(MAKE) --no-print-directory -j2 setup-zookeeper download-and-build
 	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER) --stages 1
 	@[ -e cmd/cli/lab/lab.wasm.gz ] || { echo 'building the lab for the report; this takes less than a minute' && \
 		$(MAKE) --no-print-directory $(BIN); }
@@ -291,9 +291,11 @@ smoke: $(BIN)
 setup: setup-zookeeper ## download the Go modules; as root with apt-get, also install Java and ZooKeeper
 	@$(GO) mod download
 
-# go list downloads only the modules of the program. If that fails, the build fails too, and says why.
-setup-program:
+# go list downloads only the modules of the program, and unlike the build it does so silently here. If the download fails,
+# the build fails too, and says why.
+download-and-build:
 	@$(GO) list -deps ./cmd/raftzab >/dev/null 2>&1 || true
+	@$(MAKE) --no-print-directory $(BIN)
 
 setup-zookeeper:
 	@if command -v java >/dev/null && { [ -n "$$ZOOKEEPER_HOME" ] || [ -e /usr/share/java/zookeeper.jar ]; }; then :; \
@@ -310,4 +312,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python lint-other-systems portable install uninstall pages check-tag dist servers data help experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup setup-program setup-zookeeper verify answers formulas operations advice theory live clean FORCE
+.PHONY: test-all test-slow test-claims test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python lint-other-systems portable install uninstall pages check-tag dist servers data help experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup download-and-build setup-zookeeper verify answers formulas operations advice theory live clean FORCE

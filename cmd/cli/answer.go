@@ -114,7 +114,7 @@ func printPanel(out io.Writer, p *conclusion.Panel, heading string, between floa
 	}
 	for _, series := range p.Series {
 		if series.Mode == string(run.Sim) {
-			addRow(figure.SystemName(series.System), func(x float64) string { return p.Format(p.Point(series.System, string(run.Sim), x)) })
+			addRow(figure.SystemName(series.System), func(x float64) string { return p.Format(p.Point(series.System, series.Mode, x)) })
 		}
 	}
 	addRow("(trials)", func(x float64) string { return trialsAt(p, x) })

@@ -112,8 +112,9 @@ func planStages(all []*scenario.Scenario, hasNetwork bool) [lastStage]stage {
 		live.title = "real servers on loopback, because this machine has no private network"
 		live.scenarios = loopback
 	}
+	noLiveTime := &runner.Budget{Strict: true}
 	return [lastStage]stage{
-		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: &runner.Budget{Strict: true}, parts: onlySimulated},
+		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: noLiveTime, parts: onlySimulated},
 		live,
 		{number: lastStage, title: "the other scenarios", scenarios: slices.Concat(onlyLive, others)},
 	}
@@ -146,8 +147,12 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 		if errors.Is(err, run.ErrInterrupted) || (err != nil && len(dirs) == 0) {
 			return failures
 		}
-		if verbose && s.number == lastStage {
+		switch {
+		case s.number < lastStage:
+		case verbose:
 			printLiveGaps(out, dirs, false)
+		case s.budget != nil:
+			fmt.Fprintln(out, "For more live trials, run the same command again. TIER=full or --tier full runs all, for hours.")
 		}
 		switch err := s.report(ctx, out, config.Out); {
 		case errors.Is(err, run.ErrInterrupted), s.number == lastStage:

@@ -59,7 +59,8 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	}
 
 	out := run(stages[:], false)
-	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*loopback-failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n\n` +
+	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*loopback-failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n` +
+		`For more live trials[^\n]*\n\n` +
 		`SUMMARY.*  simulated .*  loopback [- ]+\d+!? n=1 +-\n.*Claims: .*Safety held in \d+ simulated and 2 live trials.*report\.html\n$`)
 	if !want.MatchString(out) {
 		t.Errorf("the output does not match %s:\n%s", want, out)

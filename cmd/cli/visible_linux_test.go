@@ -117,7 +117,9 @@ func (h *history) run(flags string, signal syscall.Signal, delay time.Duration) 
 	before := h.visible()
 	cmd := newProcess(h.t, strings.Fields("run x.toml "+flags)...)
 	var out bytes.Buffer
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = h.work, &out, &out, time.Second
+	cmd.Dir = h.work
+	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.WaitDelay = time.Second
 	owner := filepath.Join(h.dir, "unfinished", "process.partial")
 	os.Remove(owner) // of a killed run
 	if err := cmd.Start(); err != nil {

@@ -128,6 +128,8 @@ func (b *builder) explainAbsence() {
 		why, flags = "the run was interrupted before it had data", nil
 	case b.missing != nil:
 		why = strings.Join(b.missing, "; ")
+	case b.source.Data.Run.LeftOut != nil && hasLiveCell(b.cells) && foreseen == nil:
+		why, flags = "its real servers cannot run here", nil
 	case foreseen != nil:
 		why = foreseen[0].Key + ": " + foreseen[0].Text
 	}

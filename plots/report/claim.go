@@ -1,10 +1,14 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
+	"sync"
 
+	"raftzab"
 	"raftzab/internal/scenario/outline"
 	"raftzab/results"
 )
@@ -141,7 +145,7 @@ func (c *Claim) addMainRulesNotRun() {
 	if !slices.ContainsFunc(c.Parts, func(p Part) bool { return p.Main }) {
 		return
 	}
-	for _, s := range c.By {
+	for _, s := range slices.Concat(c.By, c.unlistedScenarios()) {
 		for _, p := range s.partsNotRun(c.ID) {
 			if s.Data == nil && p.Main {
 				c.Parts = append(c.Parts, p)
@@ -149,6 +153,31 @@ func (c *Claim) addMainRulesNotRun() {
 		}
 	}
 }
+
+// unlistedScenarios returns the built-in scenarios that the report does not have, if a built-in scenario tests the claim. Outside
+// a clone, the report has only the scenarios that ran, but the claim needs the main rules of the others too.
+func (c *Claim) unlistedScenarios() (all []*Scenario) {
+	if !slices.ContainsFunc(c.By, func(s *Scenario) bool { return s.Data != nil && s.isBuiltIn() }) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(builtInScenarios()), func(s *Scenario) bool { return hasScenario(c, s.Name) })
+}
+
+func hasScenario(c *Claim, name string) bool {
+	return slices.ContainsFunc(c.By, func(s *Scenario) bool { return s.Name == name })
+}
+
+var builtInScenarios = sync.OnceValue(func() (all []*Scenario) {
+	for _, name := range raftzab.ScenarioNames() {
+		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
+		s := &Scenario{Name: name, Text: string(text)}
+		if err := cmp.Or(err, s.parseHeader(name)); err != nil {
+			panic(err) // tests load all built-in scenarios
+		}
+		all = append(all, s)
+	}
+	return all
+})
 
 // partsNotRun returns the scenario's rules on a claim, as parts that were not measured.
 func (s *Scenario) partsNotRun(claim string) (parts []Part) {

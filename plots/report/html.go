@@ -50,6 +50,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"countStatuses":   countStatuses,
 	"completion":      completion,
 	"explainStatuses": explainStatuses,
+	"hasScenario":     hasScenario,
 	"fullTime":        fullTime,
 	"labFile":         func() string { return LabFile },
 }).Parse(page))

@@ -90,6 +90,9 @@ type claimsWriter struct {
 }
 
 func (w *claimsWriter) link(p *Part) string {
+	if w.links[p.Scenario] == "" { // Outside a clone, a scenario that has not run has no file.
+		return escape.Markdown(p.Scenario)
+	}
 	return fmt.Sprintf("[%s](%s)", escape.Markdown(p.Scenario), w.links[p.Scenario])
 }
 

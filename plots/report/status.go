@@ -31,8 +31,6 @@ func isOpen(p Part) bool {
 	return p.Verdict.Verdict == results.NotMeasured || p.Verdict.Verdict == results.Undecided
 }
 
-func isSimulated(p Part) bool { return p.Repeat == results.Bytes || p.Repeat == results.Distribution }
-
 // hasVerdict reports whether the results decide the claim.
 func (c *Claim) hasVerdict() bool { return c.Verdict != results.NotMeasured }
 
@@ -65,8 +63,10 @@ func (c *Claim) evidence() (found []Part, scope string) {
 	if deciding := decidingParts(all); !slices.ContainsFunc(deciding, isOpen) {
 		return deciding, "in a small sample"
 	}
-	// An open rule on simulated trials could still fail, so the simulator has answered only if there is none.
-	onlyRealIsOpen := !slices.ContainsFunc(all, func(p Part) bool { return isSimulated(p) == isOpen(p) })
+	// An open rule on simulated trials could still fail, so the simulator has answered only if there is none. A rule whose scenario
+	// has not run may be such a rule.
+	isLive := func(p Part) bool { return p.Repeat == results.Nothing }
+	onlyRealIsOpen := !slices.ContainsFunc(all, func(p Part) bool { return isLive(p) != isOpen(p) })
 	found = slices.DeleteFunc(all, isOpen)
 	if onlyRealIsOpen {
 		return found, "in the simulator"

@@ -58,7 +58,7 @@ func questionOf(scenarios []Scenario, name string) *Question {
 
 // Legend explains the tables.
 func (*Conclusion) Legend() string {
-	return "Raft and Zab are ours. Brackets hold 95 % intervals, and n is the number of trials."
+	return "Raft and Zab are ours. Values are means with 95 % intervals; n is the number of trials."
 }
 
 // Systems returns the headings of the columns.

@@ -20,7 +20,6 @@ func screenOf(t *testing.T, trials int, change func(*results.Trial)) string {
 		for i := range d.Trials {
 			change(&d.Trials[i])
 		}
-		d.Run.Deferred = 1
 		d.Run.LeftOut = []results.LeftOut{{System: "etcd-server", Reason: "no etcd"}, {System: "consul-server", Reason: "no Consul"}}
 		scenarios = append(scenarios, Scenario{d, QuestionOf(d), SafetyOf(d)})
 	}

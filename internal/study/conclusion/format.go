@@ -62,7 +62,7 @@ func isFew(point *figure.Point) bool {
 	return point == nil || point.Values[0].N < results.LeastForInterval
 }
 
-// formatReal formats a point with its number of trials. If there are too few trials for an interval, it gives their single values.
+// formatReal formats a point with its number of trials. If these are too few for an interval, it gives their values.
 func (p *Panel) formatReal(point *figure.Point) string {
 	if point == nil {
 		return ""

@@ -8,13 +8,10 @@ import (
 	"raftzab/results"
 )
 
-// describeGaps says which real servers could not run, and how to get more trials. Each reason includes its remedy.
+// describeGaps says which real servers could not run. Each reason includes its remedy.
 func describeGaps(scenarios []Scenario) (paragraphs []string) {
 	var needed, optional []results.LeftOut
-	var isQuick, hasDeferred bool
 	for _, s := range scenarios {
-		isQuick = isQuick || slices.Contains(s.Data.Manifest.Flags, "--tier quick")
-		hasDeferred = hasDeferred || s.Data.Run.Deferred > 0
 		for _, l := range s.Data.Run.LeftOut {
 			if facts := catalog.Of(l.System).Live; facts != nil && facts.Runtime == catalog.GoProgram {
 				optional = append(optional, l)
@@ -32,13 +29,8 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 		optional = slices.DeleteFunc(optional, func(l results.LeftOut) bool { return l.Reason == group[0].Reason })
 	}
 	if optional != nil {
-		paragraphs = append(paragraphs, "Optional servers that are missing: "+list(titlesOf(optional))+". In a clone, make servers builds them.")
-	}
-	switch {
-	case hasDeferred:
-		paragraphs = append(paragraphs, "For more live trials, run the same command again. TIER=full or --tier full runs all, for hours.")
-	case isQuick:
-		paragraphs = append(paragraphs, "These are the trials of the quick tier. TIER=full or --tier full runs all, for hours.")
+		text := "Optional servers that are missing: " + list(titlesOf(optional)) + ". In a clone, make servers builds them."
+		paragraphs = append(paragraphs, text)
 	}
 	return paragraphs
 }
