@@ -180,16 +180,22 @@ func (w *claimsWriter) findings(c *Claim) (lines []string) {
 	}
 	found, _ := c.evidence()
 	for i, p := range found {
-		outcome := p.Verdict.Verdict
-		if i > 0 && !p.Main && outcome == results.Holds {
-			continue
+		if i == 0 || p.Main || p.Verdict.Verdict != results.Holds {
+			lines = append(lines, outcomeOf(c, p)+": "+w.evidence(&p))
 		}
-		if inSample(c, p) != nil {
-			outcome += ", with fewer trials than the rule needs"
-		}
-		lines = append(lines, outcome+": "+w.evidence(&p))
 	}
 	return lines
+}
+
+// outcomeOf returns the verdict on a part. For a part without one, it returns the outcome in the smaller sample, or the reason.
+func outcomeOf(c *Claim, p Part) string {
+	if small := inSample(c, p); small != nil {
+		return small.Verdict.Verdict + ", with fewer trials than the rule needs"
+	}
+	if p.Verdict.Verdict == results.NotMeasured {
+		return "no verdict: " + escape.Markdown(p.Reason)
+	}
+	return p.Verdict.Verdict
 }
 
 // evidence returns the deciding number of a rule and the link to its scenario. The sentence of the rule
@@ -216,7 +222,7 @@ func (w *claimsWriter) simulatedParts(claims []*Claim) {
 	for _, c := range claims {
 		for _, p := range c.Parts {
 			if p.Main && strings.Contains(p.Rule, "zab.") && !strings.Contains(p.Rule, "zookeeper.") {
-				rows = append(rows, []string{escape.Markdown(c.ID), escape.Markdown(p.Says), p.Verdict.Verdict, w.link(&p)})
+				rows = append(rows, []string{escape.Markdown(c.ID), escape.Markdown(p.Says), outcomeOf(c, p), w.link(&p)})
 			}
 		}
 	}
