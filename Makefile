@@ -151,7 +151,7 @@ gallery: $(BIN) ## draw the pictures of docs/gallery.md again; needs pdflatex an
 
 golden: ## rewrite golden files and generated pages, and show what changed
 	$(GO) test ./raft ./zab ./bench/protocoltest -run Conversation -rewrite
-	$(GO) test ./results ./internal/scenario ./internal/study/published ./internal/study/warning ./bench/trace -update
+	$(GO) test ./results ./internal/scenario ./internal/analysis/published ./internal/analysis/warning ./bench/trace -update
 	$(GO) test ./cmd/cli -run PageIsUpToDate -update
 	$(GO) test ./internal/tools/agreement -update
 	$(GO) test ./internal/tests -update

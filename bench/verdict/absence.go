@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/trial/states"
 )
 

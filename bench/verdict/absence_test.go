@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 )
 
 func TestVerdictsAccountForTrialsWithoutAValue(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/results"
 )
 

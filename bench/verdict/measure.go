@@ -11,7 +11,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
@@ -41,7 +41,7 @@ type Series struct {
 	// "leader" and "role" select trials.
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
-	Probed   bool            // prefer rows with probing clients; see package internal/study/analysis
+	Probed   bool            // prefer rows with probing clients; see package internal/analysis
 	Cell     json.RawMessage // settings of the first cell, for formulas such as split_votes()
 	Live     bool            // whether that cell is live
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/trial/latency"
 	"raftzab/results"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )

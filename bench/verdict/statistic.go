@@ -11,7 +11,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/protocols"
 )
 

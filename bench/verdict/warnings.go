@@ -3,8 +3,8 @@ package verdict
 import (
 	"strings"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 )
 
 // A source has the cells and columns from which a sample was collected.

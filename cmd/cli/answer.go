@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/conclusion"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"

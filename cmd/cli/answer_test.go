@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/conclusion"
+	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"

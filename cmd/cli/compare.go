@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/cmd/internal/table"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

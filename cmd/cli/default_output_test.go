@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/text/terminal/terminaltest"
 )

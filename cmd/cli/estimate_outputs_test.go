@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"

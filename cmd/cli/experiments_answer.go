@@ -5,9 +5,9 @@ import (
 	"io"
 	"path/filepath"
 
+	answers "raftzab/internal/analysis/answer"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	answers "raftzab/internal/study/answer"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/terminal"
 )

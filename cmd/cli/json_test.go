@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/text/number"

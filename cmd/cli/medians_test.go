@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"

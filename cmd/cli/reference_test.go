@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/report"
 )

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"io/fs"
 
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/study/warning"
 	"raftzab/plots/marks"
 	"raftzab/plots/summary"
 	"raftzab/results"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"

@@ -9,7 +9,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/tests/need"

@@ -14,13 +14,13 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/cmd/internal/table"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )

@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"
 	"raftzab/results"

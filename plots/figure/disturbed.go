@@ -2,7 +2,7 @@ package figure
 
 import (
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

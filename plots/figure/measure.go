@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 )
 
 // A measurer evaluates the expressions of a panel.

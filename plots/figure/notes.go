@@ -1,7 +1,7 @@
 package figure
 
 import (
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/results"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/trial/latency"
 	"raftzab/results"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 )
 
 // With measureKey in the key by, the measures of a cdf or a line are series of one panel.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/tabular"
 	"raftzab/plots/figure"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"

@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )

@@ -18,11 +18,11 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/internal/analysis/answer"
+	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/answer"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/typeset"
 	"raftzab/plots/figure"

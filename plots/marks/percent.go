@@ -3,7 +3,7 @@ package marks
 import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/plots/figure"
 )
 

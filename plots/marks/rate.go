@@ -12,9 +12,9 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/confidence"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/canvas"
 	"raftzab/results"

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"raftzab/internal/study/answer"
+	"raftzab/internal/analysis/answer"
 	"raftzab/internal/study/evidence"
 	"raftzab/internal/study/store"
 	"raftzab/results"

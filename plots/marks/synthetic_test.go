@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/warning"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

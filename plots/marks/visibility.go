@@ -10,8 +10,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/confidence"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

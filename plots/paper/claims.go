@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/results"
 )
 

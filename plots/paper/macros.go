@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"

@@ -14,7 +14,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/typeset"
 	"raftzab/results"

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/glob"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/tests/need"
 	"raftzab/plots"
 	"raftzab/plots/summary"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftzab"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/text/tabular"
 	"raftzab/results"
 )

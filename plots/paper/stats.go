@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"

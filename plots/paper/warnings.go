@@ -3,8 +3,8 @@ package paper
 import (
 	"strings"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

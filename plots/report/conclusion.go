@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/conclusion"
 	"raftzab/internal/study/store"
 )
 

@@ -1,8 +1,8 @@
 package report
 
 import (
+	"raftzab/internal/analysis/answer"
 	"raftzab/internal/scenario/outline"
-	"raftzab/internal/study/answer"
 )
 
 // byTopic groups scenarios as the command list does.

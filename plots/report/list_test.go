@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/answer"
+	"raftzab/internal/analysis/answer"
 	"raftzab/internal/study/store"
 )
 

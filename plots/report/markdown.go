@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"raftzab"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )

@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"raftzab/internal/study/published"
+	"raftzab/internal/analysis/published"
 	"raftzab/results"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"

@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 )

@@ -3,8 +3,8 @@ package summary
 import (
 	"testing"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/results"
 )
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

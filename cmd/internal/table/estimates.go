@@ -8,10 +8,10 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -7,8 +7,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

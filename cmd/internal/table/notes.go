@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/terminal"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"raftzab/bench/run"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"

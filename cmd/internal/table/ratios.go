@@ -11,8 +11,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"

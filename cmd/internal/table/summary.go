@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal"
 	"raftzab/internal/trial/states"

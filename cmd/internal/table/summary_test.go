@@ -8,8 +8,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal/terminaltest"
 	"raftzab/results"

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 )
 
 // A setting is one choice from the range of an answer. Times are in milliseconds, and rates are per second.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 )
 
 // A Plan has the needs of each folder.

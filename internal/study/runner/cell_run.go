@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/trial/disturbance"
 	"raftzab/internal/trial/safety"
 	"raftzab/results"

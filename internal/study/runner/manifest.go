@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/system/catalog"
 	"raftzab/results"

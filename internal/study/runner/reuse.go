@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

@@ -18,12 +18,12 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/progress"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

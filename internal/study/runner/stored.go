@@ -10,10 +10,10 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )

@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/confidence"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/results"
 )
 

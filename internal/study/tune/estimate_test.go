@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftzab/bench/random"
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/results"

@@ -14,7 +14,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/cmd/cli"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/results"

@@ -10,10 +10,10 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

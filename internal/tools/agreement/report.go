@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/marks"

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/marks"
 	"raftzab/results"

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/text/escape"
 	"raftzab/results"
 )

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/study/evidence"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

@@ -22,7 +22,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"

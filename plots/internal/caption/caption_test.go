@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/estimate"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"

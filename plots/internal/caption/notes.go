@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/results"
 )

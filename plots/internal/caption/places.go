@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/warning"
 	"raftzab/results"
 )
 

@@ -3,7 +3,7 @@ package caption
 import (
 	"slices"
 
-	"raftzab/internal/study/warning"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/confidence"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/internal/trial/latency"
 )
 

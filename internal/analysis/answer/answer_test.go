@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/text/number"
 )
 

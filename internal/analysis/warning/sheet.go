@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/confidence"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/results"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

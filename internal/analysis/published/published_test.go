@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/analysis/published"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/published"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/plots/report"

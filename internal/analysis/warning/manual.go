@@ -23,7 +23,7 @@ func Page() string {
 
 const introduction = `# Warnings
 
-<!-- make golden writes this page from internal/study/warning. -->
+<!-- make golden writes this page from internal/analysis/warning. -->
 
 A warning says why a number can mislead. It appears wherever an affected column is shown, also for the results of earlier versions.
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"

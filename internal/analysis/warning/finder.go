@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"raftzab/bench/random"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

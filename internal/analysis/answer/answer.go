@@ -14,11 +14,11 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab"
+	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario/outline"
-	"raftzab/internal/study/estimate"
 	"raftzab/internal/study/store"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"

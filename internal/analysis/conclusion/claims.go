@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/study/published"
+	"raftzab/internal/analysis/published"
 )
 
 // A Claim is a built-in claim with its status in the results.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/measured"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/results"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/published"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/analysis"
-	"raftzab/internal/study/published"
-	"raftzab/internal/study/warning"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftzab/bench/random"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/study/analysis"
 	"raftzab/internal/system/catalog"
 	"raftzab/internal/system/effective"
 	"raftzab/results"

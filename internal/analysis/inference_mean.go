@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/study/confidence"
+	"raftzab/internal/analysis/confidence"
 	"raftzab/results"
 )
 

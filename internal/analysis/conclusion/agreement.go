@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis/published"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/study/published"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/study/analysis"
+	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
 	"raftzab/internal/trial/states"
 	"raftzab/results"
