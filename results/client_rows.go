@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 )
 
 // A Reads is one row of a reads file. It describes the reads of one trial, for one server role.

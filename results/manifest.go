@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"runtime/debug"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // Schema is the version of the file format. It increases when a reader of the old format would misread the

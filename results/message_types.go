@@ -1,6 +1,6 @@
 package results
 
-import "raftzab/internal/trial/states"
+import "raftzab/internal/column/states"
 
 // A column such as messages_by_type is a sum. Each of its parts is a counter for one type of message.
 

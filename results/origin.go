@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"time"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // An Origin records when and where the trials of a cell were measured. Only cells that are not reproducible

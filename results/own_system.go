@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 )
 
 // An OwnSystem describes a system that is not built into raftzab. With this description, any build of raftzab

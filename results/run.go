@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 // A Run describes the part of a run that depends on the machine. It is stored in run.json. Another machine or

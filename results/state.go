@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 )
 
 // A State says what is known of one value of a trial. The value lies between Low and High.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"raftzab/bench/random"
+	"raftzab/internal/catalog"
+	"raftzab/internal/column/states"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/states"
 )
 
 // Versions up to 1.3 did not record the states of values. This file derives them from the other columns of a row, and

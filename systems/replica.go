@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"slices"
 
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 	"raftzab/results"
 )

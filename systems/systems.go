@@ -34,9 +34,9 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"

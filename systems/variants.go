@@ -1,8 +1,8 @@
 package systems
 
 import (
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"

@@ -6,6 +6,7 @@
 //	schedule  when the faults occur, and which servers they hit
 //	meter     the columns of the trial, from its events and replies
 //	ballot    the votes of one election round
+//	traffic   the types of messages, and the packets on a live network
 //
 // Models:
 //

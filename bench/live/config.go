@@ -11,7 +11,7 @@ import (
 	"raftzab/bench/internal/clientconn"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

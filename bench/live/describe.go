@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/live/clock"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

@@ -7,7 +7,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live/wire"
 	"raftzab/bench/random"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 	"raftzab/protocols"
 )
 

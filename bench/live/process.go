@@ -11,8 +11,8 @@ import (
 	"syscall"
 
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/effective"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/catalog/effective"
+	"raftzab/internal/machine/proctree"
 	"raftzab/protocols"
 )
 

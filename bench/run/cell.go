@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
+	"raftzab/internal/safety"
 	"raftzab/internal/text/escape"
-	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

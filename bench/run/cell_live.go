@@ -9,9 +9,9 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/pool"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/limit"
-	"raftzab/internal/trial/schedstat"
+	"raftzab/internal/catalog"
+	"raftzab/internal/machine/limit"
+	"raftzab/internal/machine/schedstat"
 )
 
 // This file says what the live trials of a cell need: how often their servers start, and beside which other clusters they run.

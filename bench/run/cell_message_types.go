@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/trial/traffic"
+	"raftzab/bench/internal/traffic"
 )
 
 // messageTypes returns the types of the cell's messages. It returns nil if no column needs them, or if the servers report

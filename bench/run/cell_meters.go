@@ -8,9 +8,9 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/workload"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/system/registry"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/catalog/registry"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 )
 

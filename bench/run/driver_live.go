@@ -18,8 +18,8 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/safety"
-	"raftzab/internal/trial/schedstat"
+	"raftzab/internal/machine/schedstat"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -13,8 +13,8 @@ import (
 
 	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/pool"
-	"raftzab/internal/trial/disturbance"
-	"raftzab/internal/trial/schedstat"
+	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/machine/schedstat"
 	"raftzab/results"
 )
 

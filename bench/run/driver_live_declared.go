@@ -16,8 +16,8 @@ import (
 	"raftzab/bench/internal/adapter"
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
 	"raftzab/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/internal/stock"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

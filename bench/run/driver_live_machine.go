@@ -14,7 +14,7 @@ import (
 
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/trial/schedstat"
+	"raftzab/internal/machine/schedstat"
 	"raftzab/results"
 )
 

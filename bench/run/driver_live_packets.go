@@ -3,9 +3,9 @@
 package run
 
 import (
+	"raftzab/bench/internal/traffic"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/traffic"
+	"raftzab/internal/catalog"
 )
 
 // recordPackets gives the meters the packets between the servers, if a column needs them. The returned function ends this.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/tests/need"
 )
 

@@ -12,9 +12,9 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/random"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/disturbance"
 	"raftzab/results"
 )
 

@@ -20,8 +20,8 @@ import (
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

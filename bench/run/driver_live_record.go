@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"raftzab/bench/internal/adapter"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/safety"
 )
 
 // names returns the names for proofs and evidence.

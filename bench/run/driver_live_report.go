@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/effective"
-	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/catalog/effective"
+	"raftzab/internal/machine/disturbance"
 	"raftzab/results"
 )
 

@@ -11,8 +11,8 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/catalog"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )

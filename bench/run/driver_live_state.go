@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/machine/limit"
 )
 
 // bytes returns the size of the state with some overhead for each key.

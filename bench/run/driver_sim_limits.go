@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/catalog"
+	"raftzab/internal/machine/limit"
 )
 
 // A guard stops a simulated trial that is interrupted or has too much work.

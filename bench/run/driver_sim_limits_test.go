@@ -8,8 +8,8 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/limit"
 )
 
 func TestAClosedLoopWithoutDelayEndsWithTheSameErrorForAnyJobs(t *testing.T) {

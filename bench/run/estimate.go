@@ -8,8 +8,8 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/pool"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/cputime"
+	"raftzab/internal/catalog"
+	"raftzab/internal/machine/stopwatch"
 	"raftzab/results"
 )
 
@@ -41,7 +41,7 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	var each time.Duration
 	for _, n := range []int{2, 20} { // two trials are enough if the cell is slow
 		few.Trials = min(cell.Trials, n)
-		watch := cputime.Start()
+		watch := stopwatch.Start()
 		if _, err := Run(ctx, &few, Options{Jobs: 1}); err != nil {
 			return 0, err
 		}

@@ -3,7 +3,7 @@ package run
 import (
 	"fmt"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/raft"
 )
 

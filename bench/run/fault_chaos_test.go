@@ -7,8 +7,8 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/model/faultstate"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

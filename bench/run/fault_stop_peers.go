@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 )
 
 // A peerTable holds what each etcd server believes of its connections to the others. A server learns that a connection has ended

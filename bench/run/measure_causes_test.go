@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 )
 
 const (

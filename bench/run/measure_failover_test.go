@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 )
 
 func TestNoValueDescribesWhatNeverHappened(t *testing.T) {

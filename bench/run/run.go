@@ -12,8 +12,8 @@ import (
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/panics"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/limit"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/machine/limit"
+	"raftzab/internal/safety"
 	"raftzab/results"
 )
 

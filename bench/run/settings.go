@@ -10,7 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/cpu"
 	"raftzab/bench/random"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 	"raftzab/protocols"
 )
 

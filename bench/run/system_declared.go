@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"raftzab/bench/internal/stock"
-	"raftzab/internal/system/effective"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/catalog/effective"
+	"raftzab/internal/machine/proctree"
 )
 
 // etcdServerSystem is a cluster of real etcd servers.

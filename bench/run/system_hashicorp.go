@@ -19,7 +19,7 @@ import (
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/panics"
 	"raftzab/bench/trace"
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/machine/limit"
 	"raftzab/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/trace"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"

@@ -19,7 +19,7 @@ import (
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/internal/znode"
 	"raftzab/bench/metric"
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/machine/limit"
 	"raftzab/results"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/sim"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

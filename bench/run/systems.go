@@ -9,17 +9,17 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/schedule"
+	"raftzab/bench/internal/traffic"
 	"raftzab/bench/trace"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/system/registry"
-	"raftzab/internal/trial/traffic"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 	"raftzab/results"
 )
 
 // A System is an implementation that can be measured. Scenarios refer to a system by its Name. Package
-// internal/system/catalog describes each system, and the function register fills the exported fields from that
+// internal/catalog describes each system, and the function register fills the exported fields from that
 // description.
 type System struct {
 	Name     string
@@ -57,14 +57,14 @@ const noSockets = "it does not look at connections: with the same seeds a crash 
 // raft and zab.
 var Systems []*System
 
-// register adds the implementation of a system to Systems. It panics if internal/system/catalog has no system with
+// register adds the implementation of a system to Systems. It panics if internal/catalog has no system with
 // the given name.
 func register(name string, s *System) {
 	position := func(s *System) int { return slices.Index(catalog.All(), catalog.Of(s.Name)) }
 	facts := catalog.Of(name)
 	s.Name, s.Protocol = name, facts.Protocol
 	if position(s) < 0 {
-		panic("run: the system " + name + " has no row in internal/system/catalog/systems.go")
+		panic("run: the system " + name + " has no row in internal/catalog/systems.go")
 	}
 	if facts.Product != nil {
 		s.Product = name

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 )
 
 // liveSupport is empty, because a browser has no processes.

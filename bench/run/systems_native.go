@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // This file has the parts of System that a browser cannot run. The browser's version is in systems_js.go.

@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/schedule"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

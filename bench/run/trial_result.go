@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/trial/safety"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )

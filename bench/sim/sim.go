@@ -30,7 +30,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

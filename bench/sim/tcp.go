@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"raftzab/internal/trial/tcp"
+	"raftzab/internal/model/tcp"
 	"raftzab/protocols"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/network"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 )
 
 // A setting is a parameter that is drawn at random for each run. The field values lists its possible values

@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 )
 

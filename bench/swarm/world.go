@@ -11,7 +11,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"

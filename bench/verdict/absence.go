@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 )
 
 // absenceTexts has the words for the states in which a trial gives no value.

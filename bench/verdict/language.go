@@ -13,7 +13,7 @@ import (
 	"github.com/expr-lang/expr/types"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // An Operand is one statistic in a measure, or the column of a measure without statistics.

@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
-	"raftzab/internal/trial/latency"
+	"raftzab/internal/column/latency"
 	"raftzab/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/declared"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/system/declared"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"

@@ -14,11 +14,11 @@ import (
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
+	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/machine/limit"
+	"raftzab/internal/machine/schedstat"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
-	"raftzab/internal/trial/disturbance"
-	"raftzab/internal/trial/limit"
-	"raftzab/internal/trial/schedstat"
 )
 
 func doctorCommand() *cobra.Command {

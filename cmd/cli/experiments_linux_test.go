@@ -11,12 +11,12 @@ import (
 
 	texts "raftzab"
 	"raftzab/bench/run"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/limit"
 	"raftzab/plots/report"
 )
 

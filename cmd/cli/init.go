@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/editor"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
 )
 

@@ -8,8 +8,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"raftzab/internal/measured"
 	"raftzab/internal/scenario"
-	"raftzab/internal/scenario/measured"
 )
 
 // printInputs prints what was read from the files that a scenario names.

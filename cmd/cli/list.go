@@ -12,10 +12,10 @@ import (
 
 	texts "raftzab"
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/system/registry"
 	"raftzab/internal/text/terminal"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"raftzab/internal/files/owned"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 	"raftzab/plots/paper"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog/registry"
+	"raftzab/internal/safety"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
-	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

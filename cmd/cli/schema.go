@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/editor"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/registry"
 )
 
 // keysCommand returns the lookup of keys, with the flag --schema.

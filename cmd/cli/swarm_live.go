@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/nemesis"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
 )

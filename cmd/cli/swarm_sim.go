@@ -16,9 +16,9 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/swarm"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/registry"
 	"raftzab/internal/text/escape"
 )
 

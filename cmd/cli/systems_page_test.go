@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // systemsPage is the text around the generated rows. A tilde stands for a backquote.
@@ -49,7 +49,7 @@ func TestTheSystemsPageIsUpToDate(t *testing.T) {
 func systemRow(t *testing.T, s *run.System) string {
 	about := catalog.Of(s.Name).About
 	if about == "" {
-		t.Errorf("%s has no field About in internal/system/catalog", s.Name)
+		t.Errorf("%s has no field About in internal/catalog", s.Name)
 	}
 	if catalog.IsModel(s.Name, string(run.Sim)) {
 		about += "; in sim only [a model](zookeeper-model.md)"

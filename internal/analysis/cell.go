@@ -1,14 +1,3 @@
-// Package analysis turns the rows of trials into samples, and compares samples.
-//
-// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Three
-// rules apply:
-//
-//  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
-//     from the row with probes. Every other column comes from the row without them, unless the leader was
-//     replaced only with probes. See Cell.Select.
-//  2. An unfinished value is a Range. A statistic is computed from the lower ends and from the upper ends. It is exact
-//     if both agree. See Sample.
-//  3. A trial whose fault never came is left out, and counted.
 package analysis
 
 import (
@@ -16,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/trial/disturbance"
+	"raftzab/internal/machine/disturbance"
 	"raftzab/results"
 )
 

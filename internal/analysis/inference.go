@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis/confidence"
-	"raftzab/internal/trial/latency"
+	"raftzab/internal/column/latency"
 )
 
 // An Inference is a statistic with its 95 % interval. The interval holds wherever the unfinished values lie.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench/metric"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

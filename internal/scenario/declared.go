@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 )
 
 // Programs returns the declared programs that the scenario's cells run.

@@ -10,8 +10,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog/declared"
 	"raftzab/internal/scenario/outline"
-	"raftzab/internal/system/declared"
 	"raftzab/results"
 )
 

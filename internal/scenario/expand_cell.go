@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

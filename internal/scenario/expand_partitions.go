@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/scenario/partition"
-	"raftzab/internal/system/registry"
 )
 
 // This file expands "fault[0].groups" = "all" in [sweep]. The values of that sweep depend on the number of

@@ -13,7 +13,7 @@ import (
 	"raftzab"
 	"raftzab/bench/random"
 	"raftzab/bench/run"
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/protocols"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/machine/limit"
+	"raftzab/internal/measured"
+	"raftzab/internal/safety"
 	"raftzab/internal/scenario/partition"
-	"raftzab/internal/trial/limit"
-	"raftzab/internal/trial/safety"
 	"raftzab/plots/figure"
 )
 

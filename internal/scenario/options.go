@@ -8,7 +8,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 )
 
 // Options holds the command-line flags that change what runs. A zero value leaves the scenario unchanged.

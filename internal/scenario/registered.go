@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/results"
 )
 

@@ -9,9 +9,9 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/catalog/registry"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

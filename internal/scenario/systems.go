@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/registry"
 	"raftzab/results"
 )
 

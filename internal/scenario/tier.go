@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

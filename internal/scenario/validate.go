@@ -9,7 +9,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 )
 
 // This file checks the keys that describe the cluster at the start of a trial.

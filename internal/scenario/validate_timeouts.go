@@ -8,8 +8,8 @@ import (
 
 	"raftzab/bench/random"
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

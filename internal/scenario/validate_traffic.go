@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // checkTraffic checks that the cell can measure the columns on packets, and on the bytes and types of messages.

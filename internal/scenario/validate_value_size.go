@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 )
 
 // checkValueSize warns if a limit of a live product can make the writes fail. Clients see no reason for such a failure.

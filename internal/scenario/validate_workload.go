@@ -9,7 +9,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // checkWorkload checks the settings of clients. A workload needs clients, an observation time, and servers

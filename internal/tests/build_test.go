@@ -11,7 +11,7 @@ import (
 
 // trialPackages have the code that runs during a trial, together with the packages that they import. A node process runs
 // run.Serve, so bench/run covers the nodes too.
-var trialPackages = []string{"./bench/run", "./bench/swarm", "./bench/load", "./internal/trial/..."}
+var trialPackages = []string{"./bench/run", "./bench/swarm", "./bench/load", "./internal/safety/..."}
 
 // lessOptimized matches a setting of the compiler with -l or -N, and captures its pattern of packages.
 var lessOptimized = regexp.MustCompile(`-gcflags=([^=" ]+)=(?:[^" ]+ )*?-[lN]\b`)

@@ -22,7 +22,7 @@ func TestEachChildProcessEndsWithTheProgram(t *testing.T) {
 		}
 		text := bytes.ReplaceAll(read(t, name), []byte("Clock.Start()"), nil)
 		if call := directStart.Find(text); call != nil && bytes.Contains(text, []byte("exec.Command")) {
-			t.Errorf("%s calls %s, so a process can survive kill -9; use internal/system/proctree or a lan.Network", name, call)
+			t.Errorf("%s calls %s, so a process can survive kill -9; use internal/machine/proctree or a lan.Network", name, call)
 		}
 	}
 }

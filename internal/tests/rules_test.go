@@ -24,29 +24,29 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"bench/internal", "internal/files", "internal/study", "internal/system", "internal/tests", "internal/text", "internal/tools", "internal/trial"}, // only comments
-	{"internal/text/terminal", "internal/text/terminal/terminaltest", "internal/text/number", "internal/trial/cputime"},
+	{"bench/internal", "internal/files", "internal/study", "internal/tests", "internal/text", "internal/tools", "internal/machine", "internal/model"}, // only comments
+	{"internal/text/terminal", "internal/text/terminal/terminaltest", "internal/text/number", "internal/machine/stopwatch"},
 	{"protocols", "internal/scenario/stored", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
-		"internal/files/owned", "internal/scenario/partition", "internal/system/proctree", "internal/tools/sourcesum", "internal/text/spelling",
-		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/trial/reuse", "internal/trial/states"},
+		"internal/files/owned", "internal/scenario/partition", "internal/machine/proctree", "internal/tools/sourcesum", "internal/text/spelling",
+		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/machine/reuse", "internal/column/states"},
 	{"internal/analysis/published"},
-	{"internal/text/formula", "internal/text/tabular", "internal/trial/latency", "bench/internal/cpu", "internal/tools/instructions", "internal/tools/testrun",
-		"bench/random", "internal/text/typeset", "internal/trial/limit", "bench/internal/ballot", "internal/text/manual", "internal/tools/release",
-		"bench/internal/admission", "internal/trial/schedstat", "internal/system/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",
+	{"internal/text/formula", "internal/text/tabular", "internal/column/latency", "bench/internal/cpu", "internal/tools/instructions", "internal/tools/testrun",
+		"bench/random", "internal/text/typeset", "internal/machine/limit", "bench/internal/ballot", "internal/text/manual", "internal/tools/release",
+		"bench/internal/admission", "internal/machine/schedstat", "internal/catalog/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet",
 		"internal/scenario/editor"},
-	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/scenario/measured"},
-	{"internal/system/catalog", "internal/trial/faultstate", "bench/internal/zkmodel", "internal/trial/tcp", "internal/trial/traffic", "bench/internal/startup",
+	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
+	{"internal/catalog", "internal/model/faultstate", "bench/internal/zkmodel", "internal/model/tcp", "bench/internal/traffic", "bench/internal/startup",
 		"internal/analysis/confidence"},
-	{"results", "internal/system/declared", "bench/internal/schedule"},
-	{"internal/scenario/outline", "internal/system/registry", "internal/trial/disturbance", "bench/internal/pool"},
+	{"results", "internal/catalog/declared", "bench/internal/schedule"},
+	{"internal/scenario/outline", "internal/catalog/registry", "internal/machine/disturbance", "bench/internal/pool"},
 	{"internal/analysis", "internal/study/stamp", "bench/internal/panics", "plots/internal/canvas"},
 	{"internal/analysis/warning"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"internal/analysis/estimate"},
-	{"plots/figure", "plots/summary", "bench/internal/clientconn", "internal/trial/safety", "bench/node", "bench/workload", "bench/live/lan",
+	{"plots/figure", "plots/summary", "bench/internal/clientconn", "internal/safety", "bench/node", "bench/workload", "bench/live/lan",
 		"bench/live/wal", "bench/live/wire"},
 	{"bench/internal/znode"},
-	{"bench/internal/stock", "internal/study/store", "internal/trial/evidence", "bench/sim", "bench/check", "bench/protocoltest",
+	{"bench/internal/stock", "internal/study/store", "internal/safety/evidence", "bench/sim", "bench/check", "bench/protocoltest",
 		"bench/live", "bench/live/host",
 		"bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
 	{"plots/internal/caption", "internal/analysis/answer", "internal/study/evidence", "internal/analysis/conclusion"},
@@ -68,21 +68,21 @@ var allowedImports = map[string][]string{
 	"raft":      {"protocols"},
 	"zab":       {"protocols"},
 	"plots":     {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks": {"internal/analysis/confidence", "internal/text/tabular", "internal/trial/latency", "internal/analysis/warning", "internal/text/formula", "internal/scenario/stored", "results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary",
-		"internal/analysis", "internal/system/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
+	"plots/marks": {"internal/analysis/confidence", "internal/text/tabular", "internal/column/latency", "internal/analysis/warning", "internal/text/formula", "internal/scenario/stored", "results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary",
+		"internal/analysis", "internal/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
 		"internal/text/typeset", "plots/internal/canvas", "plots/internal/caption", "internal/text/number", "internal/analysis/answer", "internal/analysis/estimate"},
 	"plots/internal/caption": {"results", "bench/verdict", "plots/figure", "internal/scenario/stored", "internal/analysis",
-		"internal/analysis/warning", "internal/system/catalog", "internal/text/escape", "internal/text/number", "internal/analysis/estimate"},
+		"internal/analysis/warning", "internal/catalog", "internal/text/escape", "internal/text/number", "internal/analysis/estimate"},
 	"plots/internal/canvas": {"internal/text/formula", "internal/text/typeset"},
 	"plots/summary":         {"results", "bench/metric", "internal/analysis", "internal/text/number", "internal/analysis/estimate"},
-	"plots/figure": {"internal/trial/latency", "internal/analysis/warning", "internal/text/formula", "internal/scenario/stored", "internal/scenario/outline", "internal/analysis", "internal/system/effective",
-		"internal/text/spelling", "internal/system/catalog", "internal/scenario/partition", "results", "bench/metric", "bench/verdict",
-		"internal/trial/states", "internal/text/number", "internal/analysis/estimate"},
+	"plots/figure": {"internal/column/latency", "internal/analysis/warning", "internal/text/formula", "internal/scenario/stored", "internal/scenario/outline", "internal/analysis", "internal/catalog/effective",
+		"internal/text/spelling", "internal/catalog", "internal/scenario/partition", "results", "bench/metric", "bench/verdict",
+		"internal/column/states", "internal/text/number", "internal/analysis/estimate"},
 	"plots/browser":   {"internal/tests/need"},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
 	"plots/paper": {"internal/analysis/warning", "internal/text/number", "internal/text/tabular", "internal/scenario/stored", ".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric",
-		"internal/analysis", "internal/system/catalog", "internal/text/escape", "internal/scenario/headline", "internal/files/owned",
+		"internal/analysis", "internal/catalog", "internal/text/escape", "internal/scenario/headline", "internal/files/owned",
 		"internal/study/store", "internal/text/typeset", "internal/analysis/estimate"},
 }
 
@@ -148,7 +148,7 @@ func TestImportViolationIsDetected(t *testing.T) {
 		{"bench", "bench/sim", "imports bench/sim"},
 		{"bench/run", "bench/swarm", "imports bench/swarm"},
 		{"bench/other", "bench", "stands on no floor"},
-		{"internal/trial/safety", "internal/analysis", "against the comment"},
+		{"internal/safety", "internal/analysis", "against the comment"},
 		{"raft", "bench/random", "imports bench/random"},
 		{"plots", "bench/run", "imports bench/run"},
 		{"bench/protocoltest", "zab", "imports zab"},
@@ -165,11 +165,17 @@ func crossesGroups(from, to string) bool {
 	in := func(pkg string, groups ...string) bool {
 		return slices.ContainsFunc(groups, func(g string) bool { return strings.HasPrefix(pkg+"/", "internal/"+g+"/") })
 	}
-	if strings.HasPrefix(from, "bench/internal/") {
-		return to == "internal/scenario" || in(to, "study")
+	switch {
+	case in(from, "files"):
+		return true
+	case in(from, "text"):
+		return strings.HasPrefix(to, "internal/") && !in(to, "text")
+	case strings.HasPrefix(from, "bench/internal/"), in(from, "catalog", "column", "machine", "measured", "model", "safety", "settings"):
+		return to == "internal/scenario" || in(to, "analysis", "study")
+	case in(from, "scenario"):
+		return in(to, "analysis", "study")
 	}
-	return in(from, "files") || in(from, "text") && strings.HasPrefix(to, "internal/") && !in(to, "text") ||
-		in(from, "system", "trial") && to == "internal/scenario" || in(from, "system", "trial", "scenario") && in(to, "study")
+	return false
 }
 
 // The report simulates two elections, and compiles the rules that lack trials. All other code of plots works from result files.

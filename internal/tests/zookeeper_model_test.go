@@ -18,9 +18,9 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/column/states"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/tests/need"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

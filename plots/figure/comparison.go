@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

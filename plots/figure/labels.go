@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

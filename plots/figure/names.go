@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 )
 
 // This file matches the names in the keys order, rename and colors with series, rows, panels and phases.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -11,8 +11,8 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/latency"
+	"raftzab/internal/catalog"
+	"raftzab/internal/column/latency"
 	"raftzab/results"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

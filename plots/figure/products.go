@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/effective"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/effective"
 	"raftzab/results"
 )
 

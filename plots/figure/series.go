@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // A variation says for each system and each key of layout.by whether the system's series differ in that key.

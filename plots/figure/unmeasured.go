@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
+	"raftzab/internal/column/states"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

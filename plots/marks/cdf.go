@@ -11,7 +11,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis/estimate"
-	"raftzab/internal/trial/latency"
+	"raftzab/internal/column/latency"
 	"raftzab/plots/figure"
 )
 

@@ -3,7 +3,7 @@ package marks
 import (
 	"testing"
 
-	"raftzab/internal/trial/latency"
+	"raftzab/internal/column/latency"
 	"raftzab/plots/figure"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 )

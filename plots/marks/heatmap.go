@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"

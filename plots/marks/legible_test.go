@@ -12,7 +12,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

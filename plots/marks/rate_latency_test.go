@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/column/latency"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/outline"
-	"raftzab/internal/trial/latency"
 	"raftzab/results"
 )
 

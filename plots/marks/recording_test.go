@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/typeset"
 
 	"gonum.org/v1/plot/font"

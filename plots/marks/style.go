@@ -13,7 +13,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

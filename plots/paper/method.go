@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/study/store"
-	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
 	"raftzab/results"

@@ -12,8 +12,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/catalog"
 	"raftzab/plots/spacetime"
 )
 

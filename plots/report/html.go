@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/editor"
-	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -10,8 +10,8 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/tabular"

@@ -18,7 +18,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/membership"
 
 	"raftzab/bench"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

@@ -14,7 +14,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/tcp"
+	"raftzab/internal/model/tcp"
 	"raftzab/protocols"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/trial/tcp"
+	"raftzab/internal/model/tcp"
 )
 
 // An arrival is a message in the network. The network calls it with the arrival time, while Cluster.mu is held.

@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not

@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench/live/guest"
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 )
 
 // A node is a running server, from the start of its process to the exit.

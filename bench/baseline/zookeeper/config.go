@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/znode"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

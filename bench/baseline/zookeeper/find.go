@@ -13,7 +13,7 @@ import (
 
 	"raftzab/bench/live/lan"
 	"raftzab/internal/files/glob"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 // aptCommand installs Java and ZooKeeper. The packages of Debian 11 and Ubuntu 22.04 are too old (3.4.13).

@@ -5,7 +5,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/internal/znode"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

@@ -8,7 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/bench/live"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 	"raftzab/protocols"
 )
 

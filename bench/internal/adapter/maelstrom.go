@@ -17,7 +17,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 	"raftzab/protocols"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/kv"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 func TestRepliesHaveHonestOutcomes(t *testing.T) {

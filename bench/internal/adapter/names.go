@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"raftzab/internal/system/declared"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

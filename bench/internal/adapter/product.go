@@ -16,8 +16,8 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

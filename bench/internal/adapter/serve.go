@@ -17,8 +17,8 @@ import (
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/guest"
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/machine/proctree"
 	"raftzab/protocols"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -7,8 +7,8 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
-	"raftzab/internal/trial/reuse"
+	"raftzab/internal/machine/reuse"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -3,7 +3,7 @@ package meter
 import (
 	"cmp"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

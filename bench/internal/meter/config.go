@@ -3,7 +3,7 @@ package meter
 import (
 	"slices"
 
-	"raftzab/internal/trial/traffic"
+	"raftzab/bench/internal/traffic"
 )
 
 // A Config holds the settings that the meters of a trial need.

@@ -7,8 +7,8 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/ballot"
-	"raftzab/internal/trial/faultstate"
-	"raftzab/internal/trial/reuse"
+	"raftzab/internal/machine/reuse"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -3,7 +3,7 @@ package meter
 import (
 	"slices"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )

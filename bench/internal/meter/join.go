@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -9,8 +9,8 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
-	"raftzab/internal/trial/latency"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/latency"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

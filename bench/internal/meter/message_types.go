@@ -3,8 +3,8 @@ package meter
 import (
 	"slices"
 
-	"raftzab/internal/trial/states"
-	"raftzab/internal/trial/traffic"
+	"raftzab/bench/internal/traffic"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/schedule"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

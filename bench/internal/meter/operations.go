@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/workload"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

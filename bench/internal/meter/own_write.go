@@ -6,7 +6,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/workload"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

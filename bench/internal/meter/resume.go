@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

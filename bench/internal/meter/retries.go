@@ -2,7 +2,7 @@ package meter
 
 import (
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/reuse"
+	"raftzab/internal/machine/reuse"
 	"raftzab/protocols"
 	"raftzab/results"
 	"raftzab/zab"

@@ -3,7 +3,7 @@ package meter
 import (
 	"testing"
 
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 	"raftzab/zab"
 )

@@ -6,7 +6,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/check"
 	"raftzab/bench/kv"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

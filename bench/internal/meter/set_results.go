@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"raftzab/bench/trace"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

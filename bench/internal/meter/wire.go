@@ -1,8 +1,8 @@
 package meter
 
 import (
-	"raftzab/internal/trial/states"
-	"raftzab/internal/trial/traffic"
+	"raftzab/bench/internal/traffic"
+	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 )
 
 // ErrHarness is wrapped by the error for a panic of the harness.
@@ -54,7 +54,7 @@ func callers() (names []string) {
 
 // The packages that decide whose bug a panic is. For any other package, its caller decides.
 var (
-	replicaPackages = []string{"raft", "zab", "bench/node", "bench/baseline/etcdraft", "bench/internal/zkmodel", "internal/system/registry"}
+	replicaPackages = []string{"raft", "zab", "bench/node", "bench/baseline/etcdraft", "bench/internal/zkmodel", "internal/catalog/registry"}
 	harnessPackages = []string{"bench/run", "bench/check", "bench/internal/meter"}
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/internal/admission"
-	"raftzab/internal/trial/schedstat"
+	"raftzab/internal/machine/schedstat"
 )
 
 // Options control the order and the number of the clusters.

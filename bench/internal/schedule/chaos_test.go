@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 )
 

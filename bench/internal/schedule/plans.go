@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 )
 
 // A planSource begins the faults of a scenario, and ends them when their duration is over.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 )
 
 // This file answers the questions of the meters: which faults count, and which have yet to come.

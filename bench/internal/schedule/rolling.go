@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 )
 

@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// The costs of ZooKeeper 3.8.0. The field ModelMachine in internal/system/catalog names the machine on which they were
+// The costs of ZooKeeper 3.8.0. The field ModelMachine in internal/catalog names the machine on which they were
 // measured. They come from the crashes of three servers in results/reference, which
 // docs/reference/zookeeper-model.md lists. "Step n" is the n-th median in "observed" of run.json. The
 // comments give the range over these cells.

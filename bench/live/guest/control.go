@@ -16,7 +16,7 @@ import (
 
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/wire"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog/effective"
 	"raftzab/protocols"
 )
 

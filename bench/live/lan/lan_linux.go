@@ -12,7 +12,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // Node i has the address 10.77.0.i, and the default client machine has 10.77.1.1. The machines of other

@@ -14,7 +14,7 @@ import (
 )
 
 // TestMeasureTheDelayOfLoss prints how late messages arrive over Linux's TCP. The test of the model in
-// internal/trial/tcp has these values.
+// internal/model/tcp has these values.
 func TestMeasureTheDelayOfLoss(t *testing.T) {
 	needMeasure(t)
 	var all sync.WaitGroup

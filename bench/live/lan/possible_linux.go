@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 // An unavailableError names a missing feature of this machine and its remedy.

@@ -8,7 +8,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"

@@ -9,8 +9,8 @@ import (
 	"unicode"
 
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/catalog"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )

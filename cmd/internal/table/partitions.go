@@ -9,8 +9,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/study/runner"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"

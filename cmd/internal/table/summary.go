@@ -11,9 +11,9 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/column/states"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

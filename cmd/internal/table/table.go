@@ -19,8 +19,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/terminal"
 )
 

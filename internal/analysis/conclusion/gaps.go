@@ -3,7 +3,7 @@ package conclusion
 import (
 	"slices"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/escape"
 	"raftzab/results"
 )

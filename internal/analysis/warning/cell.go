@@ -8,9 +8,9 @@ import (
 
 	"raftzab/bench/random"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/effective"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/effective"
 	"raftzab/results"
 )
 

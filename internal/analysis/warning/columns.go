@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

@@ -3,8 +3,8 @@ package warning
 import (
 	"strings"
 
+	"raftzab/internal/column/states"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

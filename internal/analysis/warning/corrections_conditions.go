@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )

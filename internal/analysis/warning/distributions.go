@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftzab/bench/random"
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 )
 
 // A distributionKey identifies a parsed distribution. The purpose decides how a file with samples is read.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/column/states"
+	"raftzab/internal/measured"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

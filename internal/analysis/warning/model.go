@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/tcp"
+	"raftzab/internal/catalog"
+	"raftzab/internal/model/tcp"
 	"raftzab/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )

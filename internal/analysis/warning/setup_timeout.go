@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/internal/scenario/stored"
 	"raftzab/results"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/internal/column/states"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

@@ -1,6 +1,6 @@
 package warning
 
-import "raftzab/internal/trial/latency"
+import "raftzab/internal/column/latency"
 
 // hidesStalls reports whether the reads or the writes of a closed loop have stalls that can double their 99th percentile at a fixed rate.
 func (c *cell) hidesStalls(operation string) bool {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/column/states"
 	"raftzab/internal/text/number"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

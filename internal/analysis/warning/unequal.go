@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 )
 
 // These settings are not equal for the cells of a comparison, although the user has not chosen different ones.

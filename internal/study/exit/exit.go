@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"raftzab/bench/run"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/scenario"
-	"raftzab/internal/trial/limit"
 	"raftzab/results"
 )
 

@@ -17,12 +17,12 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/declared"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/model/faultstate"
+	"raftzab/internal/safety"
+	"raftzab/internal/safety/evidence"
 	"raftzab/internal/scenario"
-	"raftzab/internal/system/declared"
-	"raftzab/internal/trial/evidence"
-	"raftzab/internal/trial/faultstate"
-	"raftzab/internal/trial/safety"
 )
 
 // Options control a search.

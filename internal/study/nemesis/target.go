@@ -13,7 +13,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
-	"raftzab/internal/system/declared"
+	"raftzab/internal/catalog/declared"
 )
 
 // A target is a declared program, with the size and timeouts that its scenario gives it.

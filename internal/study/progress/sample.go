@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/trial/cputime"
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/machine/limit"
+	"raftzab/internal/machine/stopwatch"
 )
 
 // minSample is the shortest time for which a cell is simulated. Shorter samples mostly measure the start of a
@@ -26,7 +26,7 @@ const minSample = 15 * time.Millisecond
 func Sample(ctx context.Context, cells []*run.Cell, budget time.Duration) (perTrial map[*run.Cell]time.Duration, risky []*run.Cell, err error) {
 	perTrial = map[*run.Cell]time.Duration{}
 	times, sizes := map[string]float64{}, map[string]float64{} // sums over the sampled cells of each system; "" has all
-	watch, shortest := cputime.Start(), minSample
+	watch, shortest := stopwatch.Start(), minSample
 	for i, cell := range sampleOrder(cells) {
 		left := budget - watch.Elapsed()
 		if i > 0 && left < shortest {
@@ -91,7 +91,7 @@ func sizeOf(cell *run.Cell) float64 {
 // sampleCell simulates up to a tenth of a cell's trials within a budget, and returns the time of one trial. That time is 0
 // if the budget has ended too early for a forecast.
 func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (each time.Duration, nearsLimit bool, err error) {
-	watch := cputime.Start()
+	watch := stopwatch.Start()
 	ctx, stop := watch.WithTimeout(parent, budget)
 	defer stop()
 	ctx, reached := limit.WithProgress(ctx)

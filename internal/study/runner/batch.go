@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/trial/limit"
+	"raftzab/internal/machine/limit"
 )
 
 // runCells runs all cells, batch by batch. It stops after an error or an interrupted batch.

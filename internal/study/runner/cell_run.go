@@ -8,8 +8,8 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/trial/disturbance"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/safety"
 	"raftzab/results"
 )
 

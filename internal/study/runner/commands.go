@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/declared"
 )
 
 const otherSystems = ". To run only the other systems, use --systems"

@@ -9,11 +9,11 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/outline"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/store"
-	"raftzab/internal/trial/limit"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/progress"
 	"raftzab/internal/study/store"
-	"raftzab/internal/trial/limit"
 	"raftzab/results"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/safety"
+	"raftzab/internal/safety/evidence"
 	"raftzab/internal/study/store"
-	"raftzab/internal/trial/evidence"
-	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

@@ -8,10 +8,10 @@ import (
 	"unsafe"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/limit"
 	"raftzab/results"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/machine/schedstat"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/store"
-	"raftzab/internal/trial/disturbance"
-	"raftzab/internal/trial/schedstat"
 )
 
 // This file has what a run says before its first trial. Each fact gets one line, however many scenarios it

@@ -8,11 +8,11 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/evidence"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/catalog"
 	"raftzab/results"
 )
 

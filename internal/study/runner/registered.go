@@ -3,9 +3,9 @@ package runner
 import (
 	"slices"
 
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/stamp"
-	"raftzab/internal/system/registry"
 	"raftzab/results"
 )
 

@@ -13,12 +13,12 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/catalog"
+	"raftzab/internal/safety"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/stamp"
 	"raftzab/internal/study/store"
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
+	"raftzab/internal/safety"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/trial/safety"
 	"raftzab/results"
 )
 

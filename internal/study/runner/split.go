@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog/declared"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/store"
-	"raftzab/internal/system/declared"
 	"raftzab/results"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/machine/proctree"
 	"raftzab/internal/study/exit"
-	"raftzab/internal/system/proctree"
 )
 
 // call runs a command of Slurm and returns its output.

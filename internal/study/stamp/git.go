@@ -6,7 +6,7 @@ import (
 	"os/exec"
 	"regexp"
 
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 var ownFilter = regexp.MustCompile(`(?m)^(local|worktree)\s+filter\.`)

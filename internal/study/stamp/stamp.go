@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"raftzab/internal/system/registry"
+	"raftzab/internal/catalog/registry"
 	"raftzab/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 )
 
 // A config holds the present settings of the user's cluster.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 )
 
 const kubeadmHead = "kind: InitConfiguration\n---\nkind: ClusterConfiguration\netcd:\n  local:\n    extraArgs:\n"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 )
 
 // A plan lists the cases of the simulated scenarios.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/system/catalog"
-	"raftzab/internal/system/effective"
+	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/effective"
 )
 
 // A product is a value of the flag --for. Its name is also that of the simulated system.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftzab/bench/random"
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/internal/text/number"
 	"raftzab/protocols"
 )

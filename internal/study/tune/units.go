@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/scenario/measured"
+	"raftzab/internal/measured"
 	"raftzab/internal/text/number"
 )
 

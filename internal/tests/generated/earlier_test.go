@@ -12,7 +12,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
-	"raftzab/internal/trial/states"
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
+	"raftzab/internal/column/states"
 	"raftzab/internal/scenario"
-	"raftzab/internal/trial/states"
 	"raftzab/results"
 )
 

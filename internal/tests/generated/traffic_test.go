@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )

@@ -14,8 +14,8 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/system/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/marks"
 	"raftzab/results"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/stored"
-	"raftzab/internal/system/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )

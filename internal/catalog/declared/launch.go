@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 // ErrNotAllowed is the error for a program whose commands the user has not allowed.

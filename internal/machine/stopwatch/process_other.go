@@ -1,6 +1,6 @@
 //go:build !unix && !windows
 
-package cputime
+package stopwatch
 
 import "time"
 

@@ -10,7 +10,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

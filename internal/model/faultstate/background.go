@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/trial/reuse"
+	"raftzab/internal/machine/reuse"
 	"raftzab/protocols"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/system/proctree"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/machine/proctree"
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 )
 

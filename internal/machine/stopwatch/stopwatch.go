@@ -1,6 +1,6 @@
-// Package cputime measures how long work takes, without the time in which it waits for a core. So other work on the
+// Package stopwatch measures how long work takes, without the time in which it waits for a core. So other work on the
 // machine does not change an estimate that comes from such a measurement.
-package cputime
+package stopwatch
 
 import (
 	"context"

@@ -31,7 +31,7 @@ func panickingCalls() (text string) {
 	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers)]) // skip Callers, this function and explainPanic
 	for {
 		f, more := frames.Next()
-		isOurs := strings.HasPrefix(f.Function, "raftzab/internal/system/registry.") || strings.HasPrefix(f.Function, "raftzab/systems.")
+		isOurs := strings.HasPrefix(f.Function, "raftzab/internal/catalog/registry.") || strings.HasPrefix(f.Function, "raftzab/systems.")
 		if more && isOurs && strings.HasSuffix(f.Function, ".Count") { // the system has called raftzab
 			continue
 		}

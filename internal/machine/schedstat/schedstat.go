@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"raftzab/internal/system/proctree"
+	"raftzab/internal/machine/proctree"
 )
 
 // A Group is a set of processes with their descendants. It is safe for concurrent use.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"raftzab/internal/trial/faultstate"
+	"raftzab/internal/model/faultstate"
 )
 
 // QuorumsOf returns the sizes that a system declares for a cluster, or the zero value. If params is nil, the parameters

@@ -7,8 +7,8 @@ import (
 
 	"raftzab/bench"
 	"raftzab/internal/files/owned"
-	"raftzab/internal/system/proctree"
-	"raftzab/internal/trial/safety"
+	"raftzab/internal/machine/proctree"
+	"raftzab/internal/safety"
 )
 
 func TestLargeEvidenceIsShortenedAndNoneIsReplaced(t *testing.T) {

@@ -3,6 +3,12 @@
 //
 // Other packages look facts up when they need them, and keep no copies. So a system that a program adds
 // with Add is treated like the built-in ones.
+//
+// The packages in this folder describe what the table cannot:
+//
+//	registry   the systems that a Go program has registered
+//	declared   a program in [[system]]: the names of its clients, its templates, and the permission to start it
+//	effective  the voters and timeouts that a product really has
 package catalog
 
 import (

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/system/catalog"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 

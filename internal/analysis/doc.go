@@ -1,0 +1,21 @@
+// Package analysis turns the rows of trials into samples, and compares samples.
+//
+// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Three
+// rules apply:
+//
+//  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
+//     from the row with probes. Every other column comes from the row without them, unless the leader was
+//     replaced only with probes. See Cell.Select.
+//  2. An unfinished value is a Range. A statistic is computed from the lower ends and from the upper ends. It is exact
+//     if both agree. See Sample.
+//  3. A trial whose fault never came is left out, and counted.
+//
+// The packages in this folder take the next steps:
+//
+//	confidence  the methods of the 95 % intervals
+//	estimate    from computed or stored statistics to the one type that all outputs print
+//	warning     the list of reasons to doubt a number, with the errors of earlier versions
+//	answer      the one number that answers a built-in scenario
+//	conclusion  the summary of a first run, for the terminal and the report
+//	published   the main numbers and the verdicts of the reference results
+package analysis
