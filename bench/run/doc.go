@@ -9,7 +9,7 @@
 //
 //	settings*.go           the settings of a scenario
 //	cell*.go               what to run; the settings for the schedule, the meters and the pool
-//	run.go, estimate.go    Run, which shares the trials among workers, and its expected duration
+//	run.go, duration.go    Run, which shares the trials among workers, and its expected duration
 //	trial*.go              one trial on any system: its loop, start, clients and result
 //	fault_*.go             the injection of faults, and faults that take several steps
 //	systems*.go            the list of systems, and the check of settings against a system

@@ -17,7 +17,7 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/results"
 )
 
@@ -100,7 +100,7 @@ func openValueOf(header, row []string, column string) *openValue {
 		}
 		return math.NaN()
 	}
-	least, most := column+tabular.AtLeast, column+tabular.AtMost
+	least, most := column+printable.AtLeast, column+printable.AtMost
 	if prefix, ok := map[string]string{"value": "", "median": "median_"}[column]; ok {
 		least, most = prefix+"at_least", prefix+"at_most"
 	}

@@ -3,7 +3,7 @@
 //	agreement     make agreement: drawn scenarios, simulated against live
 //	instructions  make bench: the simulator's instructions, against the last release
 //	inventory     the live cells of the reference results, and what needs them
-//	release       the HTML manual and the licences, for make dist
+//	distdocs      the HTML manual and the licences, for make dist
 //	sourcesum     the checksum of the source text
 //	testrun       make test: go test, with a report on the slowest and the skipped tests
 package tools

@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 )
 
@@ -67,10 +67,10 @@ func headingsAcross(panel *figure.Panel) (headings []string) {
 }
 
 // spans returns a title for each value of the key across, if each has several columns.
-func (p *chart) spans() (all []tabular.Span) {
+func (p *chart) spans() (all []printable.Span) {
 	if first := &p.panels[0]; len(first.Parts) > 1 {
 		for _, title := range first.Columns {
-			all = append(all, tabular.Span{Title: title, Columns: len(first.Parts)})
+			all = append(all, printable.Span{Title: title, Columns: len(first.Parts)})
 		}
 	}
 	return all

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/text/escape"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
 	"raftzab/results"
@@ -183,7 +183,7 @@ func (b *builder) wideTable([]cross) bool {
 	rows := b.chart.spreadAcross().wideTable()
 	b.chart.addAliases(rows)
 	b.chart.nameStatistics(rows)
-	b.table, b.tex = escape.CSV(rows), tabular.TeX(rows, b.chart.spans()...)
+	b.table, b.tex = escape.CSV(rows), printable.TeX(rows, b.chart.spans()...)
 	return true
 }
 

@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 )
 
@@ -109,9 +109,9 @@ func tableText(v verdict.Value) string {
 	case isOpen(v):
 		return estimate.OfValue(v).String()
 	case isFailed(v):
-		return tabular.Failed
+		return printable.Failed
 	case isBeyondAll(v):
-		return tabular.BeyondLimit
+		return printable.BeyondLimit
 	}
 	return fieldsOf(v).Value
 }
@@ -211,18 +211,18 @@ func (p *chart) wideTable() [][]string {
 	var shown [][]string
 	head := withFacts(p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...), "mode", "disturbed trials (!)")
 	for _, j := range withInterval {
-		head = append(head, p.panels[0].Parts[j]+tabular.Low, p.panels[0].Parts[j]+tabular.High)
+		head = append(head, p.panels[0].Parts[j]+printable.Low, p.panels[0].Parts[j]+printable.High)
 	}
 	for _, j := range incomplete {
-		for _, suffix := range []string{tabular.AtLeast, tabular.AtMost, tabular.Trials, tabular.Censored, tabular.LeftOut} {
+		for _, suffix := range []string{printable.AtLeast, printable.AtMost, printable.Trials, printable.Censored, printable.LeftOut} {
 			head = append(head, p.panels[0].Parts[j]+suffix)
 		}
 	}
 	for _, j := range openEnded {
-		head = append(head, p.panels[0].Parts[j]+tabular.OpenEnds)
+		head = append(head, p.panels[0].Parts[j]+printable.OpenEnds)
 	}
 	for _, j := range warned {
-		head = append(head, p.panels[0].Parts[j]+tabular.Warnings)
+		head = append(head, p.panels[0].Parts[j]+printable.Warnings)
 	}
 	for _, row := range append([][]string{head}, rows...) {
 		if row[1] == row[2] {
@@ -239,7 +239,7 @@ func (p *chart) wideTable() [][]string {
 	return shown
 }
 
-// withEqualHeadings adds the positions that share a heading with a given one. Package tabular matches such columns by
+// withEqualHeadings adds the positions that share a heading with a given one. Package printable matches such columns by
 // their order, so all of them need the further columns.
 func withEqualHeadings(positions []int, headings []string) (all []int) {
 	for j, heading := range headings {

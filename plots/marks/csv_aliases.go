@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -62,7 +62,7 @@ func (p *chart) addAliases(rows [][]string) {
 	if aliases == nil && !lacksMode {
 		return
 	}
-	appendColumn(rows, tabular.Aliases, func(int) string { return "" })
+	appendColumn(rows, printable.Aliases, func(int) string { return "" })
 	first := slices.Index(rows[0], p.panels[0].Parts[0])
 	for _, a := range aliases {
 		appendColumn(rows, a.heading, func(i int) string { return rows[i][first+a.measure] })
@@ -84,8 +84,8 @@ func (p *chart) nameStatistics(rows [][]string) {
 		if heading == rows[0][j] {
 			continue
 		}
-		if !slices.Contains(rows[0], tabular.Aliases) {
-			appendColumn(rows, tabular.Aliases, func(int) string { return "" })
+		if !slices.Contains(rows[0], printable.Aliases) {
+			appendColumn(rows, printable.Aliases, func(int) string { return "" })
 		}
 		appendColumn(rows, rows[0][j], func(i int) string { return rows[i][j] })
 		rows[0][j] = heading

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/analysis/answer"
-	"raftzab/internal/study/evidence"
+	"raftzab/internal/study/citations"
 	"raftzab/internal/study/store"
 	"raftzab/results"
 )
@@ -18,7 +18,7 @@ var allFigures = flag.Bool("all", false, "also compare the reference figures who
 func TestTheReferenceFiguresAreCurrent(t *testing.T) {
 	const root = "../../results/reference"
 	compared := 0
-	for _, dir := range evidence.Folders(root) {
+	for _, dir := range citations.Folders(root) {
 		d, err := results.Describe(dir)
 		if err != nil {
 			t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots"
 	"raftzab/plots/figure"
 	"raftzab/plots/marks"
@@ -110,7 +110,7 @@ func (f *figureFiles) scale() float64 { return min(1, pageWidth/f.width, maxHeig
 // bodies returns the LaTeX code of the figure without its caption. A long table has one body for each page.
 func (f *figureFiles) bodies() []string {
 	if f.image == nil {
-		return tableOf(tabular.Texts(f.rows)).pages()
+		return tableOf(printable.Texts(f.rows)).pages()
 	}
 	width := f.width * f.scale()
 	switch pgf := fmt.Sprintf(`{\figurefont\input{%s}}`, f.imageName); {

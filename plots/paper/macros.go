@@ -10,7 +10,7 @@ import (
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/results"
 )
 
@@ -148,7 +148,7 @@ func estimateOfRow(header, row []string) number.Estimate {
 		}
 		return ""
 	}
-	e := tabular.Parse(field("value"), field("low"), field("high"), field("open_ends"))
+	e := printable.Parse(field("value"), field("low"), field("high"), field("open_ends"))
 	if !e.IsExact() && number.Parse(field("censored")) > 0 {
 		e.Bounds = &number.Range{Low: number.Parse(field("at_least")), High: number.Parse(field("at_most"))}
 	}
@@ -161,7 +161,7 @@ func (s *scenario) addTableMacros(f *figureFiles) {
 		return
 	}
 	first := max(0, slices.IndexFunc(f.rows[0], func(name string) bool { return name != "" }))
-	for _, row := range tabular.Rounded(f.rows)[1:] {
+	for _, row := range printable.Rounded(f.rows)[1:] {
 		for j := first; j < len(row); j++ {
 			if row[j] != "" {
 				s.macros.add(macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}, []macroValue{{"value", texNumber(escape.TeX(row[j]))}})

@@ -8,7 +8,7 @@ import (
 	"raftzab"
 	"raftzab/internal/analysis"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/results"
 )
 
@@ -37,7 +37,7 @@ func (s *scenario) rank() int {
 // the figure does not fit a page.
 func (f *figureFiles) extent() (columns int, height float64, ok bool) {
 	const charactersPerLine = 60
-	t := tableOf(tabular.WithoutAliases(f.rows))
+	t := tableOf(printable.WithoutAliases(f.rows))
 	width, height, ok := t.width, t.height(t.rows...), true
 	if f.image != nil {
 		width, height, ok = f.width*f.scale(), f.height*f.scale(), f.scale() >= minScale

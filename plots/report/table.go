@@ -14,7 +14,7 @@ import (
 	"raftzab/internal/scenario/stored"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
-	"raftzab/internal/text/tabular"
+	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -59,7 +59,7 @@ func tableOf(caption string, text []byte, isTable bool) (*Table, error) {
 		return nil, err
 	}
 	if isTable {
-		rows = tabular.Texts(rows)
+		rows = printable.Texts(rows)
 	}
 	return &Table{caption, rows[0], rows[1:]}, nil
 }

@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/evidence"
+	"raftzab/internal/study/citations"
 	"raftzab/internal/study/exit"
 	"raftzab/results"
 )
@@ -27,7 +27,7 @@ func (j *job) omitUnneeded(scenarios []*scenario.Scenario) error {
 	if !j.isReference() {
 		return nil
 	}
-	plan, err := evidence.Read(j.Out)
+	plan, err := citations.Read(j.Out)
 	if err != nil {
 		return exit.Errorf(exit.Usage, "%w", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/evidence"
+	"raftzab/internal/study/citations"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -29,7 +29,7 @@ func TestTheReferenceResultsAreCurrent(t *testing.T) {
 		t.Fatalf("no scenarios (%v)", err)
 	}
 	out := filepath.Join(root, ReferenceResults)
-	plan, err := evidence.Read(out)
+	plan, err := citations.Read(out)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/study/evidence"
+	"raftzab/internal/study/citations"
 	"raftzab/results"
 )
 
@@ -24,15 +24,15 @@ type cell struct {
 	origin   results.Origin
 	seconds  float64
 	outdated []string // names of corrections
-	needs    []evidence.Need
+	needs    []citations.Need
 }
 
 func readCells(root string) (cells []cell, err error) {
-	plan, err := evidence.Read(root)
+	plan, err := citations.Read(root)
 	if err != nil {
 		return nil, err
 	}
-	for _, dir := range evidence.Folders(root) {
+	for _, dir := range citations.Folders(root) {
 		more, err := readFolder(root, dir, plan)
 		if err != nil {
 			return nil, err
@@ -45,7 +45,7 @@ func readCells(root string) (cells []cell, err error) {
 	return cells, nil
 }
 
-func readFolder(root, dir string, plan evidence.Plan) (cells []cell, err error) {
+func readFolder(root, dir string, plan citations.Plan) (cells []cell, err error) {
 	folder, err := filepath.Rel(root, dir)
 	if err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func (c cell) unchecked() int {
 
 // weakness returns why a cell does not support all that needs it, or "".
 func (c cell) weakness() string {
-	givesNumber := slices.ContainsFunc(c.needs, func(n evidence.Need) bool { return !n.Example })
+	givesNumber := slices.ContainsFunc(c.needs, func(n citations.Need) bool { return !n.Example })
 	switch {
 	case len(c.needs) > 0 && c.origin.Dirty:
 		return "uncommitted code"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"raftzab/internal/study/evidence"
+	"raftzab/internal/study/citations"
 )
 
 const reference = "../../../results/reference"
@@ -21,7 +21,7 @@ var knownWeaknesses = map[string]int{
 }
 
 func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
-	plan, err := evidence.Read(reference)
+	plan, err := citations.Read(reference)
 	if err != nil {
 		t.Fatal(err)
 	}

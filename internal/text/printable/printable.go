@@ -1,5 +1,5 @@
-// Package tabular prepares the CSV file of a table for print: each number is rounded, and has its interval beside it.
-package tabular
+// Package printable prepares the CSV file of a table for print: each number is rounded, and has its interval beside it.
+package printable
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package evidence
+package citations
 
 import (
 	"path/filepath"

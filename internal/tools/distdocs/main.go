@@ -1,8 +1,8 @@
-// Command release writes the documents that the archives and Debian packages carry. packaging/dist.sh runs it in
+// Command distdocs writes the documents that the archives and Debian packages carry. packaging/dist.sh runs it in
 // the root of the repository.
 //
-//	release manual FOLDER     the manual as HTML
-//	release notices OS ARCH   the licences of everything in the program for this system, on standard output
+//	distdocs manual FOLDER     the manual as HTML
+//	distdocs notices OS ARCH   the licences of everything in the program for this system, on standard output
 package main
 
 import (
@@ -19,7 +19,7 @@ func main() {
 	case len(args) == 3 && args[0] == "notices":
 		err = writeNotices(os.Stdout, args[1], args[2])
 	default:
-		log.Fatal("usage: release manual FOLDER, or release notices OS ARCH")
+		log.Fatal("usage: distdocs manual FOLDER, or distdocs notices OS ARCH")
 	}
 	if err != nil {
 		log.Fatal("release: ", err)

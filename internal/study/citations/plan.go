@@ -1,5 +1,5 @@
-// Package evidence reads the plan of the reference results, which says what needs each live cell.
-package evidence
+// Package citations reads the plan of the reference results, which says what needs each live cell.
+package citations
 
 import (
 	"errors"
