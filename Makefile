@@ -237,7 +237,7 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
 compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
-	@$(TEST) ./cmd/cli ./plots/lab -run '^TestReleased'
+	@$(TEST) ./internal/tests/released ./cmd/cli ./plots/lab -run '^TestReleased'
 
 PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0
 PYTHON_BIN   := bin/.python/bin

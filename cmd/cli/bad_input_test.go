@@ -153,13 +153,6 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	}
 }
 
-func writeFile(t *testing.T, name, text string) {
-	t.Helper()
-	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // checkNothingWritten checks that the current folder holds only the given files.
 func checkNothingWritten(t *testing.T, there ...string) {
 	t.Helper()

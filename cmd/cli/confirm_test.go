@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -65,8 +66,8 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 
 // docs/reference/manifest.md shows the canonical text and the seed of the first rule in docs/verdicts.md.
 func TestConfirmationSeedMatchesTheManual(t *testing.T) {
-	page := string(read(t, filepath.Join(root(t), "docs", "reference", "manifest.md")))
-	_, rule, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "verdicts.md"))), "```\n")
+	page := string(read(t, filepath.Join(clitest.Root, "docs", "reference", "manifest.md")))
+	_, rule, _ := strings.Cut(string(read(t, filepath.Join(clitest.Root, "docs", "verdicts.md"))), "```\n")
 	rule, _, _ = strings.Cut(rule, "```\n")
 	writeSmallFile(t, "claims = [\"E4\"]\n"+smallScenario+rule)
 	mustRun(t, "run", "small.toml", "--trials", "1")

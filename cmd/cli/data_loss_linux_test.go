@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/marks"
 )
@@ -25,7 +26,7 @@ import (
 // than the given number of 512-byte blocks.
 func withFileLimit(t *testing.T, self, dir, blocks string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", "ulimit -f " + blocks + `; exec "$@"`, "sh", self}, args...)...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommandEnv+"=1")
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), clitest.AsCommand+"=1")
 	return cmd
 }
 

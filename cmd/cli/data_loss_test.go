@@ -12,7 +12,9 @@ import (
 
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/tests/released"
 )
 
 // plainScenario is a scenario of two simulated cells and one figure.
@@ -37,28 +39,7 @@ mark = "cdf"
 y = "elect_ms"
 `
 
-const mine = "my own text\n"
-
 var plainDir = filepath.Join("results", "small")
-
-// writeUserFiles writes files of the user, and returns a function that checks that they are unchanged.
-func writeUserFiles(t *testing.T, dir string, names ...string) (check func(after string)) {
-	t.Helper()
-	for _, name := range names {
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		writeFile(t, filepath.Join(dir, name), mine)
-	}
-	return func(after string) {
-		t.Helper()
-		for _, name := range names {
-			if text, err := os.ReadFile(filepath.Join(dir, name)); string(text) != mine {
-				t.Errorf("after %s, the user's %s has %.20q (%v)", after, name, text, err)
-			}
-		}
-	}
-}
 
 // lookalikeNames are names that match the patterns of raftzab's own files.
 var lookalikeNames = []string{"trials-all.csv", "trials-sim-mine.csv", "reads-2024.csv", "download.partial", "figures/README.txt",
@@ -170,7 +151,7 @@ func TestInterruptedRunKeepsOldAndNewResults(t *testing.T) {
 func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
 	need.Slow(t)
 	for _, flags := range [][]string{{"--mode", "sim"}, {"--systems", "raft"}} {
-		results := copyOldestResults(t)
+		results := released.Copy(t, released.Oldest, "results")
 		dir, scenario := filepath.Join(results, "live"), filepath.Join(t.TempDir(), "live.toml")
 		writeFile(t, scenario, load(t, dir).Manifest.Text)
 		live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
@@ -179,7 +160,7 @@ func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zab.csv")); err != nil {
 			t.Fatalf("after a run with --keep-live and %q, the live trials of zab are missing: %v", flags, err)
 		}
-		checkValues(t, live, load(t, dir).Trials)
+		clitest.CheckTrials(t, live, load(t, dir).Trials)
 		mustRun(t, "verify", "--all", dir)
 		if _, _, errs := raftzab(args...); !strings.Contains(errs, "already has the results") {
 			t.Errorf("%q runs again:\n%s", flags, errs)
@@ -191,7 +172,7 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 	const name = "zookeeper-lost-writes"
 	out := t.TempDir()
 	dir := filepath.Join(out, name)
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(root(t), runner.ReferenceResults, name))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(clitest.Root, runner.ReferenceResults, name))); err != nil {
 		t.Fatal(err)
 	}
 	live := read(t, filepath.Join(dir, "trials-live-zookeeper.csv"))
@@ -208,7 +189,7 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zookeeper.csv")); err != nil {
 			t.Fatalf("after a run with %q, the live trials of ZooKeeper are missing: %v", flags, err)
 		}
-		checkValues(t, live, load(t, dir).Trials)
+		clitest.CheckTrials(t, live, load(t, dir).Trials)
 	}
 }
 
@@ -235,7 +216,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 		checkSameFiles(t, filesIn(t, "."), before)
 	}
 	mustRun(t, "run", "small.toml", "--force")
-	if text := read(t, "results/small/earlier/small-1/figures/failover.txt"); string(text) != mine {
+	if text := read(t, "results/small/earlier/small-1/figures/failover.txt"); string(text) != clitest.UserText {
 		t.Errorf("the edited caption is not with its results: %q", text)
 	}
 }
@@ -255,7 +236,7 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 	for _, format := range []string{"text", "json", "html", "perfetto", "shiviz", "text"} {
 		mustRun(t, "replay", "small.toml", "--trace", format, "--out", "trace")
 		checkReplaced(t, "trace", "--trace "+format)
-		if isTrace(append(read(t, "trace"), mine...)) {
+		if isTrace(append(read(t, "trace"), clitest.UserText...)) {
 			t.Errorf("%s with a note of the user counts as a trace", format)
 		}
 	}

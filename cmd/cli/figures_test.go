@@ -90,3 +90,19 @@ func TestMissingDataFilesAreRecreated(t *testing.T) {
 		t.Error("the file is not as it was")
 	}
 }
+
+func TestATimelineThatCannotBeDrawnGivesAWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "early.toml", `title = "T"
+question = "Q?"
+seed = 1
+run = [{ mode = "sim", systems = ["raft"], trials = 1 }]
+cluster.voters = 3
+probe = { interval = "20ms", timeline = "100ms" }
+fault = [{ at = "1s", kind = "crash", target = "leader" }]
+figure = [{ name = "t", mark = "timeline" }]
+`)
+	if _, _, errs := raftzab("run", "early.toml"); !strings.Contains(errs, "figure t is not drawn") {
+		t.Errorf("the run does not warn that figure t is not drawn:\n%s", errs)
+	}
+}

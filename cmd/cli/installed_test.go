@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
 // An installed program runs outside the repository, so it must use its built-in scenarios.
 func TestScenariosRunByNameInAnyFolder(t *testing.T) {
 	need.Slow(t)
-	file := filepath.Join(root(t), "experiments", "raft-figure16.toml")
+	file := filepath.Join(clitest.Root, "experiments", "raft-figure16.toml")
 	t.Chdir(t.TempDir())
 	mustRun(t, "check", "raft-figure16")
 	if list := mustRun(t, "list"); !strings.Contains(list, "\nraft-figure16 ") || !strings.Contains(list, "\nhops ") {

@@ -15,6 +15,7 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/text/number"
 	"raftzab/results"
@@ -59,7 +60,7 @@ var skippingScenario = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	need.Slow(t)
-	top := root(t)
+	top := clitest.Root
 	page := string(read(t, filepath.Join(top, "docs", "reference", "json.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z._]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
 	if len(rows) < 6 {
@@ -108,7 +109,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 }
 
 func TestThePageShowsACellAsJSON(t *testing.T) {
-	page := read(t, filepath.Join(root(t), "docs", "reference", "json.md"))
+	page := read(t, filepath.Join(clitest.Root, "docs", "reference", "json.md"))
 	writeSmallFile(t, "")
 	mustRun(t, "init", "my.toml")
 	var document struct {

@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"raftzab/internal/study/stamp"
+	"raftzab/internal/tests/clitest"
+	"raftzab/internal/tests/released"
 )
 
 // The folder has live trials from an earlier release. With --keep-live, only the simulated trials run again,
 // so the test needs no server processes.
 func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
-	results := copyOldestResults(t)
+	results := released.Copy(t, released.Oldest, "results")
 	dir := filepath.Join(results, "live")
 	text := load(t, dir).Manifest.Text
 	text = strings.Replace(text, "\"300ms-600ms\"\n", "\"300ms-600ms\"\nheartbeat = \"150ms\"\n", 1) // this heartbeat is the default, so the trials stay valid
@@ -28,7 +30,7 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 	}
 	mustRun(t, "run", "live.toml", "--keep-live", "--out", results)
 	after := load(t, dir)
-	checkValues(t, live, after.Trials)
+	clitest.CheckTrials(t, live, after.Trials)
 	if sim := read(t, filepath.Join(dir, "trials-sim-raft.csv")); bytes.Contains(sim, []byte("boot")) {
 		t.Error("the file of simulated trials has the column boot")
 	}
@@ -49,7 +51,7 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 }
 
 func TestKeepLiveDropsNotesWithTheirCell(t *testing.T) {
-	results := copyOldestResults(t)
+	results := released.Copy(t, released.Oldest, "results")
 	dir := filepath.Join(results, "live")
 	text := strings.Replace(load(t, dir).Manifest.Text, `systems  = ["raft", "zab"]`, `systems  = ["raft"]`, 1)
 	t.Chdir(t.TempDir())
@@ -65,7 +67,7 @@ func TestKeepLiveDropsNotesWithTheirCell(t *testing.T) {
 
 // A live system is added to a scenario. The other live systems need not run again.
 func TestKeepLiveKeepsCellsBesideNewOnes(t *testing.T) {
-	results := copyOldestResults(t)
+	results := released.Copy(t, released.Oldest, "results")
 	dir := filepath.Join(results, "live")
 	text := load(t, dir).Manifest.Text
 	text = strings.Replace(text, `systems  = ["raft", "zab"]`, `systems  = ["raft", "consul-server", "zab"]`, 1) + "\n[consul-server]\nelection_timeout = \"1s-2s\"\n"
@@ -78,7 +80,7 @@ func TestKeepLiveKeepsCellsBesideNewOnes(t *testing.T) {
 	live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
 	mustRun(t, "run", "live.toml", "--keep-live", "--out", results)
 	after := load(t, dir)
-	checkValues(t, live, after.Trials)
+	clitest.CheckTrials(t, live, after.Trials)
 	if len(after.Run.LeftOut) != 1 || after.Run.LeftOut[0].System != "consul-server" {
 		t.Errorf("left out are %+v", after.Run.LeftOut)
 	}

@@ -11,22 +11,23 @@ import (
 	"time"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 
 	"github.com/spf13/cobra"
 )
 
-// asCommandEnv is an environment variable that makes the test binary act as raftzab. Tests use it to run the
-// command in a separate process.
-const asCommandEnv = "RAFTZAB_TEST_AS_COMMAND"
+func TestMain(m *testing.M) { clitest.Main(m, Main) }
 
-func TestMain(m *testing.M) {
-	if os.Getenv(asCommandEnv) != "" || len(os.Args) > 1 && os.Args[1] == "node" { // a live run starts this binary with the argument "node"
-		Main()
-	}
-	need.UseBuiltServers("../..")
-	os.Exit(m.Run())
-}
+// Most tests need these functions, so they have short names.
+var (
+	read           = clitest.Read
+	writeFile      = clitest.WriteFile
+	writeUserFiles = clitest.WriteUserFiles
+	filesIn        = clitest.FilesIn
+	load           = clitest.Load
+	mustExec       = clitest.MustExec
+)
 
 // processTimeout limits every wait for a process. Only a hang takes this long, even on a busy machine.
 const processTimeout = 2 * time.Minute
@@ -34,24 +35,9 @@ const processTimeout = 2 * time.Minute
 // newProcess returns a raftzab process that runs in the root of the repository.
 func newProcess(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.CommandContext(t.Context(), self, args...)
-	cmd.Dir = root(t)
-	cmd.Env = append(os.Environ(), asCommandEnv+"=1")
+	cmd := clitest.Process(t, args...)
+	cmd.Dir = clitest.Root
 	return cmd
-}
-
-// root returns the folder of the repository.
-func root(t *testing.T) string {
-	t.Helper()
-	dir, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir
 }
 
 // withoutLaTeX hides all programs from a test, so that the command paper only writes its files.
@@ -75,7 +61,7 @@ func mustRun(t *testing.T, args ...string) string {
 }
 
 func TestWrongUsageExits2AndSaysWhatToDo(t *testing.T) {
-	scenario := filepath.Join(root(t), "experiments", "election-latency.toml")
+	scenario := filepath.Join(clitest.Root, "experiments", "election-latency.toml")
 	t.Chdir(t.TempDir())
 	for _, c := range []struct {
 		args []string
@@ -163,7 +149,7 @@ func TestTheHelpListsAllExitCodes(t *testing.T) {
 
 func TestListAndDoctorNameEverySystem(t *testing.T) {
 	need.Slow(t)
-	t.Chdir(root(t))
+	t.Chdir(clitest.Root)
 	for _, text := range []string{mustRun(t, "list"), mustRun(t, "doctor", "--out", t.TempDir())} {
 		for _, name := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {
 			if !strings.Contains(text, "\n"+name+" ") {

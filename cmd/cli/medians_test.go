@@ -9,6 +9,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/plots/figure"
 	"raftzab/plots/report"
@@ -74,7 +75,7 @@ func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
 	if !strings.Contains(out, "mean(activate_ms)") || strings.Contains(out+errs, analysis.BetweenModes) {
 		t.Errorf("want mean(activate_ms) and no warning %q in the output:\n%s%s", analysis.BetweenModes, errs, out)
 	}
-	captions, _ := filepath.Glob(filepath.Join(root(t), "results/reference/*/figures/*.txt"))
+	captions, _ := filepath.Glob(filepath.Join(clitest.Root, "results/reference/*/figures/*.txt"))
 	if len(captions) == 0 {
 		t.Error("found no caption in results/reference")
 	}
@@ -88,7 +89,7 @@ func TestBuiltInScenariosShowMeansBetweenTwoModes(t *testing.T) {
 func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	dir := filepath.Join(root(t), "results/reference/failover")
+	dir := filepath.Join(clitest.Root, "results/reference/failover")
 	d, err := results.Describe(dir)
 	if err == nil {
 		err = d.Read(dir, []results.File{{Name: "trials-live-raft.csv"}, {Name: "trials-sim-hashicorp.csv"}})

@@ -103,3 +103,18 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 		}
 	}
 }
+
+func TestShardsMergeTheirLatencies(t *testing.T) {
+	need.Slow(t)
+	t.Chdir(t.TempDir())
+	mustRun(t, "init", "s.toml", "--from", "leader-region")
+	mustRun(t, "run", "s.toml", "--out", "whole")
+	mustRun(t, "run", "s.toml", "--shard", "1/2", "--out", "a")
+	mustRun(t, "run", "s.toml", "--shard", "2/2", "--out", "b")
+	mustRun(t, "merge", "a/s", "b/s", "--out", "merged")
+	for _, name := range []string{"latencies-sim-zab.csv", "figures/leader-region.csv"} {
+		if got, want := read(t, "merged/s/"+name), read(t, "whole/s/"+name); string(got) != string(want) {
+			t.Errorf("the merged %s is\n%s\nwant\n%s", name, got, want)
+		}
+	}
+}

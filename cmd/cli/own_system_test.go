@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -41,7 +42,7 @@ func runOutside(t *testing.T, program, line string, code int, want string) {
 
 func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
 	need.Slow(t)
-	clone := root(t)
+	clone := clitest.Root
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"main.go", "go.mod", "go.sum", "priorities.toml"} {
 		writeFile(t, name, string(read(t, filepath.Join(clone, "examples", "priorities", name))))
@@ -82,7 +83,7 @@ func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
 
 func TestResultsOfTheManualsProgramBelongToOneBuild(t *testing.T) {
 	need.Slow(t)
-	clone := root(t)
+	clone := clitest.Root
 	page := read(t, filepath.Join(clone, "docs", "own-system.md"))
 	t.Chdir(t.TempDir())
 	writeFile(t, "main.go", string(regexp.MustCompile("(?ms)^```go\n(.*?)^```").FindSubmatch(page)[1]))

@@ -9,13 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
 // followRecipe builds the manual's flexible quorums in a new current folder, and returns the executable.
 func followRecipe(t *testing.T) string {
 	t.Helper()
-	clone := root(t)
+	clone := clitest.Root
 	_, recipe, _ := strings.Cut(string(read(t, filepath.Join(clone, "docs", "own-system.md"))), "### Change the protocol")
 	block := func(language string) string {
 		return regexp.MustCompile("(?ms)^```" + language + "\n(.*?)^```").FindStringSubmatch(recipe)[1]

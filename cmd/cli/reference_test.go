@@ -12,14 +12,16 @@ import (
 	"raftzab/internal/files/glob"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
+	"raftzab/internal/tests/released"
 	"raftzab/plots/report"
 )
 
 // setUpReference creates a folder results/reference with the simulated and live trials of a release. It
 // returns the scenario's results folder, and a function that runs the scenario like "make reference".
 func setUpReference(t *testing.T) (dir string, makeReference func() (said string)) {
-	stored := filepath.Join(copyOldestResults(t), "live")
+	stored := filepath.Join(released.Copy(t, released.Oldest, "results"), "live")
 	t.Chdir(t.TempDir())
 	dir = filepath.Join(runner.ReferenceResults, "live")
 	if err := os.CopyFS(dir, os.DirFS(stored)); err != nil {
@@ -63,7 +65,7 @@ func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 		t.Errorf("with another fingerprint it says\n%s", said)
 	}
 	after := load(t, dir)
-	checkValues(t, live, after.Trials)
+	clitest.CheckTrials(t, live, after.Trials)
 	for _, c := range after.Run.Cells {
 		if o := after.OriginOf(&c); c.Mode == "live" && o.String() != before.OriginOf(&before.Run.Cells[0]).String() {
 			t.Errorf("the live trials of %s are said to be of %v", c.System, o)

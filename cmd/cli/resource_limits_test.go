@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
 func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
+	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(clitest.Root, "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB
 	full.Env = run.Env
@@ -30,7 +31,7 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 }
 
 func TestAWorkloadThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
-	scenario := filepath.Join(root(t), "experiments", "throughput-over-time.toml")
+	scenario := filepath.Join(clitest.Root, "experiments", "throughput-over-time.toml")
 	code, _, errs := raftzab("check", scenario, "--mode", "sim", "--set", "workload.rate=1e6", "--set", "observe=10h", "--set", "limit=11h")
 	if code != exit.Environment || !strings.Contains(errs, "of memory") || !strings.Contains(errs, "reduce workload.rate") {
 		t.Errorf("exit %d: %s", code, errs)

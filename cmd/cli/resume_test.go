@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -19,26 +18,6 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/tests/need"
 )
-
-// filesIn returns the files of a folder, except earlier runs and the machine-dependent run.json.
-func filesIn(t *testing.T, dir string) map[string]string {
-	t.Helper()
-	files := map[string]string{}
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Name() == "earlier" {
-			return fs.SkipDir
-		}
-		if err == nil && !d.IsDir() && d.Name() != "run.json" {
-			name, _ := filepath.Rel(dir, path)
-			files[name] = string(read(t, path))
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return files
-}
 
 func checkSameFiles(t *testing.T, got, want map[string]string) {
 	t.Helper()

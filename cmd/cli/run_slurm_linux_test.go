@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -95,7 +96,7 @@ func (c *slurmCluster) command(args ...string) *exec.Cmd {
 		args = slices.Concat([]string{newProcess(c.t).Path}, args[1:])
 	}
 	cmd := exec.Command("nsenter", append([]string{"--net", "--uts", "--target", strconv.Itoa(c.pid), "--"}, args...)...)
-	cmd.Dir, cmd.Env = c.work, append(os.Environ(), asCommandEnv+"=1", "SLURM_CONF="+c.dir+"/slurm.conf")
+	cmd.Dir, cmd.Env = c.work, append(os.Environ(), clitest.AsCommand+"=1", "SLURM_CONF="+c.dir+"/slurm.conf")
 	return cmd
 }
 

@@ -59,18 +59,6 @@ func writeSmallFile(t *testing.T, text string) {
 	writeFile(t, "small.toml", text)
 }
 
-func load(t *testing.T, dir string) *results.Data {
-	t.Helper()
-	data, err := results.Load(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(data.Warnings) > 0 {
-		t.Fatalf("loading %s gave the warnings %q, want none", dir, data.Warnings)
-	}
-	return data
-}
-
 func TestRunWritesItsManifestAndTrials(t *testing.T) {
 	writeSmallFile(t, sweptScenario)
 	summary := mustRun(t, "run", "small.toml", "--out", "out")
@@ -193,15 +181,6 @@ func TestFiguresWithoutDataFilesStayUnchanged(t *testing.T) {
 		}
 	}
 	checkSameFiles(t, filesIn(t, filepath.Join(dir, "figures")), before)
-}
-
-func read(t *testing.T, name string) []byte {
-	t.Helper()
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return text
 }
 
 // The fields of a row must be enough to replay its trial.

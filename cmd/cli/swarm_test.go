@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench/swarm"
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -65,12 +66,12 @@ func buildWithBug(t *testing.T) (program string) {
 	t.Helper()
 	dir, bugs := t.TempDir(), swarm.Bugs()
 	bug := bugs[slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == "raft-reads-unconfirmed" })]
-	overlay, err := bug.Overlay(dir, root(t))
+	overlay, err := bug.Overlay(dir, clitest.Root)
 	if err != nil {
 		t.Fatal(err)
 	}
 	program = filepath.Join(dir, "raftzab")
-	mustExec(t, root(t), "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "./cmd/raftzab")
+	mustExec(t, clitest.Root, "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "./cmd/raftzab")
 	return program
 }
 

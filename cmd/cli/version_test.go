@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	texts "raftzab"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -16,17 +17,17 @@ import (
 func newCheckout(t *testing.T) (dir string) {
 	t.Helper()
 	list := exec.Command(need.Program(t, "git"), "ls-files", "--cached", "--others", "--exclude-standard", "--", ".", ":!results/reference")
-	list.Dir = root(t)
+	list.Dir = clitest.Root
 	names, err := list.Output()
 	need.Feature(t, "a git checkout", err)
 	dir = t.TempDir()
 	for name := range strings.Lines(string(names)) {
 		name = strings.TrimSpace(name)
-		text, err := os.ReadFile(filepath.Join(root(t), name))
+		text, err := os.ReadFile(filepath.Join(clitest.Root, name))
 		if os.IsNotExist(err) {
 			continue // the file is deleted, but Git still lists it
 		}
-		info, _ := os.Stat(filepath.Join(root(t), name))
+		info, _ := os.Stat(filepath.Join(clitest.Root, name))
 		if err != nil || os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777) != nil || os.WriteFile(filepath.Join(dir, name), text, info.Mode()) != nil {
 			t.Fatalf("copying %s: %v", name, err)
 		}
@@ -41,23 +42,6 @@ func commitAll(t *testing.T, dir string) (commit string) {
 	mustExec(t, dir, "git", "add", "--all")
 	mustExec(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--quiet", "--message", "test")
 	return strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
-}
-
-// mustExec runs a command that must succeed. It uses the same Go build settings as make test, so that both
-// share the build cache.
-func mustExec(t *testing.T, dir, name string, args ...string) string {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "LDFLAGS=-s -w", "GOBIN="+filepath.Join(dir, "gobin"),
-		"GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath -buildvcs=auto")
-	var errs strings.Builder
-	cmd.Stderr = &errs
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%s %s failed: %v\n%s%s", name, strings.Join(args, " "), err, out, errs.String())
-	}
-	return string(out)
 }
 
 func change(t *testing.T, name, before, after string) {

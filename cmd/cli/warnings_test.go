@@ -4,12 +4,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
-	"raftzab/internal/files/glob"
-	"raftzab/internal/scenario"
 	"raftzab/plots/report"
 )
 
@@ -79,39 +76,6 @@ func TestAWarningReachesEachOutputOnce(t *testing.T) {
 		text := string(read(t, path))
 		if strings.Count(text, sentence) != want || strings.Count(text, "(case closed)") != want || strings.Contains(text, remedy) {
 			t.Errorf("%s should have the sentence and its cell %d times, and no remedy: %s", path, want, text)
-		}
-	}
-}
-
-func TestTheExamplesHaveNoWarningAboutTheirSettings(t *testing.T) {
-	t.Parallel()
-	files := glob.In(root(t), "examples/gallery/*.toml")
-	add := func(name, text string) {
-		files = append(files, filepath.Join(t.TempDir(), name))
-		writeFile(t, files[len(files)-1], text)
-	}
-	add("readme.toml", string(saved.FindSubmatch(read(t, filepath.Join(root(t), "README.md")))[2]))
-	tutorial := map[string]string{}
-	for _, step := range tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(root(t), "docs", "tutorial.md"))), -1) {
-		if name := step[1]; name != "" {
-			tutorial[name] += step[2]
-			add(name, tutorial[name])
-		}
-	}
-	for _, from := range append(templateNames(), "") {
-		files = append(files, filepath.Join(t.TempDir(), "template"+from+".toml"))
-		mustRun(t, "init", files[len(files)-1], "--from", from)
-	}
-	if len(files) < 20 {
-		t.Fatalf("found only the examples %q", files)
-	}
-	for _, file := range files {
-		all, err := scenario.Load([]string{file}, scenario.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, p := range slices.Concat(all[0].Warnings(), all[0].Advice()) {
-			t.Errorf("an example has the warning %s", p)
 		}
 	}
 }

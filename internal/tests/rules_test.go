@@ -38,7 +38,7 @@ var floors = [][]string{
 	{"internal/catalog", "internal/model/faultstate", "bench/internal/zkmodel", "internal/model/tcp", "bench/internal/traffic", "bench/internal/startup",
 		"internal/analysis/confidence"},
 	{"results", "internal/catalog/declared", "bench/internal/schedule"},
-	{"internal/scenario/outline", "internal/catalog/registry", "internal/machine/disturbance", "bench/internal/pool"},
+	{"internal/scenario/outline", "internal/catalog/registry", "internal/tests/clitest", "internal/machine/disturbance", "bench/internal/pool"},
 	{"internal/analysis", "internal/study/stamp", "bench/internal/panics", "plots/internal/canvas"},
 	{"internal/analysis/warning"},
 	{"bench", "bench/verdict", "bench/trace"},

@@ -3,6 +3,7 @@ package tests
 import (
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -28,7 +29,7 @@ func TestEachTestBelongsToOneTarget(t *testing.T) {
 		if shortCall.Match(text) || len(slowCall.FindAll(text, -1)) != slow {
 			t.Errorf("%s: mark a slow test only with need.Slow, as its first statement", file)
 		}
-		if releasedTest.Match(text) && pkg != "cmd/cli" && pkg != "plots/lab" {
+		if releasedTest.Match(text) && !slices.Contains([]string{"internal/tests/released", "cmd/cli", "plots/lab"}, pkg) {
 			t.Errorf("%s: make compat does not run this package; rename or move its test of a release", file)
 		}
 		if tests := len(anyTest.FindAll(text, -1)); tests > 0 {

@@ -1,5 +1,5 @@
 // Package released gives tests the files of earlier releases. Each release has one archive, testdata/COMMIT.zip.
-// The file README.md describes the contents.
+// The file README.md describes the contents. The tests of this package check that whatever worked with a release still works.
 package released
 
 import (
@@ -14,6 +14,9 @@ import (
 
 //go:embed testdata/*.zip
 var archives embed.FS
+
+// Oldest is the commit of the first release.
+const Oldest = "506c419"
 
 // Commits returns the commits of all releases, in alphabetical order.
 func Commits(t testing.TB) (commits []string) {

@@ -1,4 +1,4 @@
-package cli
+package tests
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -31,14 +32,14 @@ fault = [{ at = "2s", kind = "crash", target = "leader" }]
 
 func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
 	need.Slow(t)
-	blocks := regexp.MustCompile("(?ms)^```(python|r)\n(.*?)^```").FindAllStringSubmatch(string(read(t, filepath.Join(root(t), "docs", "data.md"))), -1)
+	blocks := regexp.MustCompile("(?ms)^```(python|r)\n(.*?)^```").FindAllStringSubmatch(string(read(t, filepath.Join(clitest.Root, "docs", "data.md"))), -1)
 	if len(blocks) != 4 {
 		t.Fatalf("docs/data.md has %d examples, want 4", len(blocks))
 	}
 	t.Chdir(t.TempDir())
 	t.Run("plot", func(t *testing.T) { checkPlotExample(t, blocks[3][2]) })
-	writeFile(t, "election-latency.toml", twoKeysScenario)
-	mustRun(t, "run", "election-latency.toml")
+	clitest.WriteFile(t, "election-latency.toml", twoKeysScenario)
+	clitest.MustRun(t, "run", "election-latency.toml")
 	medians := summaryMedians(t, "results/election-latency/summary.csv.gz")
 	if len(medians) != 6 {
 		t.Fatalf("the summary has the medians %v", medians)
@@ -51,7 +52,7 @@ func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
 // runExample runs an example, checks that it prints the medians, and returns its output.
 func runExample(t *testing.T, language, example string, medians []float64) string {
 	t.Helper()
-	writeFile(t, "example", example)
+	clitest.WriteFile(t, "example", example)
 	out, err := exec.Command(interpreter(t, language), "example").CombinedOutput()
 	if err != nil {
 		t.Fatalf("the example of docs/data.md failed: %v\n%s", err, out)
@@ -72,11 +73,11 @@ func checkPlotExample(t *testing.T, example string) {
 		scenario, key string
 		want          []string
 	}{
-		{string(starterScenario), "network.delay", []string{"1.0", "5.0", "10.0", "20.0"}},
+		{string(read(t, filepath.Join(clitest.Root, "cmd/cli/start.toml"))), "network.delay", []string{"1.0", "5.0", "10.0", "20.0"}},
 		{withRanges, "raft.election_timeout", []string{"75.0", "225.0", "1250.0"}},
 	} {
-		writeFile(t, "my.toml", c.scenario)
-		mustRun(t, "run", "my.toml", "--trials", "7")
+		clitest.WriteFile(t, "my.toml", c.scenario)
+		clitest.MustRun(t, "run", "my.toml", "--trials", "7")
 		out := runExample(t, "python", strings.ReplaceAll(example, "network.delay", c.key), nil)
 		if got := regexp.MustCompile(`(?m)^[0-9.]+`).FindAllString(out, -1); !slices.Equal(got, c.want) {
 			t.Errorf("values of %s in the table = %q, want %q:\n%s", c.key, got, c.want, out)

@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/kv"
 	"raftzab/bench/live/wal"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
@@ -27,7 +28,7 @@ func TestReleasedServerLogsOpenWhole(t *testing.T) {
 			for _, id := range append(firstVoters(), firstSpares()...) {
 				server := fmt.Sprint("node", id)
 				t.Run(system+"-"+server, func(t *testing.T) {
-					want := strings.Split(string(read(t, r.path(t, "logs/"+system+"-"+server+".txt"))), "\n")
+					want := strings.Split(string(clitest.Read(t, r.path(t, "logs/"+system+"-"+server+".txt"))), "\n")
 					for _, start := range []string{"first", "second"} { // the first start may rewrite files
 						got, err := describeDisk(filepath.Join(dir, system, server), system, id)
 						if err != nil {

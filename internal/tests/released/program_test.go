@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"bytes"
@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"raftzab/internal/files/glob"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -44,13 +45,13 @@ func TestReleasedHistogramsKeepTheirMeaning(t *testing.T) {
 func TestReleasedReplacedAttemptsStay(t *testing.T) {
 	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.replaced > 0 }, func(t *testing.T, r release) {
-		before := load(t, r.path(t, "results/live"))
+		before := clitest.Load(t, r.path(t, "results/live"))
 		if len(before.Replaced) != r.replaced {
 			r.reportBreak(t, "%d replaced attempts are loaded, want %d", len(before.Replaced), r.replaced)
 		}
 		dir := r.copyFolder(t, "results")
 		r.mustStillRun(t, "run", r.path(t, "scenarios/live.toml"), "--keep-live", "--force", "--out", dir)
-		after := load(t, filepath.Join(dir, "live"))
+		after := clitest.Load(t, filepath.Join(dir, "live"))
 		if fmt.Sprint(after.Replaced) != fmt.Sprint(before.Replaced) || len(after.Trials) != len(before.Trials) {
 			r.reportBreak(t, "run --keep-live leaves %d trials and %d replaced attempts, want the stored %d and %d, unchanged",
 				len(after.Trials), len(after.Replaced), len(before.Trials), len(before.Replaced))
@@ -63,7 +64,7 @@ func TestReleasedReplacedAttemptsStay(t *testing.T) {
 func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
 	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.headings > 0 }, func(t *testing.T, r release) {
-		reader := csv.NewReader(bytes.NewReader(read(t, r.path(t, "headings.csv"))))
+		reader := csv.NewReader(bytes.NewReader(clitest.Read(t, r.path(t, "headings.csv"))))
 		reader.FieldsPerRecord = -1
 		lines, err := reader.ReadAll()
 		if err != nil || len(lines) != r.headings {
@@ -72,7 +73,7 @@ func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
 		for _, line := range lines {
 			// In each release, a table has this column only if some of its trials are disturbed.
 			want := slices.DeleteFunc(line[1:], func(name string) bool { return name == "disturbed trials (!)" })
-			path := filepath.Join(root(t), "results", "reference", line[0])
+			path := filepath.Join(clitest.Root, "results", "reference", line[0])
 			if !hasLiveProduct(filepath.Join(path, "..", "..")) { // only live products have a version
 				want = slices.DeleteFunc(want, func(name string) bool { return name == "version" })
 			}
@@ -103,7 +104,7 @@ func (r release) checkHeadings(t *testing.T, path string, want []string) {
 // headingsOf returns the first line of a CSV file.
 func headingsOf(t *testing.T, path string) []string {
 	t.Helper()
-	headings, err := csv.NewReader(bytes.NewReader(read(t, path))).Read()
+	headings, err := csv.NewReader(bytes.NewReader(clitest.Read(t, path))).Read()
 	if err != nil {
 		t.Fatalf("%s has no headings: %v", path, err)
 	}
@@ -113,7 +114,7 @@ func headingsOf(t *testing.T, path string) []string {
 // columnIn returns the values in one column of a CSV file.
 func columnIn(t *testing.T, path, heading string) (values []string) {
 	t.Helper()
-	lines := parseTable(t, path, read(t, path))
+	lines := clitest.ParseCSV(t, path, clitest.Read(t, path))
 	index := slices.Index(lines[0], heading)
 	if index < 0 {
 		t.Fatalf("%s has no column %s", path, heading)
@@ -148,12 +149,12 @@ func TestReleasedResultsAreVerifiedAndRestored(t *testing.T) {
 			dir := r.copyFolder(t, "results/"+name)
 			r.mustStillRun(t, "verify", "--all", dir)
 			file := filepath.Join(dir, "trials-sim-raft.csv")
-			want := read(t, file)
+			want := clitest.Read(t, file)
 			if err := os.Remove(file); err != nil {
 				t.Fatal(err)
 			}
 			r.mustStillRun(t, "data", dir)
-			if !bytes.Equal(read(t, file), want) {
+			if !bytes.Equal(clitest.Read(t, file), want) {
 				r.reportBreak(t, "raftzab data writes another %s", file)
 			}
 		}
@@ -193,14 +194,14 @@ func TestReleasedRunWithABudgetIsAResult(t *testing.T) {
 	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.deferred > 0 }, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results/live")
-		if got := load(t, dir).Run.Deferred; got != r.deferred {
+		if got := clitest.Load(t, dir).Run.Deferred; got != r.deferred {
 			r.reportBreak(t, "%d trials are deferred, want %d", got, r.deferred)
 		}
 		if out := r.mustStillRun(t, "verify", "--all", dir); !strings.Contains(out, "trials-sim-zab.csv") {
 			r.reportBreak(t, "verify does not compare the simulated trials:\n%s", out)
 		}
 		r.mustStillRun(t, "plot", dir)
-		if notes := string(read(t, filepath.Join(dir, "figures", "notes.csv"))); !strings.Contains(notes, fmt.Sprint("budget: ", r.deferred)) {
+		if notes := string(clitest.Read(t, filepath.Join(dir, "figures", "notes.csv"))); !strings.Contains(notes, fmt.Sprint("budget: ", r.deferred)) {
 			r.reportBreak(t, "the notes of the figures do not count the deferred trials:\n%s", notes)
 		}
 	})

@@ -1,4 +1,4 @@
-package cli
+package tests
 
 import (
 	"os"
@@ -7,15 +7,18 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/files/glob"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
 func TestTheGalleryShowsItsScenariosAndTheyRun(t *testing.T) {
 	need.Slow(t)
-	docs := filepath.Join(root(t), "docs")
+	docs := filepath.Join(clitest.Root, "docs")
 	sections := strings.Split(string(read(t, filepath.Join(docs, "gallery.md"))), "`--from ")[1:]
-	if len(sections) != len(galleryNames()) || len(sections) != 12 {
-		t.Fatalf("the page has %d scenarios, and the program %d; want 12", len(sections), len(galleryNames()))
+	scenarios := glob.In(clitest.Root, "examples/gallery/*.toml")
+	if len(sections) != len(scenarios) || len(sections) != 12 {
+		t.Fatalf("the page has %d scenarios, and the program %d; want 12", len(sections), len(scenarios))
 	}
 	t.Chdir(t.TempDir())
 	document := `\documentclass[twocolumn]{article}\usepackage{pgf}\begin{document}`
@@ -23,14 +26,14 @@ func TestTheGalleryShowsItsScenariosAndTheyRun(t *testing.T) {
 		name, _, _ := strings.Cut(section, "`")
 		_, shown, _ := strings.Cut(section, "```toml\n")
 		shown, _, _ = strings.Cut(shown, "```")
-		mustRun(t, "init", name+".toml", "--from", name)
+		clitest.MustRun(t, "init", name+".toml", "--from", name)
 		if !strings.HasSuffix(string(read(t, name+".toml")), shown) || shown == "" {
 			t.Errorf("the scenario %s does not end with the lines on the page:\n%s", name, shown)
 		}
-		if _, _, errs := raftzab("check", name+".toml"); errs != "" {
+		if _, _, errs := clitest.Run(t, "check", name+".toml"); errs != "" {
 			t.Errorf("check of %s prints %q, want no warning", name, errs)
 		}
-		mustRun(t, "run", name+".toml", "--trials", "2")
+		clitest.MustRun(t, "run", name+".toml", "--trials", "2")
 		stem := "results/" + name + "/figures/" + name
 		picture := stem + ".pgf"
 		if name == "failover-table" {
@@ -44,20 +47,5 @@ func TestTheGalleryShowsItsScenariosAndTheyRun(t *testing.T) {
 	need.Program(t, "pdflatex")
 	if out, err := exec.Command("pdflatex", "-halt-on-error", "gallery.tex").CombinedOutput(); err != nil {
 		t.Errorf("pdflatex fails with %v:\n%s", err, out)
-	}
-}
-
-func TestShardsMergeTheirLatencies(t *testing.T) {
-	need.Slow(t)
-	t.Chdir(t.TempDir())
-	mustRun(t, "init", "s.toml", "--from", "leader-region")
-	mustRun(t, "run", "s.toml", "--out", "whole")
-	mustRun(t, "run", "s.toml", "--shard", "1/2", "--out", "a")
-	mustRun(t, "run", "s.toml", "--shard", "2/2", "--out", "b")
-	mustRun(t, "merge", "a/s", "b/s", "--out", "merged")
-	for _, name := range []string{"latencies-sim-zab.csv", "figures/leader-region.csv"} {
-		if got, want := read(t, "merged/s/"+name), read(t, "whole/s/"+name); string(got) != string(want) {
-			t.Errorf("the merged %s is\n%s\nwant\n%s", name, got, want)
-		}
 	}
 }

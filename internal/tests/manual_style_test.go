@@ -1,4 +1,4 @@
-package cli
+package tests
 
 import (
 	"bytes"
@@ -11,32 +11,33 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
 // docs/figures.md restyles the README's scenario, and puts the figure into a LaTeX document.
 func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 	need.Slow(t)
-	scenario := string(saved.FindSubmatch(read(t, filepath.Join(root(t), "README.md")))[2])
-	_, section, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "figures.md"))), "## Style")
-	blocks := fence.FindAllStringSubmatch(section, 2)
+	scenario := string(clitest.SavedScenario.FindSubmatch(read(t, filepath.Join(clitest.Root, "README.md")))[2])
+	_, section, _ := strings.Cut(string(read(t, filepath.Join(clitest.Root, "docs", "figures.md"))), "## Style")
+	blocks := clitest.Fence.FindAllStringSubmatch(section, 2)
 	style, document := blocks[0][1], blocks[1][1]
 	t.Chdir(t.TempDir())
-	writeFile(t, "mine.toml", scenario)
-	mustRun(t, "run", "mine.toml", "--trials", "20")
+	clitest.WriteFile(t, "mine.toml", scenario)
+	clitest.MustRun(t, "run", "mine.toml", "--trials", "20")
 	run := read(t, "results/mine/run.json")
 
-	writeFile(t, "mine.toml", scenario+strings.Replace(style, "y_max   = 1200", "y_max = 300", 1))
-	code, _, errs := raftzab("run", "mine.toml", "--trials", "20")
+	clitest.WriteFile(t, "mine.toml", scenario+strings.Replace(style, "y_max   = 1200", "y_max = 300", 1))
+	code, _, errs := clitest.Run(t, "run", "mine.toml", "--trials", "20")
 	if code != exit.OK || !strings.Contains(errs, "drawn again") || !strings.Contains(errs, "figure failover: y_max = 300 hides") {
 		t.Errorf("run after a change of the style: %s", errs)
 	}
-	writeFile(t, "mine.toml", scenario+style)
-	code, _, errs = raftzab("plot")
+	clitest.WriteFile(t, "mine.toml", scenario+style)
+	code, _, errs = clitest.Run(t, "plot")
 	if code != exit.OK || !strings.Contains(errs, "mine.toml was edited") || strings.Contains(errs, "hides") {
 		t.Errorf("plot after a change of the style: %s", errs)
 	}
-	if _, _, errs := raftzab("run", "mine.toml", "--trials", "20"); strings.Contains(errs, "drawn again") {
+	if _, _, errs := clitest.Run(t, "run", "mine.toml", "--trials", "20"); strings.Contains(errs, "drawn again") {
 		t.Errorf("the stored style differs from that of the scenario: %s", errs)
 	}
 	if !bytes.Equal(run, read(t, "results/mine/run.json")) {
@@ -45,7 +46,7 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 
 	need.Program(t, "pdflatex")
 	const measure = `\setbox0\hbox{\input{results/mine/figures/failover.pgf}\unskip}\typeout{size \the\wd0 \the\ht0 \the\columnwidth}`
-	writeFile(t, "paper.tex", strings.Replace(document, `\end{document}`, measure+`\end{document}`, 1))
+	clitest.WriteFile(t, "paper.tex", strings.Replace(document, `\end{document}`, measure+`\end{document}`, 1))
 	log, err := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", "paper.tex").CombinedOutput()
 	m := regexp.MustCompile(`size ([0-9.]+)pt([0-9.]+)pt([0-9.]+)pt`).FindSubmatch(log)
 	if err != nil || m == nil || bytes.Contains(log, []byte("Overfull")) {
@@ -55,21 +56,5 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 		if got, _ := strconv.ParseFloat(string(m[i+1]), 64); math.Abs(got-want) > 0.02 {
 			t.Errorf("%s; want %.2fpt", m[0], want)
 		}
-	}
-}
-
-func TestATimelineThatCannotBeDrawnGivesAWarning(t *testing.T) {
-	t.Chdir(t.TempDir())
-	writeFile(t, "early.toml", `title = "T"
-question = "Q?"
-seed = 1
-run = [{ mode = "sim", systems = ["raft"], trials = 1 }]
-cluster.voters = 3
-probe = { interval = "20ms", timeline = "100ms" }
-fault = [{ at = "1s", kind = "crash", target = "leader" }]
-figure = [{ name = "t", mark = "timeline" }]
-`)
-	if _, _, errs := raftzab("run", "early.toml"); !strings.Contains(errs, "figure t is not drawn") {
-		t.Errorf("the run does not warn that figure t is not drawn:\n%s", errs)
 	}
 }

@@ -1,4 +1,6 @@
-package cli
+package released_test
+
+import "raftzab/internal/tests/released"
 
 // A release is a published commit, with its archive in internal/tests/released. The fields count the contents of
 // the archive, so that a test fails if a file or a line is lost.
@@ -35,7 +37,7 @@ type release struct {
 
 var releases = []release{
 	{
-		commit:  "506c419",
+		commit:  released.Oldest,
 		files:   61,
 		lines:   map[string]int{"commands.txt": 61, "keys.txt": 139, "columns.txt": 149},
 		folders: 5,

@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"os"
@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/bench/baseline/zookeeper"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -20,8 +21,8 @@ figure = [{name = "t", mark = "table", x = "system", measures = ["mean(writes)",
 
 func TestReleasedHeadingsOfATableAreFound(t *testing.T) {
 	t.Chdir(t.TempDir())
-	writeFile(t, "x.toml", tableOfWrites)
-	mustRun(t, "run", "x.toml")
+	clitest.WriteFile(t, "x.toml", tableOfWrites)
+	clitest.MustRun(t, "run", "x.toml")
 	const table = "results/x/figures/t"
 	headings := headingsOf(t, table+".csv")
 	for old, position := range map[string]int{"mean(writes)": 1, "write latency (ms)": 2, "quantile(writes, 0.5)": 3} {
@@ -29,7 +30,7 @@ func TestReleasedHeadingsOfATableAreFound(t *testing.T) {
 			t.Errorf("the column %s has %q, want %q", old, got, want)
 		}
 	}
-	if tex := string(read(t, table+".tex")); strings.Contains(tex, "aliases") {
+	if tex := string(clitest.Read(t, table+".tex")); strings.Contains(tex, "aliases") {
 		t.Errorf("the printed table has the aliases:\n%s", tex)
 	}
 }
@@ -37,11 +38,11 @@ func TestReleasedHeadingsOfATableAreFound(t *testing.T) {
 func TestReleasedTableKeepsItsColumnOfModes(t *testing.T) {
 	need.Slow(t)
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(root(t), "results/reference/follow-conditions"))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(clitest.Root, "results/reference/follow-conditions"))); err != nil {
 		t.Fatal(err)
 	}
-	mustRun(t, "data", dir)
-	mustRun(t, "plot", dir)
+	clitest.MustRun(t, "data", dir)
+	clitest.MustRun(t, "plot", dir)
 	want := []string{"sim", "sim", "sim", "live"}
 	if got := columnIn(t, filepath.Join(dir, "figures/follow-conditions.csv"), "mode"); !slices.Equal(got, want) {
 		t.Errorf("the modes are %q, want %q", got, want)
@@ -51,15 +52,15 @@ func TestReleasedTableKeepsItsColumnOfModes(t *testing.T) {
 // Version 1.2 wrote no LaTeX file for a table, so users have written their own.
 func TestReleasedFolderMayHaveTheUsersTable(t *testing.T) {
 	t.Chdir(t.TempDir())
-	writeFile(t, "x.toml", tableOfWrites)
+	clitest.WriteFile(t, "x.toml", tableOfWrites)
 	const path = "results/x/figures/t.tex"
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, path, "mine")
+	clitest.WriteFile(t, path, "mine")
 	for _, args := range []string{"run x.toml", "plot results/x", "run x.toml --seed 2"} {
-		code, _, errs := raftzab(strings.Fields(args)...)
-		if text := string(read(t, path)); code != 0 || text != "mine" || strings.Count(errs, "t.tex is skipped") != 1 {
+		code, _, errs := clitest.Run(t, strings.Fields(args)...)
+		if text := string(clitest.Read(t, path)); code != 0 || text != "mine" || strings.Count(errs, "t.tex is skipped") != 1 {
 			t.Errorf("%s: exit %d, and the file has %q; want 0, the user's text and one warning\n%s", args, code, text, errs)
 		}
 	}
@@ -71,7 +72,7 @@ func TestReleasedKilledRunGetsTrueAdvice(t *testing.T) {
 		if err := os.RemoveAll(filepath.Join(dir, "manifest.json")); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, errs := raftzab("plot", dir); !strings.Contains(errs, "only the version of raftzab that began the run") {
+		if _, _, errs := clitest.Run(t, "plot", dir); !strings.Contains(errs, "only the version of raftzab that began the run") {
 			t.Errorf("a killed run of %s gets the advice %q, want that it needs that version", r.commit, errs)
 		}
 	}
@@ -83,14 +84,14 @@ func TestReleasedZooKeeperRunsWithManyLargeValues(t *testing.T) {
 	_, err := zookeeper.Find()
 	need.Found(t, "zookeeper", err)
 	t.Chdir(t.TempDir())
-	writeFile(t, "x.toml", `timeouts = "defaults"
+	clitest.WriteFile(t, "x.toml", `timeouts = "defaults"
 observe = "1s"
 run = [{mode = "live", systems = ["zookeeper"], trials = 1, loopback = true}]
 cluster.voters = 3
 workload = {clients = 1, rate = 5, keys = 50000, value_size = 500000, timeout = "10s"}
 `)
-	mustRun(t, "run", "x.toml")
-	if writes := load(t, "results/x").Trials[0].Writes; !(writes > 0) {
+	clitest.MustRun(t, "run", "x.toml")
+	if writes := clitest.Load(t, "results/x").Trials[0].Writes; !(writes > 0) {
 		t.Errorf("%v writes succeeded, want some", writes)
 	}
 }

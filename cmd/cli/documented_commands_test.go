@@ -1,14 +1,10 @@
 package cli
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"image/png"
 	"os"
 	"path"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/experiments"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -24,19 +21,17 @@ import (
 // between backquotes. Pages also show scenarios that the reader should save under a name. Help texts indent
 // their commands, and the Makefile calls $(BIN).
 var (
-	fence        = regexp.MustCompile("(?ms)^```[a-z]*\n(.*?)^```")
 	fenced       = regexp.MustCompile(`(?m)^(?:\$ )?(?:(?:\./)?bin/|go run \./cmd/)?(raftzab .*)$`)
 	quoted       = regexp.MustCompile("`(?:bin/|go run \\./cmd/)?(raftzab [^`\n]*)`")
 	inHelp       = regexp.MustCompile(`(?m)^  (raftzab .*)$`)
 	inMakefile   = regexp.MustCompile(`\$\(BIN\) ([a-z].*)`)
-	saved        = regexp.MustCompile("(?s)as `([a-z-]+\\.toml)`:\n\n```toml\n(.*?)```")
 	afterCommand = regexp.MustCompile(`\s+(#|&&|\||> \S+$).*|   .*`)
 	argument     = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 )
 
 func TestDocumentedCommandsAreValid(t *testing.T) {
 	need.Slow(t)
-	t.Chdir(root(t))
+	t.Chdir(clitest.Root)
 	pages, _ := filepath.Glob("docs/*.md")
 	below, _ := filepath.Glob("docs/*/*.md")
 	if len(pages) == 0 || len(below) == 0 {
@@ -50,10 +45,10 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 		}
 		text := read(t, filepath.FromSlash(page))
 		folder := t.TempDir()
-		for _, m := range saved.FindAllSubmatch(text, -1) {
+		for _, m := range clitest.SavedScenario.FindAllSubmatch(text, -1) {
 			writeFile(t, filepath.Join(folder, string(m[1])), string(m[2]))
 		}
-		for _, block := range fence.FindAllSubmatch(text, -1) {
+		for _, block := range clitest.Fence.FindAllSubmatch(text, -1) {
 			for _, m := range fenced.FindAllSubmatch(block[1], -1) {
 				found[fenced]++
 				checkCommandLine(t, page, string(m[1]), folder)
@@ -91,37 +86,6 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 	if n := found[fenced] + found[quoted]; n < 10 {
 		t.Errorf("the pages have only %d commands, want at least 10", n)
 	}
-}
-
-// README.md shows a scenario, and the figure that a run of it draws.
-func TestReadmeHasTheFigureOfItsScenario(t *testing.T) {
-	need.Slow(t)
-	page, shown := read(t, filepath.Join(root(t), "README.md")), read(t, filepath.Join(root(t), "docs", "mine.png"))
-	m := saved.FindSubmatch(page)
-	if m == nil {
-		t.Fatal("README.md has no scenario to save")
-	}
-	t.Chdir(t.TempDir())
-	writeFile(t, string(m[1]), string(m[2]))
-	mustRun(t, "run", string(m[1]))
-	drawn, err := filepath.Glob("results/mine/figures/*.png")
-	if err != nil || len(drawn) == 0 {
-		t.Fatalf("%s draws no figure (%v)", m[1], err)
-	}
-	if !slices.ContainsFunc(drawn, func(name string) bool { return samePixels(t, read(t, name), shown) }) {
-		t.Errorf("docs/mine.png is none of %q; run the scenario of README.md, and copy the figure", drawn)
-	}
-}
-
-// samePixels compares two pictures and ignores their metadata.
-func samePixels(t *testing.T, a, b []byte) bool {
-	t.Helper()
-	x, err1 := png.Decode(bytes.NewReader(a))
-	y, err2 := png.Decode(bytes.NewReader(b))
-	if err := errors.Join(err1, err2); err != nil {
-		t.Fatal(err)
-	}
-	return reflect.DeepEqual(x, y)
 }
 
 func checkCommandLine(t *testing.T, where, line, folder string) {
@@ -208,7 +172,7 @@ func optionsOf(c *cobra.Command) (o experiments.Options) {
 }
 
 func TestInvalidCommandLineIsDetected(t *testing.T) {
-	t.Chdir(root(t))
+	t.Chdir(clitest.Root)
 	const scenario = "experiments/election-latency.toml"
 	for line, ok := range map[string]bool{
 		"raftzab run " + scenario + " --set network.loss=0.05 --out DIR":                true,

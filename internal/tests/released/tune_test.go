@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"archive/zip"
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/internal/study/tune"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -46,7 +47,7 @@ func TestReleasedTuneRunsAgain(t *testing.T) {
 		for _, c := range r.tunings {
 			t.Run(c.product, func(t *testing.T) {
 				name := "tune-" + c.product
-				archive, stored := r.path(t, name+".zip"), read(t, r.path(t, "json/"+name+".json"))
+				archive, stored := r.path(t, name+".zip"), clitest.Read(t, r.path(t, "json/"+name+".json"))
 				t.Chdir(r.copyFolder(t, "scenarios"))
 				dir := filepath.Join("results", name)
 				unpackArchive(t, archive, dir)
@@ -55,7 +56,7 @@ func TestReleasedTuneRunsAgain(t *testing.T) {
 				r.mustStillRun(t, "check", filepath.Join(dir, "live.toml"))
 
 				checkKept, checkFiles := r.watchResults(t, dir), r.watchTuneFiles(t, dir)
-				checkUserFiles := writeUserFiles(t, dir, "notes.txt")
+				checkUserFiles := clitest.WriteUserFiles(t, dir, "notes.txt")
 				out := r.mustStillRun(t, strings.Fields("tune --quick --json --for "+c.product+" "+c.flags)...)
 				checkKept()
 				checkFiles()
@@ -74,7 +75,7 @@ func TestReleasedSlowTuningsHaveTheSameFields(t *testing.T) {
 		for _, name := range r.advice {
 			path := r.path(t, "json/"+name)
 			var report tune.Report
-			if err := json.Unmarshal(read(t, path), &report); err != nil {
+			if err := json.Unmarshal(clitest.Read(t, path), &report); err != nil {
 				r.reportBreak(t, "%s: %v", path, err)
 			}
 			r.checkLoadedFields(t, path, &report)
@@ -99,7 +100,7 @@ func unpackArchive(t *testing.T, path, dir string) {
 func (r release) watchTuneFiles(t *testing.T, dir string) (check func()) {
 	t.Helper()
 	columns := func() []string {
-		header, _, _ := strings.Cut(string(read(t, filepath.Join(dir, "tradeoff.csv"))), "\n")
+		header, _, _ := strings.Cut(string(clitest.Read(t, filepath.Join(dir, "tradeoff.csv"))), "\n")
 		return strings.Split(header, ",")
 	}
 	entries, err := os.ReadDir(dir)

@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"raftzab/experiments"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -21,7 +22,7 @@ import (
 func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program, args...)
-	cmd.Dir = root(t)
+	cmd.Dir = clitest.Root
 	var errs bytes.Buffer
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
@@ -34,7 +35,7 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 // The stored program uses the API of release 506c419, as a user's program would.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	need.Slow(t)
-	want := string(read(t, oldest.path(t, "program.txt")))
+	want := string(clitest.Read(t, oldest.path(t, "program.txt")))
 	args := append([]string{"run"}, oldest.matchingFiles(t, "program/*.go")...)
 	args = append(args, oldest.path(t, "results/elections"), oldest.path(t, "scenarios/elections.toml"))
 	got, err := runInRoot(t, "go", args...)

@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"encoding/json"
@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -76,12 +77,12 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 // checkJSON runs a command in a copy of the release's folder, and compares its exit code and its fields.
 func (r release) checkJSON(t *testing.T, c jsonCommand) {
 	t.Helper()
-	code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
+	code, out, errs := clitest.Run(t, append(strings.Fields(c.args), "--json")...)
 	if code != c.exit || !json.Valid([]byte(out)) {
 		r.reportBreak(t, "raftzab %s --json: exit %d, want %d and valid JSON\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
 		return
 	}
-	before := documentFields(t, read(t, filepath.Join("json", c.name+".json")))
+	before := documentFields(t, clitest.Read(t, filepath.Join("json", c.name+".json")))
 	r.checkFields(t, "raftzab "+c.args+" --json", before, documentFields(t, []byte(out)))
 }
 
@@ -99,7 +100,7 @@ func TestReleasedTracesHaveTheSameFields(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		for _, system := range []string{"raft", "zab"} {
 			args := append([]string{"replay", r.path(t, "scenarios/"+r.traced[0]), "--system", system, "--trace", "json"}, r.traced[1:]...)
-			before := traceFields(t, string(read(t, r.path(t, "traces/"+system+".jsonl"))))
+			before := traceFields(t, string(clitest.Read(t, r.path(t, "traces/"+system+".jsonl"))))
 			if len(before) < 20 {
 				t.Errorf("%s: %d fields only", system, len(before))
 			}

@@ -1,15 +1,18 @@
-package cli
+package tests
 
 import (
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"raftzab/internal/tests/clitest"
 )
 
 func TestMakeHelpShowsEachDescribedTargetInOneGroup(t *testing.T) {
-	help := oneLine(mustExec(t, root(t), "make", "help")) + " "
-	makefile := string(read(t, filepath.Join(root(t), "Makefile")))
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	help := oneLine(clitest.MustExec(t, clitest.Root, "make", "help")) + " "
+	makefile := string(read(t, filepath.Join(clitest.Root, "Makefile")))
 	described := regexp.MustCompile(`(?m)^([a-z-]+):.*## (.*)`).FindAllStringSubmatch(makefile, -1)
 	if len(described) == 0 || !strings.Contains(help, "For users: make install ") {
 		t.Errorf("the Makefile describes %d targets, and its help has no group for users:\n%s", len(described), help)

@@ -1,10 +1,11 @@
-package cli
+package tests
 
 import (
 	"path/filepath"
 	"regexp"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -13,19 +14,19 @@ var programAndOutput = regexp.MustCompile("(?ms)^```go\n(.*?)^```\n\n```\n(.*?)^
 func TestLibraryExamplePrintsTheDocumentedOutput(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	page := read(t, filepath.Join(root(t), "docs", "library.md"))
+	page := read(t, filepath.Join(clitest.Root, "docs", "library.md"))
 	parts := programAndOutput.FindSubmatch(page)
 	if parts == nil {
 		t.Fatal("docs/library.md has no program followed by its output")
 	}
 	dir := t.TempDir()
-	writeFile(t, filepath.Join(dir, "main.go"), string(parts[1]))
+	clitest.WriteFile(t, filepath.Join(dir, "main.go"), string(parts[1]))
 	// Copy the go.sum of raftzab. The command "go mod tidy" would download modules that only the tests of
 	// other modules need.
-	writeFile(t, filepath.Join(dir, "go.sum"), string(read(t, filepath.Join(root(t), "go.sum"))))
-	mustExec(t, dir, "go", "mod", "init", "example")
-	mustExec(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+root(t))
-	if got := mustExec(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {
+	clitest.WriteFile(t, filepath.Join(dir, "go.sum"), string(read(t, filepath.Join(clitest.Root, "go.sum"))))
+	clitest.MustExec(t, dir, "go", "mod", "init", "example")
+	clitest.MustExec(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+clitest.Root)
+	if got := clitest.MustExec(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {
 		t.Errorf("the program prints\n%s\nand docs/library.md says\n%s", got, parts[2])
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package tests
 
 import (
 	"path/filepath"
@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -18,7 +20,7 @@ var tutorialStep = regexp.MustCompile("(?s)`([a-z]+\\.toml)`:\n\n```toml\n(.*?)`
 func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	steps := tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(root(t), "docs", "tutorial.md"))), -1)
+	steps := tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(clitest.Root, "docs", "tutorial.md"))), -1)
 	if len(steps) < 10 {
 		t.Fatalf("the tutorial has %d steps, want at least 10", len(steps))
 	}
@@ -28,17 +30,18 @@ func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 		file, part, command, shown := step[1], step[2], step[3], step[4]
 		if file != "" {
 			scenarios[file] += part
-			writeFile(t, filepath.Join(dir, file), scenarios[file])
+			clitest.WriteFile(t, filepath.Join(dir, file), scenarios[file])
 			continue
 		}
 		args := strings.Fields(command)
 		isLive := args[0] == "run" && strings.Contains(scenarios[args[1]], `"live"`)
 		if isLive {
 			need.Network(t, lan.Possible())
-			needZooKeeper(t)
+			_, err := zookeeper.Find()
+			need.Found(t, "zookeeper", err)
 			args = append(args, "--trials", "1")
 		}
-		process := newProcess(t, args...)
+		process := clitest.Process(t, args...)
 		process.Dir = dir
 		printed, err := process.CombinedOutput()
 		if err != nil {

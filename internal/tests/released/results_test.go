@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -47,7 +48,7 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 		}
 		t.Chdir(t.TempDir())
 		r.mustStillRun(t, "report", dir, "--out", ".")
-		claims := string(read(t, "CLAIMS.md"))
+		claims := string(clitest.Read(t, "CLAIMS.md"))
 		if !strings.Contains(claims, "Another server always leads after the fault.") {
 			r.reportBreak(t, "the report lacks a claim that the results judge:\n%s", claims)
 		}
@@ -68,15 +69,15 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 		path := filepath.Join(folder, f.Name)
 		switch {
 		case strings.HasPrefix(f.Name, "trials-"):
-			checkValues(t, read(t, path), d.Trials)
+			clitest.CheckTrials(t, clitest.Read(t, path), d.Trials)
 		case strings.HasPrefix(f.Name, "replaced-"):
-			checkRows(t, f.Name, read(t, path), d.Replaced, (*results.Trial).Value)
+			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Replaced, (*results.Trial).Value)
 		case strings.HasPrefix(f.Name, "latencies-"):
-			checkRows(t, f.Name, read(t, path), d.Latencies, columnValue)
+			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Latencies, columnValue)
 		case strings.HasPrefix(f.Name, "histograms-"):
-			checkRows(t, f.Name, read(t, path), d.Visible, columnValue)
+			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Visible, columnValue)
 		case strings.HasPrefix(f.Name, "regions-"):
-			checkRows(t, f.Name, read(t, path), d.Regions, (*results.Region).Value)
+			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
 	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) + len(d.Latencies) + len(d.Replaced)
@@ -96,7 +97,7 @@ func (r release) checkLoadedFields(t *testing.T, path string, loaded any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	change := firstDifference("", treeOfJSON(t, read(t, path)), treeOfJSON(t, text))
+	change := firstDifference("", treeOfJSON(t, clitest.Read(t, path)), treeOfJSON(t, text))
 	if change != "" {
 		r.reportBreak(t, "%s: %s", filepath.Base(path), change)
 	}
@@ -131,7 +132,7 @@ func (r release) checkRedraw(t *testing.T, folder string, figures []string) {
 		path := filepath.Join(folder, "figures", filepath.Base(stored))
 		switch {
 		case filepath.Base(stored) == "figures.toml": // this file is an input of the plot command, not a figure
-			if !bytes.Equal(read(t, path), read(t, stored)) {
+			if !bytes.Equal(clitest.Read(t, path), clitest.Read(t, stored)) {
 				r.reportBreak(t, "plot has changed %s", path)
 			}
 		case !slices.Contains(written, path):
@@ -149,40 +150,6 @@ func (r release) checkRedraw(t *testing.T, folder string, figures []string) {
 			return a.Case == b.Case && a.Mode == b.Mode && a.System == b.System && a.Measure == b.Measure && slices.Equal(a.Swept, b.Swept)
 		}) {
 			r.reportBreak(t, "the summary has no %s of %s %s %s %v", b.Measure, b.Mode, b.System, b.Case, b.Swept)
-		}
-	}
-}
-
-// checkValues compares each field in a trials file of a release with the value in the loaded row.
-func checkValues(t *testing.T, text []byte, trials []results.Trial) {
-	t.Helper()
-	checkRows(t, "the file of trials", text, trials, (*results.Trial).Value)
-}
-
-// checkRows compares each field in the text of a CSV file with the value in the loaded row.
-func checkRows[Row any](t *testing.T, file string, text []byte, rows []Row, value func(*Row, string) any) {
-	t.Helper()
-	lines := parseTable(t, file, text)
-	header, stored := lines[0], lines[1:]
-	mode, system := stored[0][slices.Index(header, "mode")], stored[0][slices.Index(header, "system")]
-	first := slices.IndexFunc(rows, func(row Row) bool { // files are read one after the other
-		return value(&row, "mode") == mode && value(&row, "system") == system
-	})
-	if first < 0 || len(rows)-first < len(stored) {
-		t.Errorf("%s: the %d loaded rows lack rows of %s %s, want %d of them", file, len(rows), mode, system, len(stored))
-		return
-	}
-	for n, line := range stored {
-		for j, name := range header {
-			loaded := value(&rows[first+n], name)
-			got := fmt.Sprint(loaded)
-			var x results.Number
-			number, ok := loaded.(results.Number)
-			if ok && json.Unmarshal([]byte(line[j]), &x) == nil && x == number || got == line[j] || got == "NaN" && line[j] == "" {
-				continue
-			}
-			t.Errorf("%s, line %d: %s is loaded as %q, want %q", file, n+2, name, got, line[j])
-			return
 		}
 	}
 }
@@ -271,13 +238,13 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 	need.Slow(t)
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
-		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
+		clitest.Read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
 		scenario := r.path(t, "scenarios/interrupted.toml")
 		if _, err := os.Stat(scenario); err != nil {
 			scenario = oldest.path(t, "scenarios/interrupted.toml")
 		}
 		r.mustStillRun(t, "run", scenario, "--out", dir)
-		d := load(t, filepath.Join(dir, "interrupted"))
+		d := clitest.Load(t, filepath.Join(dir, "interrupted"))
 		if len(d.Trials) != 200 || d.Manifest.Interrupted {
 			r.reportBreak(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)
 		}
@@ -299,7 +266,7 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 			want = append(want, describeRows(d)...)
 		}
 		r.mustStillRun(t, "merge", shards[0], shards[1], "--out", out)
-		got := describeRows(load(t, filepath.Join(out, "shards")))
+		got := describeRows(clitest.Load(t, filepath.Join(out, "shards")))
 		slices.Sort(want)
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
@@ -327,7 +294,7 @@ func TestReleasedScenarioChangesTheMembers(t *testing.T) {
 	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return r.members }, func(t *testing.T, r release) {
 		describe := func(folder string) (trials []string) {
-			for _, trial := range load(t, folder).Trials {
+			for _, trial := range clitest.Load(t, folder).Trials {
 				trials = append(trials, fmt.Sprintf("%s: %s with %v voters", trial.System, trial.Outcome, trial.Value("members")))
 			}
 			return trials
@@ -347,7 +314,7 @@ func TestReleasedRowsByRegionAreWritten(t *testing.T) {
 	eachReleaseWith(t, func(r release) bool { return r.regions > 0 }, func(t *testing.T, r release) {
 		const file = "regions/regions-sim-zab.csv"
 		stored, out := r.path(t, "results/"+file), t.TempDir()
-		rows := len(parseTable(t, stored, read(t, stored))) - 1
+		rows := len(clitest.ParseCSV(t, stored, clitest.Read(t, stored))) - 1
 		if rows != r.regions {
 			t.Fatalf("%s has %d rows, want %d", stored, rows, r.regions)
 		}
@@ -359,16 +326,6 @@ func TestReleasedRowsByRegionAreWritten(t *testing.T) {
 // checkColumns checks that a new CSV file has all columns of a stored one.
 func (r release) checkColumns(t *testing.T, stored, written string) {
 	t.Helper()
-	parseTable(t, written, read(t, written)) // the file must have a row
+	clitest.ParseCSV(t, written, clitest.Read(t, written)) // the file must have a row
 	r.checkHeadings(t, written, headingsOf(t, stored))
-}
-
-// parseTable returns the lines of a CSV file, which must have a header and a row.
-func parseTable(t *testing.T, file string, text []byte) [][]string {
-	t.Helper()
-	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
-	if err != nil || len(lines) < 2 {
-		t.Fatalf("%s has %d lines and the error %v, want a header and at least 1 row", file, len(lines), err)
-	}
-	return lines
 }

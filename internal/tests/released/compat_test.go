@@ -1,12 +1,9 @@
-package cli
+package released_test
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,14 +11,16 @@ import (
 	"testing"
 
 	"github.com/BurntSushi/toml"
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"raftzab/bench/swarm"
+	"raftzab/cmd/cli"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/internal/tests/released"
 	"raftzab/results"
 )
+
+func TestMain(m *testing.M) { clitest.Main(m, cli.Main) }
 
 // If a compatibility test fails, the change breaks something for users. Change the stored files only if the
 // release itself was wrong.
@@ -87,16 +86,10 @@ func (r release) copyFolder(t *testing.T, name string) string {
 	return released.Copy(t, r.commit, name)
 }
 
-// copyOldestResults returns a copy of the results that the oldest release wrote.
-func copyOldestResults(t *testing.T) string {
-	t.Helper()
-	return oldest.copyFolder(t, "results")
-}
-
 // mustStillRun runs a command that succeeded with the release.
 func (r release) mustStillRun(t *testing.T, args ...string) string {
 	t.Helper()
-	code, out, errs := raftzab(args...)
+	code, out, errs := clitest.Run(t, args...)
 	if code != 0 {
 		r.reportBreak(t, "raftzab %s: exit %d\n%s", strings.Join(args, " "), code, strings.TrimSpace(errs))
 	}
@@ -109,15 +102,17 @@ func (r release) checkListed(t *testing.T, name string, today []string) {
 	if r.lines[name] == 0 {
 		return
 	}
-	lines := strings.Split(strings.TrimSpace(string(read(t, r.path(t, name)))), "\n")
-	for _, line := range lines {
+	for _, line := range r.list(t, name) {
 		if !slices.Contains(today, line) {
 			r.reportBreak(t, "%q is gone or has changed", line)
 		}
 	}
-	if len(lines) != r.lines[name] {
-		t.Errorf("%s has %d lines, want %d", name, len(lines), r.lines[name])
-	}
+}
+
+// list returns the lines of a stored list.
+func (r release) list(t *testing.T, name string) []string {
+	t.Helper()
+	return strings.Split(strings.TrimSpace(string(clitest.Read(t, r.path(t, name)))), "\n")
 }
 
 func TestReleasedFilesAreAllStored(t *testing.T) {
@@ -139,64 +134,12 @@ func TestReleasedFilesAreAllStored(t *testing.T) {
 		if files != r.files {
 			t.Errorf("%s has %d files, want %d", dir, files, r.files)
 		}
+		for name, want := range r.lines {
+			if got := len(r.list(t, name)); got != want {
+				t.Errorf("%s has %d lines, want %d", name, got, want)
+			}
+		}
 	})
-}
-
-func TestReleasedCommandsAndFlagsExist(t *testing.T) {
-	need.Slow(t)
-	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "commands.txt", commandsOf(rootCommand())) })
-}
-
-// commandsOf lists the commands, and their flags with type, short form and default. It omits defaults that
-// may change: lists may grow, and the folder for temporary files depends on the machine.
-func commandsOf(c *cobra.Command) (lines []string) {
-	if c.Hidden {
-		return nil
-	}
-	lines = append(lines, c.CommandPath())
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		line := fmt.Sprintf("%s --%s %s", c.CommandPath(), f.Name, f.Value.Type())
-		if f.Shorthand != "" {
-			line += " -" + f.Shorthand
-		}
-		_, list := f.Value.(pflag.SliceValue)
-		if !list && f.DefValue != os.TempDir() {
-			line += fmt.Sprintf(" %q", f.DefValue)
-		}
-		lines = append(lines, line)
-	})
-	for _, sub := range c.Commands() {
-		lines = append(lines, commandsOf(sub)...)
-	}
-	return lines
-}
-
-// All releases have these exit codes.
-func TestReleasedExitCodesAreTheSame(t *testing.T) {
-	need.Slow(t)
-	scenario, story := oldest.path(t, "scenarios/conversations.toml"), oldest.path(t, "story.toml")
-	t.Chdir(t.TempDir())
-	writeFile(t, "file", "")
-	interrupted, cancel := context.WithCancel(t.Context())
-	cancel()
-	for _, c := range []struct {
-		ctx  context.Context
-		code int
-		args []string
-	}{
-		{t.Context(), 0, []string{"run", scenario, "--out", "out"}},
-		{t.Context(), 1, []string{"replay", story}}, // the story violates an invariant
-		{t.Context(), 2, []string{"run", scenario, "--no-such-flag"}},
-		{t.Context(), 2, []string{"check", "no-such-file.toml"}},
-		{t.Context(), 3, []string{"run", scenario, "--out", "file"}}, // the output folder cannot be written
-		{interrupted, 130, []string{"run", scenario, "--out", "interrupted"}},
-	} {
-		var out, errs bytes.Buffer
-		code := execute(c.ctx, c.args, &out, &errs)
-		if code != c.code {
-			oldest.reportBreak(t, "raftzab %s: exit %d, was %d\n%s", strings.Join(c.args, " "), code, c.code, strings.TrimSpace(errs.String()))
-		}
-	}
 }
 
 func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
@@ -204,7 +147,7 @@ func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
 	eachReleaseWith(t, func(r release) bool { return len(r.exits) > 0 }, func(t *testing.T, r release) {
 		t.Chdir(r.copyFolder(t, "scenarios"))
 		for args, want := range r.exits {
-			if code, _, errs := raftzab(strings.Fields(args)...); code != want {
+			if code, _, errs := clitest.Run(t, strings.Fields(args)...); code != want {
 				r.reportBreak(t, "raftzab %s: exit %d, was %d\n%s", args, code, want, strings.TrimSpace(errs))
 			}
 		}
@@ -216,7 +159,7 @@ func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
 func TestReleasedBuiltInScenariosExist(t *testing.T) {
 	need.Slow(t)
 	hideConsul(t)
-	cmd := newProcess(t, "list", "--json")
+	cmd := clitest.Process(t, "list", "--json")
 	cmd.Dir = t.TempDir()
 	out, err := cmd.Output()
 	if err != nil {
@@ -233,7 +176,7 @@ func TestReleasedBuiltInScenariosExist(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		r.checkListed(t, "scenarios.txt", today)
 		if r.listJSON {
-			r.checkFields(t, "raftzab list --json", documentFields(t, read(t, r.path(t, "json/list.json"))), documentFields(t, out))
+			r.checkFields(t, "raftzab list --json", documentFields(t, clitest.Read(t, r.path(t, "json/list.json"))), documentFields(t, out))
 		}
 	})
 }
@@ -296,12 +239,12 @@ func TestReleasedStoriesAreReplayed(t *testing.T) {
 			t.Errorf("%d stories, want %d", len(paths), r.stories)
 		}
 		for _, path := range paths {
-			code, out, errs := raftzab("replay", path)
+			code, out, errs := clitest.Run(t, "replay", path)
 			if code > 1 || out == "" {
 				r.reportBreak(t, "raftzab replay %s: exit %d\n%s", path, code, strings.TrimSpace(errs))
 				continue
 			}
-			text := read(t, path)
+			text := clitest.Read(t, path)
 			story, err := swarm.Decode(path, text)
 			if err != nil {
 				r.reportBreak(t, "%v", err)

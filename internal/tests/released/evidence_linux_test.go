@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"maps"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -34,7 +35,7 @@ func TestReleasedEvidenceStaysAndIsReplayed(t *testing.T) {
 		r.checkFailure(t, ofRun, jsonCommand{"run-failing", 1, "run scenarios/failing.toml --allow-commands --force"})
 		checkKept("run --force")
 
-		code, _, errs := raftzab("run", scenario, "--allow-commands", "--trials", "1")
+		code, _, errs := clitest.Run(t, "run", scenario, "--allow-commands", "--trials", "1")
 		if code != 1 {
 			r.reportBreak(t, "raftzab run %s: exit %d, want 1 for the violation\n%s", scenario, code, strings.TrimSpace(errs))
 		}
@@ -47,7 +48,7 @@ func (r release) watchEvidence(t *testing.T) (check func(after string)) {
 	t.Helper()
 	before := map[string]map[string]string{}
 	for _, folder := range foldersWith(t, ".", "failure.txt") {
-		before[folder] = filesIn(t, folder)
+		before[folder] = clitest.FilesIn(t, folder)
 	}
 	if len(before) != r.evidence {
 		t.Fatalf("the release has %d folders of evidence, want %d", len(before), r.evidence)
@@ -55,7 +56,7 @@ func (r release) watchEvidence(t *testing.T) (check func(after string)) {
 	return func(after string) {
 		t.Helper()
 		for folder, files := range before {
-			now := filesIn(t, folder)
+			now := clitest.FilesIn(t, folder)
 			for name, want := range files {
 				got, ok := now[name]
 				switch {
@@ -84,8 +85,8 @@ func (r release) checkFailure(t *testing.T, stored string, c jsonCommand) {
 		r.reportBreak(t, "the folders with a history.csv are %q, want also a new folder %s-NUMBER", folders, stored)
 		return
 	}
-	names := slices.Sorted(maps.Keys(filesIn(t, folders[i])))
-	for name := range filesIn(t, stored) {
+	names := slices.Sorted(maps.Keys(clitest.FilesIn(t, folders[i])))
+	for name := range clitest.FilesIn(t, stored) {
 		if !slices.Contains(names, name) {
 			r.reportBreak(t, "%s has the files %q, want also %s", folders[i], names, name)
 		}

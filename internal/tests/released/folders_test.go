@@ -1,4 +1,4 @@
-package cli
+package released_test
 
 import (
 	"encoding/json"
@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftzab/internal/files/owned"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
 
@@ -24,7 +25,7 @@ func TestReleasedEarlierRunsOpenAndStay(t *testing.T) {
 			t.Fatalf("%d earlier runs, want %d", len(earlier), r.earlier)
 		}
 		checkKept := r.watchResults(t, folder)
-		checkUserFiles := writeUserFiles(t, folder, "trials-all.csv", "figures/mine.svg", "earlier/notes.txt")
+		checkUserFiles := clitest.WriteUserFiles(t, folder, "trials-all.csv", "figures/mine.svg", "earlier/notes.txt")
 		r.mustStillRun(t, "run", r.path(t, "scenarios/plain/styled.toml"), "--seed", "3", "--out", dir)
 		checkKept()
 		checkUserFiles("a new run")
@@ -48,7 +49,7 @@ func TestReleasedListsOfOwnFilesAreRead(t *testing.T) {
 		}
 		for _, folder := range folders {
 			var stored map[string][]string
-			if err := json.Unmarshal(read(t, filepath.Join(folder, listName)), &stored); err != nil {
+			if err := json.Unmarshal(clitest.Read(t, filepath.Join(folder, listName)), &stored); err != nil {
 				t.Fatal(err)
 			}
 			list := owned.Read(folder)
@@ -61,8 +62,8 @@ func TestReleasedListsOfOwnFilesAreRead(t *testing.T) {
 		r.mustStillRun(t, "report", filepath.Join(dir, "live"), "--out", dir) // replaces the stored report
 
 		folder := filepath.Join(dir, "live")
-		checkEdited := writeUserFiles(t, folder, "figures/medians.csv")
-		if code, _, errs := raftzab("plot", folder); code != 3 {
+		checkEdited := clitest.WriteUserFiles(t, folder, "figures/medians.csv")
+		if code, _, errs := clitest.Run(t, "plot", folder); code != 3 {
 			r.reportBreak(t, "raftzab plot with an edited figure: exit %d, was 3\n%s", code, strings.TrimSpace(errs))
 		}
 		checkEdited("plot")
@@ -74,7 +75,7 @@ func TestReleasedListsOfOwnFilesAreRead(t *testing.T) {
 func (r release) watchResults(t *testing.T, dir string) (check func()) {
 	t.Helper()
 	contents := func(folder string) map[string]string {
-		files := filesIn(t, folder)
+		files := clitest.FilesIn(t, folder)
 		delete(files, ".raftzab-files") // the list may get a new format
 		return files
 	}
