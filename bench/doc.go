@@ -39,4 +39,6 @@
 //	metric        statistics and confidence intervals
 //	verdict       evaluates the claims of a scenario
 //	spreadsheet   reads CSV files as spreadsheets save them
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package bench

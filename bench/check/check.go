@@ -30,6 +30,8 @@
 //   - The leader of an earlier epoch may become established after the leader of a later epoch.
 //   - A server that crashed between writing its history and its epoch has a log from an epoch that it has not
 //     entered.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package check
 
 import (

@@ -21,4 +21,6 @@
 //     sorted is passed on at once and counted; see Observed.
 //
 // Status returns the state as of the last event passed to Observe.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package live

@@ -3,6 +3,8 @@
 // A trial that reached its time limit is censored: its value is only known to be larger than all measured
 // values. The trial stays in the sample as +Inf, so a system cannot look faster by failing to finish.
 // Quantiles and distances between distributions handle censored values correctly. Means become infinite.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package metric
 
 import (

@@ -16,6 +16,8 @@
 // Each node uses the clock of its machine. The machine's clock equals the clock of the run until a clock
 // fault makes it jump or drift. The node's timers follow the machine's clock. Everything else uses the clock
 // of the run: messages, fsyncs, faults, clients, and all times that a Handler or a Witness gets.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package sim
 
 import (

@@ -1,6 +1,8 @@
 // Package cli implements the flags and the output of the raftzab command. Each subcommand is in the file of
 // the same name, except keys, columns and faults in lookup.go. Package internal/study/runner does the work,
 // and package cmd/internal/table prints the tables of results.
+//
+// This package is part of the harness. Other programs need only [Main], to run their own systems.
 package cli
 
 import (

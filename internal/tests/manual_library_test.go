@@ -1,8 +1,12 @@
 package tests
 
 import (
+	"go/parser"
+	"go/token"
+	"path"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"raftzab/internal/tests/clitest"
@@ -28,5 +32,28 @@ func TestLibraryExamplePrintsTheDocumentedOutput(t *testing.T) {
 	clitest.MustExec(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+clitest.Root)
 	if got := clitest.MustExec(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {
 		t.Errorf("the program prints\n%s\nand docs/library.md says\n%s", got, parts[2])
+	}
+}
+
+// A reader of go doc cannot see whether a package is meant for programs, so its comment must say so.
+func TestImportablePackagesAreOfferedOrPartOfTheHarness(t *testing.T) {
+	t.Chdir(root)
+	page := string(read(t, "docs/library.md"))
+	isHarness := map[string]bool{} // by folder
+	for _, name := range goFiles(t) {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isHidden := strings.Contains(name, "internal/") || strings.Contains(name, "testdata/") || strings.HasSuffix(name, "_test.go")
+		if !isHidden && file.Name.Name != "main" {
+			dir := path.Dir(name)
+			isHarness[dir] = isHarness[dir] || strings.Contains(file.Doc.Text(), "This package is part of the harness.")
+		}
+	}
+	for dir, saysSo := range isHarness {
+		if isOffered := strings.Contains(page, "`"+dir+"`"); isOffered == saysSo {
+			t.Errorf("docs/library.md must offer %s, or its comment must say that it is part of the harness, but not both", dir)
+		}
 	}
 }

@@ -3,6 +3,8 @@
 // A [[figure]] section of a scenario file defines the mark (the type of the figure), the axes and the series.
 // Numbers are expressions of package verdict. For a scenario without [[figure]], Default chooses figures that
 // fit what the scenario varies. Package marks draws the panels that Source.Panels returns.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package figure
 
 import (

@@ -2,6 +2,8 @@
 // (type of figure) turns the numbers into an image. The table of marks is in build.go.
 //
 // Package plots/internal/caption describes the image, and package plots/internal/canvas encodes it.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package marks
 
 import (

@@ -1,6 +1,8 @@
 // Package paper writes results as the start of a paper in LaTeX. The paper has a method section and the main
 // figures. An appendix has all figures, the verdicts on the claims, and the medians. The numbers are also
 // available as macros, so authors need not copy them by hand.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package paper
 
 import (

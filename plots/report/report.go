@@ -1,6 +1,8 @@
 // Package report summarizes all results in two files. CLAIMS.md has the verdict on each claim, and
 // report.html shows all results on one page. Both are built from results folders and scenario files. The same
 // input gives the same bytes.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package report
 
 import (

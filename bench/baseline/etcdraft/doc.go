@@ -72,4 +72,6 @@
 //   - Every server, including the leader, applies entries only when they are on its own disk.
 //
 // There are no snapshots. Without Config.Applied, a server keeps its whole log.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package etcdraft

@@ -28,4 +28,6 @@
 // ZOOKEEPER_HOME names an Apache release, such as 3.9.3, the lib directory of that release is the class path.
 // The configuration directory has settings for both log4j and logback, because releases use different
 // loggers.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package zookeeper

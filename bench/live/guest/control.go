@@ -1,6 +1,8 @@
 // Package guest adapts servers of other projects to the interface of this project's nodes. It provides a
 // client port with the same protocol, and the pipes to the parent process. All live systems therefore have
 // the same clients, faults and measurements.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package guest
 
 import (

@@ -14,6 +14,8 @@
 //
 // Messages are sent while the disk is writing. The replica itself holds back messages that must wait for the
 // disk.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package host
 
 import (

@@ -13,6 +13,8 @@
 // a few tens of microseconds.
 //
 // A LAN needs root, or user namespaces and access to /dev/net/tun. See Possible, Reexec and Facts.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package lan
 
 import (

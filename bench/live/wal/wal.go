@@ -11,6 +11,8 @@
 // record has changed, Open fails with a Damage that gives the file and the offset. The package cannot detect
 // a disk that reports writes as durable too early. If such a disk loses the last writes, they seem never to
 // have been written.
+//
+// This package is part of the harness. docs/library.md lists the packages for other programs.
 package wal
 
 import (
