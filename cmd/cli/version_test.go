@@ -70,7 +70,11 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 		}
 		return !strings.Contains(string(out), "to run it again"), d
 	}
-	install := func() { t.Helper(); mustExec(t, dir, "make", "install", "PREFIX="+filepath.Join(dir, "prefix")) }
+	install := func() {
+		t.Helper()
+		// The settings of the tests save a second compilation. Another test checks the real settings.
+		mustExec(t, dir, "make", "install", "PREFIX="+filepath.Join(dir, "prefix"), "OPTIMIZED=$(SHARED)")
+	}
 
 	first := strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
 	install()

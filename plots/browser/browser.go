@@ -7,7 +7,6 @@ import (
 	"context"
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -37,16 +36,7 @@ type Page struct {
 // returns when a matching element is visible. If Chromium is not installed, Open skips the test. With CI=true, the test fails instead.
 func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	t.Helper()
-	program := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if found, err := exec.LookPath(name); err == nil {
-			program = found
-			break
-		}
-	}
-	if program == "" {
-		need.Found(t, "chromium", exec.ErrNotFound)
-	}
+	program := need.Chromium(t)
 	file := filepath.Join(t.TempDir(), "page.html")
 	if err := os.WriteFile(file, html, 0o666); err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	simulation "raftzab/bench/lab"
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/tests/need"
 	"raftzab/plots/browser"
 	"raftzab/plots/lab"
 )
@@ -25,6 +26,7 @@ var compiled lab.Parts // Worlds is not set
 // compile returns the simulation as WebAssembly. The simulation is built only once for all tests.
 func compile(t *testing.T) lab.Parts {
 	t.Helper()
+	need.Chromium(t) // without a browser, the build would be in vain
 	if compiled.Wasm != nil {
 		return compiled
 	}

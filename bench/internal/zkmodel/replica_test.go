@@ -7,17 +7,21 @@ import (
 	"raftzab/bench/conversation"
 	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/protocoltest"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/zab"
 )
 
 func TestConformance(t *testing.T) {
-	protocoltest.Conform(t, protocoltest.Protocol[zkmodel.Message]{
+	model := protocoltest.Protocol[zkmodel.Message]{
 		New: func(e protocoltest.Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[zkmodel.Message], error) {
 			c := zab.Default()
 			c.ID, c.Voters, c.Observers, c.Tick, c.CommittedLog = id, e.Voters, e.Observers, 45_000_000, 2
 			return zkmodel.New(c, 1_000_000, r, rng), nil
 		},
 		Past: conversation.Zab.Past, Reads: conversation.Zab.Reads, Fresh: conversation.Zab.Fresh, Observers: true,
-	})
+	}
+	if err := protocoltest.Check(model, need.Sample(30, 300)); err != nil {
+		t.Error(err)
+	}
 }

@@ -20,7 +20,8 @@ type Budget struct {
 	Strict bool
 }
 
-// An allowance divides a budget among batches of live cells. A batch that ends early or late changes the shares of the later ones.
+// An allowance divides a budget among batches of live cells. A batch that ends early or late changes the shares of the
+// later ones.
 type allowance struct {
 	left     Budget
 	expected map[*run.Cell]expectation // of the live cells that have yet to run

@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	clusters = flag.Int("clusters", 2, "number of drawn clusters with some measurements")
+	clusters = flag.Int("clusters", need.Sample(1, 2), "number of drawn clusters with some measurements")
 	wrong    = flag.Int("wrong", 0, "number of drawn clusters with complete measurements and a wrong timeout")
 	restless = flag.Int("restless", 2, "number of drawn clusters with complete measurements and many elections")
 	first    = flag.Int("first", 1, "seed of the first cluster")

@@ -35,6 +35,18 @@ func Program(t testing.TB, name string) string {
 	return path
 }
 
+// Chromium returns the path of the browser, or ends the test.
+func Chromium(t testing.TB) string {
+	t.Helper()
+	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	Found(t, "chromium", exec.ErrNotFound)
+	return ""
+}
+
 // Found ends the test if the search for a program of programs.txt has returned an error.
 func Found(t testing.TB, name string, err error) {
 	t.Helper()

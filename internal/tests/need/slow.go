@@ -15,7 +15,17 @@ const SlowReason = "this test is slow; run it with make test-all, or set " + slo
 // in make test and in plain go test.
 func Slow(t testing.TB) {
 	t.Helper()
-	if os.Getenv(slowVariable) != "1" {
+	if !runsSlowTests() {
 		t.Skip(SlowReason)
 	}
 }
+
+// Sample returns the number of random cases for a test: few in make test, and more wherever the slow tests run.
+func Sample(few, more int) int {
+	if runsSlowTests() {
+		return more
+	}
+	return few
+}
+
+func runsSlowTests() bool { return os.Getenv(slowVariable) == "1" }
