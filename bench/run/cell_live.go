@@ -21,7 +21,7 @@ const AutoJobs = -1
 
 // bootCount returns how often the servers of the cell start.
 func (c *Cell) bootCount() int {
-	if c.Settings.hasFreshServers() {
+	if hasFreshServers(&c.Settings) {
 		return c.Trials
 	}
 	return max(c.Boots, 1)
@@ -33,10 +33,10 @@ func (c *Cell) bootsForEachTrial() bool { return c.bootCount() >= c.Trials }
 // throughput needs grown heaps and buffers. If servers have several trials, the first one then has a predecessor too.
 func (c *Cell) needsWarmupTrial() bool {
 	s := &c.Settings
-	return !c.unmeasured && !s.hasFreshServers() && (!c.bootsForEachTrial() || c.runtime() == catalog.JVM || s.hasClosedLoop())
+	return !c.unmeasured && !hasFreshServers(s) && (!c.bootsForEachTrial() || c.runtime() == catalog.JVM || hasClosedLoop(s))
 }
 
-func (s *Settings) hasClosedLoop() bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }
+func hasClosedLoop(s *Settings) bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }
 
 func (c *Cell) runtime() catalog.Runtime {
 	if live := c.facts().Live; live != nil {
@@ -102,7 +102,7 @@ func (c *Cell) class() pool.Class {
 		return pool.Exclusive
 	case c.runtime() == catalog.OwnProgram && s.Declared == nil:
 		return pool.Light
-	case c.System == "zookeeper" && s.waitsForZabTimeout():
+	case c.System == "zookeeper" && waitsForZabTimeout(s):
 		return pool.JVM
 	}
 	return pool.Exclusive
@@ -110,13 +110,13 @@ func (c *Cell) class() pool.Class {
 
 // needsWholeMachine reports whether a cluster of the cell fills the cores, or measures how much work they can do.
 func (c *Cell) needsWholeMachine() bool {
-	measuresCapacity := c.Settings.CPU.Quota > 0 || c.Settings.hasClosedLoop()
+	measuresCapacity := c.Settings.CPU.Quota > 0 || hasClosedLoop(&c.Settings)
 	loadsState := c.firstState().keys > 0
 	return measuresCapacity || loadsState || c.demand().Cores > machineCores()/2
 }
 
 // waitsForZabTimeout reports whether a trial mostly waits for a long timeout, and starts no server.
-func (s *Settings) waitsForZabTimeout() bool {
+func waitsForZabTimeout(s *Settings) bool {
 	isSilent := func(f FaultSpec) bool {
 		return f.Kind == fault.PowerOff && f.For == 0 || slices.Contains([]fault.Kind{fault.Pause, fault.Isolate, fault.Partition}, f.Kind)
 	}
@@ -136,7 +136,7 @@ const packetTime = 140 * time.Microsecond
 // demand estimates what one cluster of the cell needs.
 func (c *Cell) demand() admission.Demand {
 	s, one := &c.Settings, serverDemands[c.runtime()]
-	servers := float64(s.serverCount())
+	servers := float64(s.Cluster.Servers())
 	requests, writes := s.Workload.Rate, s.Workload.Rate*(1-s.Workload.Reads)
 	if s.Probe.Interval > 0 {
 		probes := 1 / time.Duration(s.Probe.Interval).Seconds()
@@ -166,7 +166,7 @@ const fewZnodes = 5000
 // firstState returns the zero value if the servers start without a snapshot. ZooKeeper always needs a znode for each key.
 func (c *Cell) firstState() firstState {
 	s := &c.Settings
-	keys := int(new(s.workloadConfig("")).Limit())
+	keys := int(new(workloadConfig(s, "")).Limit())
 	switch {
 	case c.Mode != Live:
 	case s.Workload.Preload:
@@ -179,13 +179,13 @@ func (c *Cell) firstState() firstState {
 
 // canShareServers reports whether two cells differ only in their clients' requests.
 func (c *Cell) canShareServers(o *Cell) bool {
-	return c.System == o.System && c.Loopback == o.Loopback && !c.Settings.hasFreshServers() &&
-		reflect.DeepEqual(c.Settings.serverSettings(), o.Settings.serverSettings())
+	return c.System == o.System && c.Loopback == o.Loopback && !hasFreshServers(&c.Settings) &&
+		reflect.DeepEqual(serverSettings(&c.Settings), serverSettings(&o.Settings))
 }
 
 // serverSettings returns a copy of s without the settings that affect only clients. The copy keeps the
 // numbers of clients and keys, because they determine the request IDs and ZooKeeper's znodes.
-func (s *Settings) serverSettings() Settings {
+func serverSettings(s *Settings) Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}
 	if s.Workload.Preload {

@@ -10,7 +10,7 @@ import (
 // messageTypes returns the types of the cell's messages. It returns nil if no column needs them, or if the servers report
 // no messages.
 func (c *Cell) messageTypes() traffic.Types {
-	if !c.Settings.hasColumn("messages_by_type", "bytes_by_type", "write_messages_by_type", "write_bytes_by_type") {
+	if !hasColumn(&c.Settings, "messages_by_type", "bytes_by_type", "write_messages_by_type", "write_bytes_by_type") {
 		return nil
 	}
 	s, err := SystemOf(c)

@@ -19,21 +19,21 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 	s := &c.Settings
 	cfg := meter.Config{
 		System:         system,
-		Servers:        s.serverCount(),
+		Servers:        s.Cluster.Servers(),
 		Voters:         s.Cluster.Voters,
 		Columns:        s.Columns,
 		Observe:        s.Observe.Time(),
-		Timeout:        s.longestTimeout(system.Protocol),
+		Timeout:        longestTimeout(s, system.Protocol),
 		ProbeInterval:  s.Probe.Interval.Time(),
 		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial
 		HasFaults:      len(s.Faults) > 0,
 		ChangesMembers: s.ChangesMembers(),
 		SlowsDisks:     slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fsync != nil }),
 		Snapshots:      s.Cluster.SnapshotEntries > 0,
-		LacksQuorum:    !s.startsWith(c.quorums()),
+		LacksQuorum:    !startsWith(s, c.quorums()),
 	}
 	cfg.MessageTypes = c.messageTypes()
-	for _, r := range s.initialRegisters() {
+	for _, r := range initialRegisters(s) {
 		cfg.FirstTerm = max(cfg.FirstTerm, r[0])
 	}
 	return cfg
@@ -46,12 +46,12 @@ func (c *Cell) quorums() faultstate.Quorums {
 }
 
 // startsWith reports whether the voters that run from the start of a trial are enough for both quorums.
-func (s *Settings) startsWith(q faultstate.Quorums) bool {
-	return q.CanStart(new(s.members()), func(id NodeID) bool { return !slices.Contains(s.Cluster.Absent, id) })
+func startsWith(s *Settings, q faultstate.Quorums) bool {
+	return q.CanStart(new(firstMembers(s)), func(id NodeID) bool { return !slices.Contains(s.Cluster.Absent, id) })
 }
 
 // longestTimeout returns the longest time for which any server waits for its leader.
-func (s *Settings) longestTimeout(protocol string) Time {
+func longestTimeout(s *Settings, protocol string) Time {
 	if protocol == "zab" {
 		return s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
 	}
@@ -67,8 +67,8 @@ func (c *Cell) loadConfig(clients *workload.Population, checks *check.Invariants
 	s := &c.Settings
 	cfg := &meter.LoadConfig{
 		Clients:  s.Workload.Clients,
-		Mode:     s.Workload.mode(),
-		ModeName: readModes[s.Workload.mode()],
+		Mode:     readModeOf(&s.Workload),
+		ModeName: readModes[readModeOf(&s.Workload)],
 		Timeout:  s.WaitForReplies().Time(),
 		Window:   s.Workload.Window.Time(),
 		Regions:  s.Cluster.Regions,
@@ -93,15 +93,15 @@ func (c *Cell) newSafetyMeter() *meter.Safety {
 	if s.Probe.Interval == 0 && s.Workload.Clients == 0 {
 		return nil
 	}
-	return meter.NewSafety(!c.facts().NoVersions, new(s.workloadConfig("")).Limit())
+	return meter.NewSafety(!c.facts().NoVersions, new(workloadConfig(s, "")).Limit())
 }
 
 // lastUnreadKey returns the key up to which no client reads.
-func (s *Settings) lastUnreadKey() uint32 {
+func lastUnreadKey(s *Settings) uint32 {
 	if s.Workload.Reads == 0 {
 		return math.MaxUint32
 	}
-	return s.fenceKey()
+	return fenceKey(s)
 }
 
 // strictReads returns the read modes whose reads must be linearizable in the cell.
@@ -115,18 +115,18 @@ func (c *Cell) strictReads() check.Modes {
 	case p != nil: // the scenario's settings for leases and for sync do not reach the program
 		return check.ModesOf(protocols.ReadIndex)
 	}
-	return check.ModesOf(c.Settings.strictReadModes()...)
+	return check.ModesOf(strictReadModes(&c.Settings)...)
 }
 
 // ChecksReads reports whether the reads of the cell's workload promise linearizability, and are checked.
-func (c *Cell) ChecksReads() bool { return c.strictReads().Has(c.Settings.Workload.mode()) }
+func (c *Cell) ChecksReads() bool { return c.strictReads().Has(readModeOf(&c.Settings.Workload)) }
 
 // fenceKey returns the key of the write that precedes the last reads. No live client uses this key.
-func (s *Settings) fenceKey() uint32 { return uint32(s.possibleVoters()) + 1 }
+func fenceKey(s *Settings) uint32 { return uint32(possibleVoters(s)) + 1 }
 
 // clientName returns the name of the client that uses a session in a live trial.
-func (s *Settings) clientName(session uint32) string {
-	switch voters := uint32(s.possibleVoters()); {
+func clientName(s *Settings, session uint32) string {
+	switch voters := uint32(possibleVoters(s)); {
 	case session <= voters:
 		return fmt.Sprint("probe ", session)
 	case s.Workload.Clients == 0: // one of the splitBrainClients
@@ -137,9 +137,9 @@ func (s *Settings) clientName(session uint32) string {
 }
 
 // countsLostWrites reports whether the scenario measures lost writes. A loss is then a result, not an error.
-func (s *Settings) countsLostWrites() bool { return slices.Contains(s.Columns, "writes_lost") }
+func countsLostWrites(s *Settings) bool { return slices.Contains(s.Columns, "writes_lost") }
 
 // countsWriteTraffic reports whether a column needs the type and size of each message that a write causes.
-func (s *Settings) countsWriteTraffic() bool {
-	return s.Workload.Clients > 0 && s.hasColumn(meter.WriteTrafficColumns...)
+func countsWriteTraffic(s *Settings) bool {
+	return s.Workload.Clients > 0 && hasColumn(s, meter.WriteTrafficColumns...)
 }

@@ -15,7 +15,7 @@ func (c *Cell) scheduleConfig() *schedule.Config {
 		Voters:      s.Cluster.Voters,
 		Observers:   s.Cluster.Observers,
 		Spares:      s.Cluster.Spare,
-		Initial:     s.clockFaults(),
+		Initial:     clockFaults(s),
 		LeaderFirst: s.Cluster.LeaderFirst,
 		Heartbeat:   s.Raft.Heartbeat.Time(),
 		Chaos:       system.chaosOptions(c),
@@ -89,7 +89,7 @@ const (
 // configured drift bound.
 func (s *System) chaosOptions(c *Cell) fault.Options {
 	x, w := &c.Settings, c.World()
-	o := fault.Options{Voters: x.possibleVoters(), Observers: x.serverCount() - x.possibleVoters()}
+	o := fault.Options{Voters: possibleVoters(x), Observers: x.Cluster.Servers() - possibleVoters(x)}
 	for k := range fault.Kinds {
 		if !s.Supports(w, k) {
 			o.Without = append(o.Without, k)

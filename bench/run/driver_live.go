@@ -76,14 +76,14 @@ const readyTimeout = 3 * time.Minute
 func newLiveNetwork(cell *Cell, boot int) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
-		n, err = lan.Loopback(s.serverCount())
+		n, err = lan.Loopback(s.Cluster.Servers())
 	} else {
 		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: random.TrialSeed(cell.Seed, boot)})
 	}
 	if err != nil || s.CPU.Quota == 0 {
 		return n, err
 	}
-	limited, err := lan.Limit(n, s.serverCount(), s.CPU.Quota, live.Group())
+	limited, err := lan.Limit(n, s.Cluster.Servers(), s.CPU.Quota, live.Group())
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -164,7 +164,7 @@ func (w *liveWorker) waitReady() error {
 			return err
 		}
 	}
-	return w.inject(w.cell.Settings.clockFaults())
+	return w.inject(clockFaults(&w.cell.Settings))
 }
 
 // warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
@@ -300,7 +300,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	row = h.resultRow()
-	w.cell.Settings.reportSessions(&row, sessions)
+	reportSessions(&w.cell.Settings, &row, sessions)
 	machine.report(&row)
 	if stats := w.cell.stats; trial >= 0 {
 		stats.update(func() {

@@ -59,12 +59,12 @@ func bootDeclared(ctx context.Context, system *System, cell *Cell, at pool.Place
 	}
 	err := w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		s := &w.cell.Settings
-		cfg := adapter.Config{Ensemble: live.Default(), Declared: w.program, NeedsLeader: s.whyLeaderIsNeeded(),
+		cfg := adapter.Config{Ensemble: live.Default(), Declared: w.program, NeedsLeader: whyLeaderIsNeeded(s),
 			StartTimeout: minStartTimeout + 10*time.Duration(s.Raft.ElectionTimeout.Max)}
 		e, facts := &cfg.Ensemble, system.facts()
-		e.Network, e.Nodes, e.Absent = w.network, s.serverCount(), s.Cluster.Absent
+		e.Network, e.Nodes, e.Absent = w.network, s.Cluster.Servers(), s.Cluster.Absent
 		e.Faults, e.Reads = slices.Concat(facts.Live.Faults, catalog.NetworkFaults), facts.Live.Reads
-		e.Dial = s.dialTimeout()
+		e.Dial = dialTimeout(s)
 		e.MayBegin = w.mayBegin
 		e.Program = func(id NodeID, life uint64, dir string) *exec.Cmd {
 			return w.command(adapter.Node{ID: id, Life: life, Dir: dir, Start: e.Clock.Start()})
@@ -87,14 +87,14 @@ const minRequestTimeout = 30 * time.Second
 func (w *declaredWorker) command(n adapter.Node) *exec.Cmd {
 	p, s := w.program, &w.cell.Settings
 	n.Client, n.Port, n.LeaderLog = p.Client, p.ClientPort(), p.LeaderLog
-	n.Keys, n.Patience = new(s.workloadConfig("")).Limit(), max(minRequestTimeout, time.Duration(s.Workload.Timeout))
-	n.Addresses = make([]netip.Addr, s.serverCount())
+	n.Keys, n.Patience = new(workloadConfig(s, "")).Limit(), max(minRequestTimeout, time.Duration(s.Workload.Timeout))
+	n.Addresses = make([]netip.Addr, s.Cluster.Servers())
 	for i := range n.Addresses {
 		n.Addresses[i] = w.network.Address(NodeID(i + 1))
 	}
 	self, err := os.Executable()
 	if err == nil {
-		n.Command, err = p.Launch(declared.Server{ID: int(n.ID), Addresses: n.Addresses, Dir: n.Dir, Timeouts: s.timeoutPlaceholders()}, n.Life == 1)
+		n.Command, err = p.Launch(declared.Server{ID: int(n.ID), Addresses: n.Addresses, Dir: n.Dir, Timeouts: timeoutPlaceholders(s)}, n.Life == 1)
 	}
 	var text []byte
 	if err == nil {
@@ -115,7 +115,7 @@ type adapterProcess struct {
 }
 
 // whyLeaderIsNeeded says which setting needs to know the leader. It returns "" if none does.
-func (s *Settings) whyLeaderIsNeeded() string {
+func whyLeaderIsNeeded(s *Settings) string {
 	for i := range s.Faults {
 		if hasTarget(&s.Faults[i], fault.Leader, fault.Follower, fault.Minority, fault.Majority) {
 			return fmt.Sprintf("the target of fault[%d] depends on the leader", i)
@@ -130,7 +130,7 @@ func (s *Settings) whyLeaderIsNeeded() string {
 		return "attach depends on the leader"
 	case s.Observe == 0:
 		return "a trial without observe ends with a new leader"
-	case s.hasColumn("recover_ms", "resume_p50_ms", "resume_max_ms"):
+	case hasColumn(s, "recover_ms", "resume_p50_ms", "resume_max_ms"):
 		return "the columns depend on the leader"
 	}
 	return ""

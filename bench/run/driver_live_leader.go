@@ -48,7 +48,7 @@ func (w *liveWorker) installLeader(want NodeID) error {
 func (w *liveWorker) handOver(leader, successor NodeID) error {
 	h, s := &w.handler, &w.cell.Settings
 	w.waiter.Used(true)
-	voters, observers := s.memberIDs()
+	voters, observers := memberIDs(s)
 	others := slices.DeleteFunc(slices.Concat(voters, observers), func(id NodeID) bool { return id == leader })
 	var star [][]NodeID // the links of the successor, except to the leader
 	for _, id := range others {
@@ -57,7 +57,7 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
 	write := func(now Time) {
 		id := h.meters.Probes.NextID(leader)
-		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: s.fenceKey(), Size: 8, Value: meter.ValueOf(id)}})
+		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: fenceKey(s), Size: 8, Value: meter.ValueOf(id)}})
 	}
 	serves := func(id NodeID) bool {
 		status, ok := w.servers.Status(id)

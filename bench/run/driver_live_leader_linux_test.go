@@ -31,7 +31,7 @@ func TestLiveRaftSystemsTransferToThePlacedLeader(t *testing.T) {
 			c := liveCell(name, 500*ms)
 			NeedSystem(t, c)
 			s := &c.Settings
-			s.Raft.ElectionTimeout, s.Raft.Heartbeat = Range{timeout, 2 * timeout}, timeout/10
+			s.Raft.ElectionTimeout, s.Raft.Heartbeat = Range{Min: timeout, Max: 2 * timeout}, timeout/10
 			s.Faults, s.Observe, s.Limit, s.Probe.Interval = nil, 100*ms, 60_000*ms, 20*ms
 			w, _ := bootWorker(t, c)
 			for trial, want := range []NodeID{1, 2} {

@@ -21,12 +21,12 @@ func (w *liveWorker) openLibrary() error {
 	if !s.Clients.IsStock() {
 		return nil
 	}
-	probes, population := 0, s.workloadConfig("")
+	probes, population := 0, workloadConfig(s, "")
 	if s.Probe.Interval > 0 {
-		probes = s.possibleVoters()
+		probes = possibleVoters(s)
 	}
 	c := s.Clients
-	clients, err := w.system.openLibrary(w, stock.Config{Network: w.network, Servers: s.serverCount(),
+	clients, err := w.system.openLibrary(w, stock.Config{Network: w.network, Servers: s.Cluster.Servers(),
 		Clients: probes + population.Clients,
 		Reply:   w.servers.(replyQueue).QueueReply,
 		Options: stock.Options{Deadline: time.Duration(c.Deadline), SessionTimeout: time.Duration(c.SessionTimeout),
@@ -56,12 +56,12 @@ func (w *liveWorker) closeLibrary() (*stock.Sessions, error) {
 }
 
 // reportSessions fills the column sessions_expired.
-func (s *Settings) reportSessions(row *results.Trial, sessions *stock.Sessions) {
+func reportSessions(s *Settings, row *results.Trial, sessions *stock.Sessions) {
 	if sessions == nil {
 		return
 	}
 	row.SessionsExpired = results.Number(sessions.Expired)
-	if sessions.Unknown > 0 && s.hasColumn("sessions_expired") {
+	if sessions.Unknown > 0 && hasColumn(s, "sessions_expired") {
 		states.AddBound(&row.States, "sessions_expired", float64(sessions.Expired))
 	}
 }

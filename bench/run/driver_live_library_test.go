@@ -11,7 +11,7 @@ func TestExpiredSessionsAreABoundWhileAClientHasNoServer(t *testing.T) {
 	cell := Cell{Settings: Settings{Columns: []string{"sessions_expired"}}}
 	for unknown, high := range []float64{2, math.Inf(1)} {
 		row := cell.newRow(0, false)
-		cell.Settings.reportSessions(&row, &stock.Sessions{Expired: 2, Unknown: unknown})
+		reportSessions(&cell.Settings, &row, &stock.Sessions{Expired: 2, Unknown: unknown})
 		if got := row.State("sessions_expired"); got.Low != 2 || got.High != high {
 			t.Errorf("with %d clients without a server the state is %+v, want 2 to %v", unknown, got, high)
 		}

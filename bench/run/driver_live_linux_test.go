@@ -39,7 +39,7 @@ func liveCell(system string, timeout Duration) *Cell {
 	c := failoverCell(system, fault.Crash, 1)
 	c.Mode, c.Settings.Faults, c.Settings.Probe.Interval = Live, nil, 0
 	c.Settings.Cluster, c.Settings.Warmup = Cluster{Voters: 3}, 200*ms
-	c.Settings.Raft.ElectionTimeout, c.Settings.Raft.Heartbeat = Range{timeout, 2 * timeout}, timeout/4
+	c.Settings.Raft.ElectionTimeout, c.Settings.Raft.Heartbeat = Range{Min: timeout, Max: 2 * timeout}, timeout/4
 	c.Settings.Zab.Tick = timeout / 4
 	return c
 }

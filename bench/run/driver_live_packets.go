@@ -12,7 +12,7 @@ import (
 func (w *liveWorker) recordPackets() (stop func()) {
 	cfg := &w.handler.config
 	cfg.Packets = nil
-	if !w.cell.Settings.hasColumn(catalog.WireColumns...) {
+	if !hasColumn(&w.cell.Settings, catalog.WireColumns...) {
 		return func() {}
 	}
 	log, now := new(traffic.Log), w.servers.Now

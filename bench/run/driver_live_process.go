@@ -84,11 +84,11 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.serverCount(), cell.Settings.Cluster.Absent, clientPort
-	cfg.Dial = cell.Settings.dialTimeout()
+	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.Cluster.Servers(), cell.Settings.Cluster.Absent, clientPort
+	cfg.Dial = dialTimeout(&cell.Settings)
 	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, catalog.NetworkFaults), readModesOf(system.facts(), Live)
 	if system.Protocol == "raft" { // a spare of Zab follows
-		cfg.Spares = cell.Settings.spareIDs()
+		cfg.Spares = spareIDs(&cell.Settings)
 	}
 	if system.isElectionMessage != nil {
 		cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.meters.OnSent(from, to, kind, size) }
@@ -98,7 +98,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	p.Images, p.Start = cell.Settings.Cluster.SnapshotEntries, cfg.Clock.Start()
 	cfg.Program = func(id NodeID, incarnation uint64, dir string) *exec.Cmd {
 		p := p
-		p.ID, p.Dir, p.Scenario.Raft = id, dir, cell.Settings.forNode(id).Raft
+		p.ID, p.Dir, p.Scenario.Raft = id, dir, forNode(&cell.Settings, id).Raft
 		_, p.Seed = random.Key(cell.Seed, w.placement.FirstTrial, random.Replica, uint64(id)<<32|incarnation)
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
@@ -117,7 +117,7 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // nodes do not need the settings that are cleared here
 	s.Writers, s.Readers = Side{}, Side{}
 	p.Peers = map[NodeID]netip.AddrPort{}
-	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
+	for id := NodeID(1); int(id) <= s.Cluster.Servers(); id++ {
 		p.Peers[id] = netip.AddrPortFrom(network.Address(id), peerPort)
 	}
 	return p

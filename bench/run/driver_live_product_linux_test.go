@@ -23,7 +23,7 @@ func TestServersOfProductsFailOver(t *testing.T) {
 func checkProductFailsOver(t *testing.T, name string, timeout Duration, kind fault.Kind) {
 	c := liveCell(name, 500*ms)
 	NeedSystem(t, c)
-	c.Settings.Raft.ElectionTimeout = Range{timeout, 2 * timeout}
+	c.Settings.Raft.ElectionTimeout = Range{Min: timeout, Max: 2 * timeout}
 	c.Settings.Raft.Heartbeat = timeout / 10
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 5000 * ms}}
 	c.Settings.Probe.Interval = 20 * ms

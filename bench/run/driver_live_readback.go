@@ -61,7 +61,7 @@ func (w *liveWorker) verifyAfterTrial() error {
 // waitVerified waits until the servers are ready and have reported their configuration. It returns an error
 // if the configuration differs from the scenario.
 func (w *liveWorker) waitVerified() error {
-	first := w.cell.Settings.members()
+	first := firstMembers(&w.cell.Settings)
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if err := w.awaitServers(); err != nil {
 			return err

@@ -54,7 +54,7 @@ func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := &c.Settings
-			s.Cluster, s.Raft.ElectionTimeout, s.Zab.Tick = Cluster{Voters: 2, Observers: 1}, Range{2000 * ms, 4000 * ms}, 500*ms
+			s.Cluster, s.Raft.ElectionTimeout, s.Zab.Tick = Cluster{Voters: 2, Observers: 1}, Range{Min: 2000 * ms, Max: 4000 * ms}, 500*ms
 			err := w.waitVerified()
 			for _, want := range []string{want, "voters [1 2 3] instead of [1 2]", "observers [] instead of [3]"} {
 				if !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), want) {

@@ -18,7 +18,7 @@ func (w *liveWorker) names() safety.Names {
 	if c, ok := w.servers.(*adapter.Cluster); ok {
 		names = c.Names()
 	}
-	names.Client = w.cell.Settings.clientName
+	names.Client = func(session uint32) string { return clientName(&w.cell.Settings, session) }
 	return names
 }
 
@@ -42,7 +42,7 @@ func (w *liveWorker) reportRecord(err error) {
 		if r.Ops == nil {
 			r.Ops = h.safety.Operations()
 		}
-		for id := 1; id <= w.cell.Settings.serverCount(); id++ {
+		for id := 1; id <= w.cell.Settings.Cluster.Servers(); id++ {
 			r.Output = append(r.Output, w.outputOf(id))
 		}
 	}

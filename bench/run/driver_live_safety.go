@@ -36,7 +36,7 @@ func (w *liveWorker) checkSafety(row *results.Trial) error {
 	default:
 		row.Safety = results.Passed
 	}
-	if s.countsLostWrites() && (row.Safety == results.Passed || result.LostKeys > 0) {
+	if countsLostWrites(s) && (row.Safety == results.Passed || result.LostKeys > 0) {
 		row.WritesLost = results.Number(result.LostKeys)
 	}
 	return err
@@ -156,14 +156,14 @@ func (r *lastReader) Wake(now Time) Time {
 	}
 	// Every second try goes to the leader. The others go to all voters in turn, because the known leader can
 	// be wrong.
-	voters := h.cell.Settings.possibleVoters()
+	voters := possibleVoters(&h.cell.Settings)
 	r.node = fault.Leading(voters, h.sys)
 	if r.node == protocols.None || r.tries%2 == 1 {
 		r.node = NodeID(r.tries/2%voters + 1)
 	}
 	r.tries++
 	r.fence, r.deadline = h.meters.Probes.NextID(r.node), now+r.timeout
-	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: h.cell.Settings.fenceKey(), Size: 8, Value: meter.ValueOf(r.fence)}})
+	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: fenceKey(&h.cell.Settings), Size: 8, Value: meter.ValueOf(r.fence)}})
 	r.fenceAt = h.safety.History.Now()
 	return 0
 }

@@ -74,7 +74,7 @@ func TestLaterWritesDoNotHideALoss(t *testing.T) {
 				cell.Settings.Probe.Interval, cell.Settings.Columns = 0, []string{"writes_lost"}
 			}
 			_, w := bootWorker(t, cell)
-			w.handler.safety = meter.NewSafety(c.versioned, new(cell.Settings.workloadConfig("")).Limit())
+			w.handler.safety = meter.NewSafety(c.versioned, new(workloadConfig(&cell.Settings, "")).Limit())
 			if row, v := runUnwarmed(t, w); v != nil || row.Safety != results.Passed || !(row.CheckedOps >= 10) {
 				t.Fatalf("with disks: %s after %v operations: %v", row.Safety, row.CheckedOps, v)
 			}

@@ -16,9 +16,9 @@ func (w *liveWorker) startServers(start starter) (err error) {
 		defer w.announce("the servers start with " + w.cell.describeState())()
 	}
 	s, stats := &w.cell.Settings, w.cell.stats
-	w.waiter = startup.Waiter{Members: s.members(), Timeout: s.longestTimeout(w.system.Protocol)}
+	w.waiter = startup.Waiter{Members: firstMembers(s), Timeout: longestTimeout(s, w.system.Protocol)}
 	if w.protocol == "zab" { // a spare of Zab follows
-		w.waiter.Members.Observers = slices.Concat(w.waiter.Members.Observers, s.spareIDs())
+		w.waiter.Members.Observers = slices.Concat(w.waiter.Members.Observers, spareIDs(s))
 	}
 	stats.update(func() { w.waiter.Known = slices.Clone(stats.lateAtBoot) })
 	w.waiter.Begin(Time(clock.Monotonic())) // ZooKeeper waits while it starts

@@ -28,7 +28,7 @@ func (c *Cell) CheckState() error {
 	if state.keys == 0 {
 		return nil
 	}
-	servers := float64(c.Settings.serverCount())
+	servers := float64(c.Settings.Cluster.Servers())
 	tooLarge := func(what string, need, have float64) error {
 		return fmt.Errorf("%s needs about %s of %s for its keys, and %s are available; "+
 			"reduce workload.keys, workload.value_size or the number of servers",

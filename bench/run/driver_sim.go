@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/trace"
 	"raftzab/internal/catalog"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"
@@ -36,24 +37,24 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 	summary func(*M) (uint8, int, protocols.Chunk), options ...func(*sim.Config[M])) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
-		voters, observers := s.memberIDs()
+		voters, observers := memberIDs(s)
 		w := &simWorker[M]{guard: guard{ctx: ctx, cell: cell}, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
 		if s.ChangesMembers() {
-			w.checks = check.NewWithMembers(new(s.members()).Configuration(), invariantsByProtocol[protocol])
+			w.checks = check.NewWithMembers(new(firstMembers(s)).Configuration(), invariantsByProtocol[protocol])
 			w.checks.CountsApplied = cell.System == "etcd"
 		}
 		q := cell.quorums()
 		w.checks.SetQuorums(q.Election, q.Commit)
-		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
+		w.checks.Strict = check.ModesOf(strictReadModes(s)...)
 		if emit == nil { // a traced trial cannot be repeated, so its checks forget nothing
-			w.checks.Margins = s.checkMargins()
+			w.checks.Margins = checkMargins(s)
 		}
 		w.handler.checks = w.checks
 		// Timers cannot be measured with PreVote, which adds a round before the candidacy.
-		showsTimers := leaderTerm != nil && !isTrue(s.Raft.PreVote) && s.hasColumn(meter.TimerColumns...)
+		showsTimers := leaderTerm != nil && !settings.IsTrue(s.Raft.PreVote) && hasColumn(s, meter.TimerColumns...)
 		w.handler.configure(cell, meter.System{Protocol: protocol, IsElectionMessage: isElectionMessage,
-			ShowsTimers: showsTimers, ShowsAnnouncements: s.Staged(), ShowsWriteMessages: s.countsWriteTraffic()})
-		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.serverCount())
+			ShowsTimers: showsTimers, ShowsAnnouncements: s.Staged(), ShowsWriteMessages: countsWriteTraffic(s)})
+		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.Cluster.Servers())
 		if showsTimers {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
@@ -62,7 +63,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		}
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
-		if s.countsWriteTraffic() {
+		if countsWriteTraffic(s) {
 			cfg.SentForWrite = w.handler.meters.Load.OnWriteMessage
 		}
 		cfg.Terms = protocol == "raft"
@@ -70,7 +71,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		w.checks.NoRestarts = cfg.NoRestarts
 		cfg.Summary, cfg.Check = summary, w.guard.check
 		if protocol == "zab" && cell.firstLeader(0) != protocols.None {
-			w.epochs = make([]protocols.Registers, s.serverCount()+1)
+			w.epochs = make([]protocols.Registers, s.Cluster.Servers()+1)
 			cfg.Registers = w.epochs
 		}
 		for _, option := range options {
@@ -86,8 +87,8 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
-		Message: s.CPU.Message.Time(), Costs: s.CPU.costs(), Entries: entriesIn[M],
+	return sim.Config[M]{Registers: initialRegisters(s), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+		Message: s.CPU.Message.Time(), Costs: costsOf(&s.CPU), Entries: entriesIn[M],
 		Images: s.Cluster.SnapshotEntries, Reads: readModesOf(catalog.Of(system), Sim)}
 }
 
@@ -206,7 +207,7 @@ func widen(m check.Margins) check.Margins {
 
 // checkMargins returns the margins of the checks for a first attempt. A leader continues to send entries to a
 // silent server until a timeout, and may then send one of its next snapshots.
-func (s *Settings) checkMargins() check.Margins {
+func checkMargins(s *Settings) check.Margins {
 	silence := 2 * time.Duration(max(s.Zab.Tick*Duration(s.Zab.SyncLimit), 10*s.Raft.Heartbeat))
 	ahead := s.Workload.Rate*(1-s.Workload.Reads)*silence.Seconds() + 3*float64(s.Cluster.SnapshotEntries)
 	return check.Margins{Behind: 1 << 13, Ahead: 1<<17 + int(min(ahead, 1<<30)), Requests: 2, Timeout: s.Workload.Timeout.Time() + Time(silence)}
@@ -225,9 +226,9 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	w.guard.reset(&h.base)
 	h.resetSequences()
 	h.prepare(w.cluster, trial, probed, 0)
-	faults := h.cell.Settings.clockFaults()
+	faults := clockFaults(&h.cell.Settings)
 	if placed := h.gate.placer.want; placed != protocols.None && w.epochs != nil {
-		faults = append(faults, h.cell.Settings.instantLinks(placed)...)
+		faults = append(faults, instantLinks(&h.cell.Settings, placed)...)
 	}
 	for _, f := range faults {
 		if err := w.cluster.Inject(f); err != nil {

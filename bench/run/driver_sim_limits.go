@@ -34,7 +34,7 @@ func (g *guard) reset(base *Time) {
 	if len(s.Faults) == 0 && s.Observe == 0 {
 		start = 0 // the trial ends with the first election
 	}
-	g.work = limit.Work{Parties: s.serverCount() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
+	g.work = limit.Work{Parties: s.Cluster.Servers() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
 	if s.Workload.Clients > 0 {
 		g.work.Start = max(0, s.Warmup.Time()-connectTime)
 	} else if s.Probe.Interval > 0 {
@@ -58,13 +58,13 @@ func (g *guard) check(now Time, events uint64) error {
 	case !errors.Is(err, limit.ErrStandstill):
 		return fmt.Errorf("%w; %s", err, g.cell.lessWork())
 	case s.Workload.Clients > 0 && s.Workload.Rate == 0:
-		return fmt.Errorf("%w; operations take no time, and each client starts the next one at once; set workload.rate, or set %s above 0s", err, joinKeys(s.clientDelayKeys()))
+		return fmt.Errorf("%w; operations take no time, and each client starts the next one at once; set workload.rate, or set %s above 0s", err, joinKeys(clientDelayKeys(s)))
 	}
 	return fmt.Errorf("%w; the servers answer each other in no time; set network.delay and the delay of each link above 0s", err)
 }
 
 // clientDelayKeys returns the keys that set the time between a client and its server.
-func (s *Settings) clientDelayKeys() []string {
+func clientDelayKeys(s *Settings) []string {
 	keys := []string{"clients.delay"}
 	if s.Readers.Delay != nil {
 		keys = append(keys, "readers.delay")
@@ -89,7 +89,7 @@ func (c *Cell) lessWork() string {
 	case w.Rate > 0:
 		reduce = append(reduce, "workload.rate")
 	case w.Clients > 0:
-		reduce, increase = append(reduce, "workload.clients"), s.clientDelayKeys()
+		reduce, increase = append(reduce, "workload.clients"), clientDelayKeys(s)
 	}
 	if s.Probe.Interval > 0 {
 		increase = append(increase, "probe.interval")

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/settings"
 	"raftzab/internal/tests/alone"
 	"raftzab/internal/tests/need"
 )
@@ -46,7 +47,7 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 				return fmt.Sprint(row, checksum, w.clientRows(&row)), *marginsOf(w) != m
 			}
 			want, _ := run(check.Margins{})
-			if got, repeated := run(cell.Settings.checkMargins()); got != want || repeated {
+			if got, repeated := run(checkMargins(&cell.Settings)); got != want || repeated {
 				t.Errorf("%s, %v, usual margins, repeated %t:\n%s\nwant\n%s", system, kind, repeated, got, want)
 			}
 			cell.Settings.Workload.Rate /= 10 // narrow margins need many repetitions, and few operations exceed them
@@ -121,7 +122,7 @@ func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
 func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	for _, channel := range []string{"", datagram} {
+	for _, channel := range []string{"", settings.Datagram} {
 		run := func(faults []FaultSpec) (rows string) {
 			cell := loadedCell("etcd", 10_000*ms)
 			s := &cell.Settings

@@ -60,7 +60,7 @@ func checkResetClearsState[M protocols.Message](t *testing.T, system string) {
 	used.runPass(0, true)
 	fresh.begin(1, false)
 	fresh.cluster.Run(&fresh.handler, 0) // only boots the replicas
-	for id := 1; id <= cell.Settings.serverCount(); id++ {
+	for id := 1; id <= cell.Settings.Cluster.Servers(); id++ {
 		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
 			t.Errorf("server %d is\n%s\nwant\n%s", id, got, want)
 		}

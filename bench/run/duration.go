@@ -62,7 +62,7 @@ func estimateLive(cell *Cell) time.Duration {
 	}
 	restart := 100 * time.Millisecond // until a server serves again
 	if catalog.Of(cell.System).Product == catalog.Of("zookeeper").Product {
-		restart = time.Duration(s.serverCount()) * 350 * time.Millisecond // the JVMs share the cores
+		restart = time.Duration(s.Cluster.Servers()) * 350 * time.Millisecond // the JVMs share the cores
 	}
 	election := time.Duration(s.Raft.ElectionTimeout.Min+s.Raft.ElectionTimeout.Max) / 2
 	failover := election

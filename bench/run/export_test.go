@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/settings"
 	"raftzab/raft"
 )
 
@@ -11,9 +12,9 @@ import (
 // configuration of the servers, network, clients and measurements.
 func Effective(c *Cell) string {
 	s := &c.Settings
-	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.LeaderFirst, s.Cluster.Regions, s.clockFaults())
+	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.LeaderFirst, s.Cluster.Regions, clockFaults(s))
 	if w := s.Workload; w.Clients > 0 {
-		p := s.workloadConfig(protocolOf(c))
+		p := workloadConfig(s, protocolOf(c))
 		if catalog.Of(c.System).Forwards {
 			text += fmt.Sprintln(*p.Writers)
 		}
@@ -32,12 +33,12 @@ func Effective(c *Cell) string {
 			text += fmt.Sprintln(d)
 		}
 	}
-	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
+	for id := NodeID(1); int(id) <= s.Cluster.Servers(); id++ {
 		text += fmt.Sprintf("%+v\n", serverConfig(c.System, s, id))
 	}
 	net := networkConfig(s)
-	for id := NodeID(1); int(id) <= s.serverCount(); id++ {
-		for to := NodeID(1); int(to) <= s.serverCount(); to++ {
+	for id := NodeID(1); int(id) <= s.Cluster.Servers(); id++ {
+		for to := NodeID(1); int(to) <= s.Cluster.Servers(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
 		}
 		for session := range uint32(s.Cluster.Voters + 4) { // the range includes the sessions of the first workload client
@@ -66,17 +67,17 @@ func protocolOf(c *Cell) string {
 func serverConfig(system string, s *Settings, id NodeID) any {
 	switch system {
 	case "etcd":
-		return etcdConfig(s.forNode(id))
+		return etcdConfig(forNode(s, id))
 	case "hashicorp":
 		cfg := hashicorpConfig(s, 1)
 		return fmt.Sprint(cfg.Settings, cfg.SnapshotEntries, cfg.Trailing)
 	case "etcd-server", "consul-server": // the settings that their processes read
-		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote), s.Raft.Forward) // Forward permits reads at followers
+		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, settings.IsTrue(s.Raft.PreVote), s.Raft.Forward) // Forward permits reads at followers
 	case "zookeeper", "mixed":
-		return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))
+		return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && isOurs(s, id))
 	}
 	if catalog.Of(system).Protocol == "zab" {
 		return zabConfig(s)
 	}
-	return raftConfig(s.forNode(id))
+	return raftConfig(forNode(s, id))
 }

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/internal/model/faultstate"
+	"raftzab/internal/settings"
 	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -130,7 +131,7 @@ func TestChaosDrawsExactlyTheSupportedFaults(t *testing.T) {
 		}
 	}
 	cell := chaosCell("raft", 1)
-	cell.Settings.Raft.ClockDrift, cell.Settings.Network.Channel = 0.01, datagram
+	cell.Settings.Raft.ClockDrift, cell.Settings.Network.Channel = 0.01, settings.Datagram
 	if o := Systems[0].chaosOptions(cell); o.Drift != 0.01 || o.Skew != 0 || !o.Datagram {
 		t.Errorf("with leases, on datagrams: %+v", o)
 	}

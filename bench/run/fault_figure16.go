@@ -38,17 +38,6 @@ type figure16Setup struct {
 	receivers   int    // number of messages that the last sender sent at sendingAt
 }
 
-// Staged reports whether the settings need the setup of figure 16 of the Raft paper. The setup is needed if
-// followers must lag, or if a fault waits for a heartbeat.
-func (s *Settings) Staged() bool {
-	for i := range s.Faults {
-		if s.Faults[i].Phase != "" {
-			return true
-		}
-	}
-	return s.Cluster.Behind > 0
-}
-
 func (f *figure16Setup) reset(voters, servers int, seed uint64, trial int) {
 	f.first = NodeID(1 + random.Stream(seed, trial, random.Schedule, 3).IntN(voters))
 	f.broadcastAt, f.broadcaster, f.sendingAt = 0, protocols.None, 0

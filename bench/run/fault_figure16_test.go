@@ -19,7 +19,7 @@ func figure16Cell(system string, low, high Duration, trials int) *Cell {
 	cell := failoverCell(system, fault.Crash, trials)
 	s := &cell.Settings
 	s.Cluster.Behind, s.Probe.Interval, s.Limit = 2, 0, 12_000*ms
-	s.Raft = Raft{ElectionTimeout: Range{low, high}, Heartbeat: low / 2}
+	s.Raft = Raft{ElectionTimeout: Range{Min: low, Max: high}, Heartbeat: low / 2}
 	s.Faults[0].At, s.Faults[0].Phase = random.Always(2_000_000_000), "heartbeat"
 	return cell
 }

@@ -29,7 +29,7 @@ const operatorPause = Time(10_000_000) // between a refusal and the next request
 
 func (o *operator) reset(h *trialHandler) bool {
 	s := &h.cell.Settings
-	*o = operator{trial: h, last: protocols.RequestID{Session: uint32(s.possibleVoters()) + 1}}
+	*o = operator{trial: h, last: protocols.RequestID{Session: uint32(possibleVoters(s)) + 1}}
 	return h.config.ChangesMembers
 }
 
@@ -62,7 +62,7 @@ func (o *operator) wake(now Time) Time {
 		return 0
 	}
 	h := o.trial
-	leader := fault.Leading(h.cell.Settings.serverCount(), h.sys) // the newcomer may lead
+	leader := fault.Leading(h.cell.Settings.Cluster.Servers(), h.sys) // the newcomer may lead
 	if now < o.retryAt || !h.members().IsVoter(leader) && !o.steps[0].To.IsVoter(leader) {
 		return now + schedule.RetryInterval
 	}

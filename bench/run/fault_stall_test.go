@@ -50,7 +50,7 @@ func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 func TestAClockThatIsSetBackBreaksLeases(t *testing.T) {
 	for back, strict := range map[Duration]bool{0: true, 50 * ms: false} {
 		s := Settings{Raft: Raft{ClockDrift: 0.1}, Faults: []FaultSpec{{Kind: fault.Clock, Drift: 0.05, Back: back}}}
-		if got := slices.Contains(s.strictReadModes(), protocols.ReadLease); got != strict {
+		if got := slices.Contains(strictReadModes(&s), protocols.ReadLease); got != strict {
 			t.Errorf("set back by %v: reads must be fresh: %t", back, got)
 		}
 	}

@@ -26,7 +26,7 @@ type peerConnection struct {
 const etcdReadTimeout = Time(5 * time.Second)
 
 func newPeerTable(s *Settings, state *faultstate.State) *peerTable {
-	t := &peerTable{network: networkConfig(s), of: make([][]peerConnection, s.serverCount()+1)}
+	t := &peerTable{network: networkConfig(s), of: make([][]peerConnection, s.Cluster.Servers()+1)}
 	for id := range t.of {
 		t.of[id] = make([]peerConnection, len(t.of))
 	}

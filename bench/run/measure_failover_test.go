@@ -44,7 +44,7 @@ func TestAFaultWithoutALeaderIsReportedAsLeaderZero(t *testing.T) {
 		cell := failoverCell(system, fault.Crash, 2)
 		s := &cell.Settings
 		s.Limit, s.Network.Delay = 3000*ms, random.Always(100*Time(ms))
-		s.Raft.ElectionTimeout, s.Raft.Heartbeat, s.Zab.Tick = Range{50 * ms, 100 * ms}, 25*ms, 20*ms
+		s.Raft.ElectionTimeout, s.Raft.Heartbeat, s.Zab.Tick = Range{Min: 50 * ms, Max: 100 * ms}, 25*ms, 20*ms
 		rows, _ := measure(t, cell, 1)
 		for _, r := range rows {
 			if r.Outcome != results.Censored || r.Leader != 0 {

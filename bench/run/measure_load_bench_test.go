@@ -16,7 +16,7 @@ func loadedCell(system string, length Duration) *Cell {
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe, s.Limit = nil, Probe{}, length, length+10_000*ms
 	s.Workload = Workload{Clients: 100, Rate: 10_000, Reads: 0.5, Keys: 1000}
-	s.Workload.complete(map[string]string{"zab": "zab"}[system])
+	completeWorkload(&s.Workload, map[string]string{"zab": "zab"}[system])
 	return cell
 }
 

@@ -144,7 +144,7 @@ func TestLeaseReadsAreStrictOnlyWithinTheDriftBound(t *testing.T) {
 	}{{Settings{}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.01}}}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.02}}}, false},
 		{Settings{Faults: []FaultSpec{{Kind: fault.Clock, Drift: 0.5}}}, false}} {
 		s.Nodes, s.Faults = c.drift.Nodes, c.drift.Faults
-		if got := slices.Contains(s.strictReadModes(), protocols.ReadLease); got != c.want {
+		if got := slices.Contains(strictReadModes(&s), protocols.ReadLease); got != c.want {
 			t.Errorf("%+v: strict %t", c.drift, got)
 		}
 	}

@@ -18,7 +18,7 @@ func TestTheSessionsOfAClientHaveItsName(t *testing.T) {
 		s := &Settings{Cluster: Cluster{Voters: 3}, Workload: Workload{Clients: c.clients}}
 		var got []string
 		for _, session := range c.sessions {
-			got = append(got, s.clientName(session))
+			got = append(got, clientName(s, session))
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("names of the sessions %v with %d clients = %q, want %q", c.sessions, c.clients, got, c.want)

@@ -21,7 +21,7 @@ func failoverCell(system string, kind fault.Kind, trials int) *Cell {
 		Cluster: Cluster{Voters: 5},
 		Network: Network{Delay: random.Distribution{Shape: random.Uniform, A: 4_000_000, B: 6_000_000}, RTOMin: 200 * ms},
 		Disk:    Disk{Fsync: random.Distribution{Shape: random.Lognormal, A: 1_000_000, Sigma: 0.3}},
-		Raft:    Raft{ElectionTimeout: Range{150 * ms, 300 * ms}, Heartbeat: 75 * ms},
+		Raft:    Raft{ElectionTimeout: Range{Min: 150 * ms, Max: 300 * ms}, Heartbeat: 75 * ms},
 		Zab: Zab{Tick: 45 * ms, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * ms,
 			MinNotification: 200 * ms, MaxNotification: 60_000 * ms, ConnectRetry: 100 * ms, ObserverDelay: 200 * ms},
 		Probe: Probe{Interval: 2 * ms},

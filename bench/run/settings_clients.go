@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"time"
-)
 
-// IsStock reports whether the clients use the product's usual library.
-func (c *Clients) IsStock() bool { return c.Library == "stock" }
+	"raftzab/internal/settings"
+)
 
 // The defaults of the settings that a library leaves to its caller. docs/live.md names their sources.
 const (
-	defaultDeadline         = Duration(5 * time.Second)  // etcdctl
 	defaultSessionTimeout   = Duration(18 * time.Second) // Kafka
 	defaultKeepalive        = Duration(30 * time.Second) // Kubernetes
 	defaultKeepaliveTimeout = Duration(10 * time.Second) // Kubernetes
@@ -25,7 +23,7 @@ func (s *System) completeLibrary(x *Settings) {
 	if !given.IsStock() {
 		return
 	}
-	c.Library, c.Deadline = given.Library, cmp.Or(given.Deadline, defaultDeadline)
+	c.Library, c.Deadline = given.Library, cmp.Or(given.Deadline, settings.DefaultDeadline)
 	var columns []string
 	if x.Workload.Clients > 0 {
 		x.Workload.Attach, x.Workload.Timeout = "any", x.WaitForReplies()
@@ -39,24 +37,13 @@ func (s *System) completeLibrary(x *Settings) {
 		c.KeepaliveTimeout = cmp.Or(given.KeepaliveTimeout, defaultKeepaliveTimeout)
 	}
 	if len(x.Faults) > 0 {
-		x.addColumns(columns)
+		addColumns(x, columns)
 	}
 }
 
-// WaitForReplies returns how long the clients of the workload wait for a reply. A library reports its own deadline before
-// that time.
-func (x *Settings) WaitForReplies() Duration {
-	if x.Clients.IsStock() {
-		return cmp.Or(x.Clients.Deadline, defaultDeadline) + Duration(time.Second)
-	}
-	w := x.Workload
-	w.complete("")
-	return w.Timeout
-}
-
-func (x *Settings) addColumns(names []string) {
+func addColumns(x *Settings, names []string) {
 	for _, name := range names {
-		if !x.hasColumn(name) {
+		if !hasColumn(x, name) {
 			x.Columns = append(slices.Clip(x.Columns), name)
 		}
 	}

@@ -15,11 +15,11 @@ func distantServersCell(system string, links bool) *Cell {
 	cell := failoverCell(system, fault.Link, 3)
 	s, far := &cell.Settings, random.Always(75_000_000)
 	s.Cluster.Voters = 3
-	s.Raft = Raft{ElectionTimeout: Range{1000 * ms, 2000 * ms}, Heartbeat: 200 * ms}
+	s.Raft = Raft{ElectionTimeout: Range{Min: 1000 * ms, Max: 2000 * ms}, Heartbeat: 200 * ms}
 	s.Zab.Tick = 300 * ms
 	s.Warmup, s.Observe, s.Probe = 5000*ms, 5000*ms, Probe{}
 	s.Workload = Workload{Clients: 5, Rate: 50, Reads: 0.5}
-	s.Workload.complete(map[string]string{"zab": "zab"}[system])
+	completeWorkload(&s.Workload, map[string]string{"zab": "zab"}[system])
 	s.Faults = []FaultSpec{{At: random.Always(6_000_000_000), Kind: fault.Link, From: fault.Target{Who: fault.Leader}, Loss: new(0.1), For: 1000 * ms}}
 	s.Network.Delay = far
 	if links {

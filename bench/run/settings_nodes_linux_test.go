@@ -9,7 +9,7 @@ import (
 func TestEachProcessGetsItsTimeout(t *testing.T) {
 	cell := liveCell("raft", 500*ms)
 	cell.Loopback = true
-	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}
+	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{Min: 300 * ms, Max: 400 * ms}}}
 	w := &liveWorker{cell: cell}
 	var err error
 	w.network, err = newLiveNetwork(cell, 0)

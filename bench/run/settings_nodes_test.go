@@ -18,7 +18,7 @@ func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 			cell.Settings.Probe.Interval = 0
 			cell.Settings.Faults[0].Target = fault.Target{Who: fault.Leader}
 			if eager {
-				cell.Settings.Nodes = []Node{{ID: []NodeID{2, 4}, Timeout: Range{100 * ms, 110 * ms}}}
+				cell.Settings.Nodes = []Node{{ID: []NodeID{2, 4}, Timeout: Range{Min: 100 * ms, Max: 110 * ms}}}
 			}
 			rows, sum := measure(t, cell, 1)
 			wins := map[results.Number]int{}
@@ -41,7 +41,7 @@ func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	if lost := checkHeartbeat(Sim, &s); lost != nil {
 		t.Errorf("problems with a heartbeat below all timeouts = %v, want none", lost)
 	}
-	s.Nodes = []Node{{ID: []NodeID{3}, Timeout: Range{60 * ms, 70 * ms}}}
+	s.Nodes = []Node{{ID: []NodeID{3}, Timeout: Range{Min: 60 * ms, Max: 70 * ms}}}
 	if lost := checkHeartbeat(Sim, &s); len(lost) != 1 {
 		t.Errorf("problems with a heartbeat above the timeout of server 3 = %v, want one", lost)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/workload"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 	"raftzab/zab"
 )
@@ -16,20 +17,15 @@ var readModes = [...]string{
 	protocols.ReadLease: "lease", protocols.ReadSync: "sync",
 }
 
-// OfLeader reports whether only the leader answers reads in the workload's read mode.
-func (w *Workload) OfLeader() bool {
-	return slices.Contains([]string{"leader", "lease", "readindex"}, w.ReadMode)
-}
-
-func (w *Workload) mode() protocols.ReadMode {
+func readModeOf(w *Workload) protocols.ReadMode {
 	return protocols.ReadMode(max(0, slices.Index(readModes[:], w.ReadMode)))
 }
 
 // findLeaderNames maps each workload.Finding to its name in scenarios.
 var findLeaderNames = []string{workload.Known: "known", workload.Asked: "asked", workload.Each: "each"}
 
-// complete sets the defaults of the keys that the scenario omits.
-func (w *Workload) complete(protocol string) {
+// completeWorkload sets the defaults of the keys that the scenario omits.
+func completeWorkload(w *Workload, protocol string) {
 	if w.Clients == 0 {
 		return
 	}
@@ -40,7 +36,8 @@ func (w *Workload) complete(protocol string) {
 	}
 	w.Attach = cmp.Or(w.Attach, "any")
 	w.FindLeader = cmp.Or(w.FindLeader, findLeaderNames[workload.Known])
-	w.Keys, w.ValueSize, w.Timeout = cmp.Or(w.Keys, d.Keys), cmp.Or(w.ValueSize, int(d.ValueSize)), cmp.Or(w.Timeout, Duration(d.Timeout))
+	w.Keys, w.ValueSize = cmp.Or(w.Keys, d.Keys), cmp.Or(w.ValueSize, int(d.ValueSize))
+	w.Timeout = cmp.Or(w.Timeout, settings.DefaultRequestTimeout)
 	if w.Rate > 0 {
 		w.Arrivals = cmp.Or(w.Arrivals, "poisson")
 	}
@@ -50,17 +47,17 @@ func (w *Workload) complete(protocol string) {
 }
 
 // workloadConfig returns the configuration of the workload's clients.
-func (s *Settings) workloadConfig(protocol string) workload.Config {
+func workloadConfig(s *Settings, protocol string) workload.Config {
 	w := s.Workload
-	w.complete(protocol)
+	completeWorkload(&w, protocol)
 	return workload.Config{
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers, Spares: s.Cluster.Spare,
 		AddsObserver: slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Role == "observer" }),
-		Others:       uint32(s.possibleVoters()) + 1, // sessions of the probes and of the figure16Setup or the operator
-		Clients:      w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
+		Others:       uint32(possibleVoters(s)) + 1, // sessions of the probes and of the figure16Setup or the operator
+		Clients:      w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: readModeOf(&w),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay, Unpinned: s.Clients.IsStock(),
-		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: isTrue(w.Monotonic),
+		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: settings.IsTrue(w.Monotonic),
 	}
 }
 
@@ -74,7 +71,7 @@ func parseAttach(name string) workload.Attach {
 // strictReadModes returns the read modes that must never return stale data. ReadIndex is always strict.
 // ReadLease is strict if no clock can exceed the drift bound. ReadSync is strict if a sync waits for a
 // quorum.
-func (s *Settings) strictReadModes() (modes []protocols.ReadMode) {
+func strictReadModes(s *Settings) (modes []protocols.ReadMode) {
 	modes = append(modes, protocols.ReadIndex)
 	drifts := func(d float64) bool { return max(d, -d) > s.Raft.ClockDrift }
 	leasesUnsafe := slices.ContainsFunc(s.Nodes, func(n Node) bool { return drifts(n.ClockDrift) }) ||

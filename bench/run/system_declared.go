@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/column/states"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -91,7 +92,7 @@ func checkDeclared(p *declared.Program, x *Settings) (unsupported []Unsupported)
 	for i, f := range x.Faults {
 		rejectIf(hasTarget(&f, fault.Best), fmt.Sprintf("fault[%d]", i), "its logs cannot be compared from outside, so no server is the best; write another target")
 	}
-	durations := x.timeoutDurations()
+	durations := timeoutDurations(x)
 	for _, name := range []string{"election_min_ms", "election_max_ms", "election_min_s", "heartbeat_ms", "tick_ms"} {
 		d := durations[name]
 		rejectIf(p.Uses(name) && d.value%d.unit != 0, declared.Timeouts[name], "{{%s}} is a whole number, but the value is %v; write a multiple of %v", name, d.value, d.unit)
@@ -114,7 +115,7 @@ func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 		}
 	}
 	if live := s.facts().Live; p == nil {
-		addIf(live != nil && live.Runtime == catalog.GoProgram && x.hasColumn("join_ms"), "columns", "it does not report what it applies, so join_ms stays empty")
+		addIf(live != nil && live.Runtime == catalog.GoProgram && hasColumn(x, "join_ms"), "columns", "it does not report what it applies, so join_ms stays empty")
 		return all
 	}
 	isMaelstrom, t := p.Client == declared.Maelstrom, x.Raft.ElectionTimeout
@@ -132,7 +133,7 @@ func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 // A timeoutValue is the value of a placeholder for a duration.
 type timeoutValue struct{ value, unit Duration }
 
-func (x *Settings) timeoutDurations() map[string]timeoutValue {
+func timeoutDurations(x *Settings) map[string]timeoutValue {
 	const ms, second = Duration(time.Millisecond), Duration(time.Second)
 	t := x.Raft.ElectionTimeout
 	return map[string]timeoutValue{"election_min_ms": {t.Min, ms}, "election_max_ms": {t.Max, ms}, "election_min_s": {t.Min, second},
@@ -140,9 +141,9 @@ func (x *Settings) timeoutDurations() map[string]timeoutValue {
 }
 
 // timeoutPlaceholders returns the value of each placeholder in declared.Timeouts.
-func (x *Settings) timeoutPlaceholders() map[string]string {
-	all := map[string]string{"prevote": strconv.FormatBool(isTrue(x.Raft.PreVote)), "init_limit": strconv.Itoa(x.Zab.InitLimit), "sync_limit": strconv.Itoa(x.Zab.SyncLimit)}
-	for name, d := range x.timeoutDurations() {
+func timeoutPlaceholders(x *Settings) map[string]string {
+	all := map[string]string{"prevote": strconv.FormatBool(settings.IsTrue(x.Raft.PreVote)), "init_limit": strconv.Itoa(x.Zab.InitLimit), "sync_limit": strconv.Itoa(x.Zab.SyncLimit)}
+	for name, d := range timeoutDurations(x) {
 		all[name] = fmt.Sprint(int64(d.value / d.unit))
 	}
 	return all
@@ -181,6 +182,6 @@ func countsVersions(p *declared.Program) bool {
 
 // hasFreshServers reports whether each live trial has new servers. A voter that starts late needs an empty
 // disk. A Maelstrom node that restarts has usually lost its state, which would spoil the following trials.
-func (x *Settings) hasFreshServers() bool {
+func hasFreshServers(x *Settings) bool {
 	return len(x.Cluster.Absent) > 0 || x.ChangesMembers() || x.Declared != nil && x.Declared.Client == declared.Maelstrom
 }

@@ -3,13 +3,14 @@
 package run
 
 import (
-	pb "go.etcd.io/raft/v3/raftpb"
-
 	"cmp"
 	"math/rand/v2"
 
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"raftzab/bench/baseline/etcdraft"
 	"raftzab/bench/sim"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -22,12 +23,12 @@ var etcdSystem = &System{
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
 		var applied []uint64
 		if len(s.Faults) == 0 {
-			applied = make([]uint64, s.serverCount())
+			applied = make([]uint64, s.Cluster.Servers())
 		}
-		backend := make([]uint64, s.serverCount()+1)
+		backend := make([]uint64, s.Cluster.Servers()+1)
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
-			cfg := etcdConfig(s.forNode(id))
-			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares, cfg.Applied = id, voters, observers, s.spareIDs(), applied
+			cfg := etcdConfig(forNode(s, id))
+			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares, cfg.Applied = id, voters, observers, spareIDs(s), applied
 			cfg.Backend = &backend[id]
 			return etcdraft.New(cfg, r, rng)
 		}
@@ -41,7 +42,7 @@ var etcdIgnores = map[string]string{
 }
 
 func checkEtcd(mode Mode, s *Settings) []Unsupported {
-	if s.Raft.Forward && s.Network.Channel == datagram {
+	if s.Raft.Forward && s.Network.Channel == settings.Datagram {
 		return []Unsupported{{"raft.forward", `datagrams could repeat a write; remove it, or write channel = "stream" in [network]`}}
 	}
 	return checkHeartbeat(mode, s)
@@ -51,7 +52,7 @@ func etcdNotes(s *Settings) []string {
 	notes := []string{noSockets,
 		"it stands on timers of ours (RawNode.Campaign), so that its timeouts are exact and reproducible, and draws a timeout anew only when its term or role changes, as etcd does",
 		"unless the scenario says otherwise, PreVote and CheckQuorum are off, as in our Raft; the product etcd has both on"}
-	switch pre, quorum := isTrue(s.Raft.PreVote), isTrue(s.Raft.CheckQuorum); {
+	switch pre, quorum := settings.IsTrue(s.Raft.PreVote), settings.IsTrue(s.Raft.CheckQuorum); {
 	case quorum:
 		notes = append(notes, "with CheckQuorum a leader looks once in a least election timeout, rounded up to heartbeats, whether a majority has spoken since the last look, where ours steps down when a majority has been silent for a greatest election timeout")
 	case pre:
@@ -65,7 +66,7 @@ func etcdConfig(s *Settings) etcdraft.Config {
 	return etcdraft.Config{
 		ElectionTimeout: etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()},
 		Heartbeat:       x.Heartbeat.Time(),
-		PreVote:         isTrue(x.PreVote), CheckQuorum: isTrue(x.CheckQuorum), Forward: x.Forward,
+		PreVote:         settings.IsTrue(x.PreVote), CheckQuorum: settings.IsTrue(x.CheckQuorum), Forward: x.Forward,
 		Window: cmp.Or(x.Window, etcdraft.DefaultWindow),
 	}
 }

@@ -66,15 +66,15 @@ func hashicorpNotesOn(s *Settings, notes []string) []string {
 func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
 	if r.Max != 2*r.Min {
-		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{Min: r.Min, Max: 2 * r.Min}.String() +
 			"\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	if least := Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a shorter lease, which is T/2
-		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{Min: least, Max: 2 * least}.String() + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
 		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
-			Range{least, 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
+			Range{Min: least, Max: 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	const most = 1024 // limit in the library's ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {
@@ -120,7 +120,7 @@ func hashicorpWantSettings(s *Settings) map[string]string {
 func serveHashicorp(p *Process) error {
 	x := hashicorpnode.Default()
 	cfg := hashicorpConfig(&p.Scenario, 0)
-	x.Library, x.Trailing, x.Spares = cfg.Settings, cfg.Trailing, p.Scenario.spareIDs()
+	x.Library, x.Trailing, x.Spares = cfg.Settings, cfg.Trailing, spareIDs(&p.Scenario)
 	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
 	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})
@@ -133,7 +133,7 @@ func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (
 	checks := check.New(cell.Settings.Cluster.Voters, check.Other)
 	w.cfg.Witness = checks
 	w.handler.checks = checks
-	countsWrites := cell.Settings.countsWriteTraffic()
+	countsWrites := countsWriteTraffic(&cell.Settings)
 	w.handler.configure(cell, meter.System{Protocol: "raft", IsElectionMessage: hashicorp.ElectionKind, ShowsWriteMessages: countsWrites})
 	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) {
 		w.handler.meters.OnSent(from, to, kind, size)

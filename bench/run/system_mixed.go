@@ -43,7 +43,7 @@ func checkMixed(mode Mode, s *Settings) []Unsupported {
 func completeMixed(x *Settings) { x.Zab.Ours = max(1, x.Zab.Ours) }
 
 // isOurs reports whether a server of a mixed ensemble runs this project's Zab.
-func (s *Settings) isOurs(id NodeID) bool {
+func isOurs(s *Settings, id NodeID) bool {
 	return int(id) <= s.Cluster.Voters && int(id) > s.Cluster.Voters-s.Zab.Ours
 }
 
@@ -57,13 +57,13 @@ func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]
 	p := newProcess("mixed", cell, network)
 	p.Dir = "data"
 	for id := range p.Peers {
-		if cell.Settings.isOurs(id) || syncsBeforeAck(version) {
+		if isOurs(&cell.Settings, id) || syncsBeforeAck(version) {
 			p.Durable = append(p.Durable, id)
 		}
 	}
 	programs := map[NodeID]zookeeper.Program{}
 	for p.ID = range p.Peers {
-		if !cell.Settings.isOurs(p.ID) {
+		if !isOurs(&cell.Settings, p.ID) {
 			continue
 		}
 		text, err := json.Marshal(&p)
@@ -95,7 +95,7 @@ func memberHistory(data string) (h zookeeper.History, err error) {
 func serveMember(p *Process) error {
 	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout, Durable: p.Durable}
 	cfg.ID = p.ID
-	cfg.Voters, cfg.Observers = p.Scenario.memberIDs()
+	cfg.Voters, cfg.Observers = memberIDs(&p.Scenario)
 	for id, at := range p.Peers {
 		cfg.Addresses[id] = at.Addr()
 	}
@@ -105,9 +105,9 @@ func serveMember(p *Process) error {
 // isOurDefect reports whether a difference between the logs counts as a defect of this project's Zab. Missing
 // or repeated transactions in a real server's log do not count, because a pure ZooKeeper ensemble has them
 // too. See experiments/zookeeper-lost-writes.toml. All other differences count.
-func (s *Settings) isOurDefect(c zookeeper.Comparison) bool {
+func isOurDefect(s *Settings, c zookeeper.Comparison) bool {
 	for id, flaws := range c.Servers {
-		if s.isOurs(id) && flaws != (zookeeper.Flaws{}) {
+		if isOurs(s, id) && flaws != (zookeeper.Flaws{}) {
 			return true
 		}
 	}

@@ -87,7 +87,7 @@ func TestWhichLogDifferencesAreDefectsOfOurZab(t *testing.T) {
 		"other bytes":                   {zookeeper.Comparison{Different: some}, true},
 		"an acknowledged write nowhere": {zookeeper.Comparison{Gone: some}, true},
 	} {
-		if got := s.isOurDefect(c.found); got != c.ours {
+		if got := isOurDefect(&s, c.found); got != c.ours {
 			t.Errorf("%s: ours is %t", name, got)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 	"raftzab/raft"
 )
@@ -19,8 +20,8 @@ var raftSystem = &System{
 	messageTypes: typesOf(raft.KindName, raft.ElectionKind),
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
-			cfg := raftConfig(s.forNode(id))
-			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares = id, voters, observers, s.spareIDs()
+			cfg := raftConfig(forNode(s, id))
+			cfg.ID, cfg.Voters, cfg.Learners, cfg.Spares = id, voters, observers, spareIDs(s)
 			return raft.New(cfg, r, rng)
 		}
 	}, raft.ElectionKind, raft.KindName, raftLeaderTerm, (*raft.Message).Summary),
@@ -47,7 +48,7 @@ func raftConfig(s *Settings) raft.Config {
 	cfg.CandidateTimeout = raft.Timeout{Min: x.CandidateTimeout.Min.Time(), Max: x.CandidateTimeout.Max.Time()}
 	cfg.DisconnectTimeout = raft.Timeout{Min: x.Disconnect.Min.Time(), Max: x.Disconnect.Max.Time()}
 	cfg.Heartbeat = x.Heartbeat.Time()
-	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = isTrue(x.PreVote), isTrue(x.CheckQuorum), x.ClockDrift
+	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = settings.IsTrue(x.PreVote), settings.IsTrue(x.CheckQuorum), x.ClockDrift
 	if x.CommitNotice == eager {
 		cfg.CommitNotice = raft.NoticeEager
 	}
@@ -84,7 +85,7 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 	if x.Raft.ClockDrift == 0 {
 		return nil
 	}
-	if !isTrue(x.Raft.CheckQuorum) {
+	if !settings.IsTrue(x.Raft.CheckQuorum) {
 		unsupported = append(unsupported, Unsupported{"raft.clock_drift", "leases need servers that ignore requests for votes; also write check_quorum = true, or remove it"})
 	}
 	for i := range x.Nodes {
@@ -103,7 +104,7 @@ func checkDisconnect(mode Mode, s *Settings) []Unsupported {
 	}
 	switch {
 	case s.Raft.Disconnect == Range{}:
-	case mode == Sim && s.Network.Channel == datagram:
+	case mode == Sim && s.Network.Channel == settings.Datagram:
 		return []Unsupported{{"raft.disconnect_timeout", `datagrams have no connections; remove it, or write channel = "stream" in [network]`}}
 	case s.Raft.Disconnect.Min >= longest:
 		return []Unsupported{{"raft.disconnect_timeout", fmt.Sprintf("the election timeout always ends first; write a range that begins below %v", longest)}}

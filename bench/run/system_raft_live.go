@@ -15,8 +15,8 @@ func init() {
 
 func serveRaft(p *Process) error {
 	cfg := raftConfig(&p.Scenario)
-	cfg.ID, cfg.Spares = p.ID, p.Scenario.spareIDs()
-	cfg.Voters, cfg.Learners = p.Scenario.memberIDs()
+	cfg.ID, cfg.Spares = p.ID, spareIDs(&p.Scenario)
+	cfg.Voters, cfg.Learners = memberIDs(&p.Scenario)
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 		return raft.New(cfg, r, rng)
 	}, raft.ParseMessage)

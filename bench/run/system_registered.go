@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/trace"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/results"
@@ -43,8 +44,8 @@ func init() {
 
 // server returns the settings of a server, without its disk and random source.
 func (r registered) server(s *Settings, id NodeID) registry.Server {
-	voters, observers := s.memberIDs()
-	return registry.Server{ID: id, Voters: voters, Observers: observers, Raft: raftConfig(s.forNode(id)), Zab: zabConfig(s), Params: s.Params}
+	voters, observers := memberIDs(s)
+	return registry.Server{ID: id, Voters: voters, Observers: observers, Raft: raftConfig(forNode(s, id)), Zab: zabConfig(s), Params: s.Params}
 }
 
 // configuration returns what the system's code makes of the settings.
@@ -92,7 +93,7 @@ func (r registered) checkQuorums(mode Mode, s *Settings) []Unsupported {
 		return []Unsupported{{"cluster.voters", err.Error()}}
 	case c.Voters-c.Behind < q.Commit:
 		return []Unsupported{{"cluster.behind", fmt.Sprintf("it commits with %d voters; write at most %d", q.Commit, c.Voters-q.Commit)}}
-	case !s.startsWith(q) && (mode == Live || c.Leader.Who != fault.Nobody):
+	case !startsWith(s, q) && (mode == Live || c.Leader.Who != fault.Nobody):
 		needed := max(q.Election, q.Commit)
 		return []Unsupported{{"cluster.absent", fmt.Sprintf("this trial begins with a leader, which needs %d voters; write fewer servers", needed)}}
 	}
@@ -102,8 +103,8 @@ func (r registered) checkQuorums(mode Mode, s *Settings) []Unsupported {
 // checkOtherProtocol returns the settings that only Raft has.
 func (r registered) checkOtherProtocol(s *Settings) (unsupported []Unsupported) {
 	leases := slices.Contains(r.Reads, protocols.ReadLease)
-	keys := map[string]bool{"raft.prevote": isTrue(s.Raft.PreVote), "raft.check_quorum": isTrue(s.Raft.CheckQuorum) && !leases, "raft.clock_drift": s.Raft.ClockDrift > 0 && !leases, "raft.commit_notice": s.Raft.CommitNotice != ""}
-	for _, use := range s.features(Sim) {
+	keys := map[string]bool{"raft.prevote": settings.IsTrue(s.Raft.PreVote), "raft.check_quorum": settings.IsTrue(s.Raft.CheckQuorum) && !leases, "raft.clock_drift": s.Raft.ClockDrift > 0 && !leases, "raft.commit_notice": s.Raft.CommitNotice != ""}
+	for _, use := range featuresOf(s, Sim) {
 		if _, decided := keys[use.key]; !decided {
 			keys[use.key] = strings.HasPrefix(use.key, "raft.")
 		}

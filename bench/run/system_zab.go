@@ -16,7 +16,7 @@ var zabSystem = &System{
 	messageTypes: typesOf(zab.KindName, zab.ElectionKind),
 	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
 		cfg := zabConfig(s)
-		cfg.Voters, cfg.Observers, cfg.Spares = voters, observers, s.spareIDs()
+		cfg.Voters, cfg.Observers, cfg.Spares = voters, observers, spareIDs(s)
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 			cfg := cfg
 			cfg.ID = id

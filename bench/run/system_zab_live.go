@@ -15,8 +15,8 @@ func init() {
 
 func serveZab(p *Process) error {
 	cfg := zabConfig(&p.Scenario)
-	cfg.ID, cfg.Spares = p.ID, p.Scenario.spareIDs()
-	cfg.Voters, cfg.Observers = p.Scenario.memberIDs()
+	cfg.ID, cfg.Spares = p.ID, spareIDs(&p.Scenario)
+	cfg.Voters, cfg.Observers = memberIDs(&p.Scenario)
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 		return zab.New(cfg, r, rng)
 	}, zab.ParseMessage)

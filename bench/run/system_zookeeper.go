@@ -89,9 +89,9 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	cfg.Voters, cfg.Observers, cfg.Absent = s.Cluster.Voters, s.Cluster.Observers, s.Cluster.Absent
 	cfg.Spares, cfg.Reconfig = s.Cluster.Spare, s.Cluster.Spare > 0 || s.ChangesMembers()
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = time.Duration(s.Zab.Tick), s.Zab.InitLimit, s.Zab.SyncLimit
-	cfg.JVM, cfg.Keys = s.Zab.JVM, max(cfg.Keys, int(s.fenceKey())+1)
+	cfg.JVM, cfg.Keys = s.Zab.JVM, max(cfg.Keys, int(fenceKey(s))+1)
 	if s.Workload.Clients > 0 {
-		cfg.Keys = max(cfg.Keys, int(new(s.workloadConfig("zab")).Limit()))
+		cfg.Keys = max(cfg.Keys, int(new(workloadConfig(s, "zab")).Limit()))
 	}
 	cfg.ValueSize, cfg.SessionTimeout = s.Workload.ValueSize, time.Duration(s.Clients.SessionTimeout)
 	cfg.Properties = map[string]string{}
@@ -108,7 +108,7 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 // it, or more if their first state needs that. Clients seldom write all keys, so the heap need not hold all values.
 func (c *Cell) maxHeapMB(memory float64) int {
 	const base = 128 << 20
-	share := memory / 2 / float64(c.Settings.serverCount())
+	share := memory / 2 / float64(c.Settings.Cluster.Servers())
 	state := 2 * c.firstState().bytes(memoryPerKey)
 	return int(min(max(share, base+state)/(1<<20), math.MaxInt32))
 }
@@ -176,7 +176,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, at, func() (liveCluster, string, error) {
 		cfg.Network = w.network
-		cfg.Dial = cell.Settings.dialTimeout()
+		cfg.Dial = dialTimeout(&cell.Settings)
 		cfg.MayBegin = w.mayBegin
 		w.handler.config.HidesApplied = true
 		w.handler.config.HidesCommits = true
@@ -205,7 +205,7 @@ func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, ch
 	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
 	if err == nil && trial >= 0 {
 		w.recordSteps()
-		if w.cell.Settings.countsLostWrites() {
+		if countsLostWrites(&w.cell.Settings) {
 			err = w.reportLostWrites(&row)
 		}
 	}
@@ -249,7 +249,7 @@ func (w *zookeeperWorker) compareLogs() []string {
 	stats := w.cell.stats
 	stats.update(func() {
 		stats.zookeeper.logs.Add(c)
-		if w.cell.System == "mixed" && w.cell.Settings.isOurDefect(c) {
+		if w.cell.System == "mixed" && isOurDefect(&w.cell.Settings, c) {
 			stats.violations = append(stats.violations, &Violation{w.cell, w.handler.trial, w.handler.probed, "the logs differ: " + c.String()})
 		}
 	})

@@ -31,7 +31,7 @@ var openZooKeeperModel = simOpener("zab", func(s *Settings, voters, observers []
 
 // checkZooKeeperModel returns the settings that only real servers support, or that need datagrams.
 func checkZooKeeperModel(s *Settings) (unsupported []Unsupported) {
-	for _, use := range s.features(Sim) {
+	for _, use := range featuresOf(s, Sim) {
 		switch use.feature {
 		case "zab.jvm", "zab.jvm_warmup":
 			unsupported = append(unsupported, Unsupported{use.key, `the model of ZooKeeper runs no JVM; set the key only in a [[run]] with mode = "live"`})

@@ -164,10 +164,10 @@ func (s *System) Complete(x *Settings) {
 		}
 	}
 	if x.ChangesMembers() {
-		x.addColumns(meter.ChangeColumns)
+		addColumns(x, meter.ChangeColumns)
 	}
 	s.completeLibrary(x)
-	x.Workload.complete(s.Protocol)
+	completeWorkload(&x.Workload, s.Protocol)
 	if s.complete != nil {
 		s.complete(x)
 	}

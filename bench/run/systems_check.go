@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/settings"
 	"raftzab/zab"
 )
 
@@ -32,8 +33,8 @@ func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 // key of catalog.System.Lacks.
 type featureUse struct{ key, feature string }
 
-// features returns the optional features that the settings use, in the order of the sections.
-func (x *Settings) features(mode Mode) (list []featureUse) {
+// featuresOf returns the optional features that the settings use, in the order of the sections.
+func featuresOf(x *Settings, mode Mode) (list []featureUse) {
 	r := &x.Raft
 	for _, o := range []struct {
 		key string
@@ -41,7 +42,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 	}{
 		{"cluster.observers", x.Cluster.Observers > 0},
 		{"cluster.snapshot_entries", x.Cluster.SnapshotEntries > 0},
-		{"network.channel", mode == Sim && x.Network.Channel == datagram},
+		{"network.channel", mode == Sim && x.Network.Channel == settings.Datagram},
 		{"node", len(x.Nodes) > 0},
 		{"raft.candidate_timeout", r.CandidateTimeout != Range{}},
 		{"raft.forward", r.Forward},
@@ -54,7 +55,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"raft.max_entries", r.MaxEntries > 0},
 		{"raft.chunk_size", r.ChunkSize > 0},
 		{"raft.trailing", r.Trailing != nil},
-		{"workload.monotonic", x.Workload.Clients > 0 && isTrue(x.Workload.Monotonic)},
+		{"workload.monotonic", x.Workload.Clients > 0 && settings.IsTrue(x.Workload.Monotonic)},
 		{"zab.committed_log", x.Zab.CommittedLog != nil},
 		{"zab.finalize_early", x.Zab.FinalizeEarly},
 		{"zab.connected_candidates", x.Zab.Connected},
@@ -94,7 +95,7 @@ func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported
 			unsupported = append(unsupported, Unsupported{fmt.Sprintf("fault[%d].fsync", i), "live servers cannot draw from a file; write a distribution such as \"lognormal(100ms, 0.5)\""})
 		}
 	}
-	for _, a := range x.features(mode) {
+	for _, a := range featuresOf(x, mode) {
 		why, ok := s.facts().Lacks[a.feature]
 		if mode == Live && a.feature == "fault.empty_disk" {
 			why, ok = "live servers keep their disks", true

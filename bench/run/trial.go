@@ -111,7 +111,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 		}
 	}
 	if h.figure16 != nil {
-		h.figure16.reset(s.Cluster.Voters, s.serverCount(), h.cell.Seed, trial)
+		h.figure16.reset(s.Cluster.Voters, s.Cluster.Servers(), h.cell.Seed, trial)
 		h.figure16.first = cmp.Or(h.cell.placedLeader(trial), h.figure16.first)
 	}
 	h.gate.reset(h)
@@ -128,13 +128,13 @@ func (h *trialHandler) resetMeters() {
 	if h.cell.Mode == Live {
 		start = max(h.base, start-connectTime)
 	}
-	h.meters.Probes.Reset(s.possibleVoters(), s.Probe.Interval.Time(), start)
+	h.meters.Probes.Reset(possibleVoters(s), s.Probe.Interval.Time(), start)
 	h.meters.Reset(&h.config, h.sys, &h.schedule, h.base)
 	if h.checks != nil {
 		h.checks.Reset()
 	}
 	if h.safety != nil {
-		h.safety.Reset(h.cell.strictReads(), s.lastUnreadKey())
+		h.safety.Reset(h.cell.strictReads(), lastUnreadKey(s))
 	}
 }
 

@@ -55,7 +55,7 @@ func (s clientAPI) Status(id NodeID) (st protocols.Status, ok bool) { return s.s
 
 func newWorkloadClients(h *trialHandler) *workloadClients {
 	s := &h.cell.Settings
-	cfg := s.workloadConfig(h.config.Protocol)
+	cfg := workloadConfig(s, h.config.Protocol)
 	cfg.Forwards = h.cell.facts().Forwards || (s.Raft.Forward && h.cell.System == "etcd")
 	if max(cfg.Attach, *cfg.Writers) >= workload.Nearest {
 		cfg.RoundTrips = &workload.RoundTrips{Readers: s.RoundTrips(s.Readers), Writers: s.RoundTrips(s.Writers)}
@@ -153,10 +153,10 @@ func (q *requestSender) reset(h *trialHandler) bool {
 	if len(q.pending) == 0 {
 		return false
 	}
-	q.seq = make([]uint32, s.serverCount()+1)
+	q.seq = make([]uint32, s.Cluster.Servers()+1)
 	failsDisk := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
 	if h.probed || failsDisk || s.Staged() || s.ChangesMembers() || s.Workload.Clients > 0 {
-		all := s.workloadConfig(h.config.Protocol)
+		all := workloadConfig(s, h.config.Protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}
 	return true

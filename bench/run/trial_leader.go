@@ -36,13 +36,6 @@ func (c *Cell) drawLeader(t fault.Target, trial int) NodeID {
 	return ids[random.Stream(c.Seed, trial, random.Schedule, schedule.FirstLeaderStream).IntN(len(ids))]
 }
 
-// PossibleLeaders returns the voters that run from the start, and that a target names. The target "random" names all of them.
-func (c *Cluster) PossibleLeaders(t fault.Target) []NodeID {
-	return slices.DeleteFunc(protocols.NumberedMembers(c.Voters, 0).Voters, func(id NodeID) bool {
-		return slices.Contains(c.Absent, id) || t.Who != fault.Random && !slices.Contains(t.Named(), id)
-	})
-}
-
 // A leaderPlacer makes one server the leader during the warm-up.
 type leaderPlacer struct {
 	want    NodeID // None if any server may lead
@@ -60,7 +53,7 @@ func (p *leaderPlacer) step(now Time, leader NodeID, h *trialHandler) {
 		h.recordFault(now, f)
 	case isZab && h.cell.Mode == Sim && !p.elected && h.currentLeader() == p.want:
 		p.elected = true
-		for _, f := range h.cell.Settings.instantLinks(p.want) {
+		for _, f := range instantLinks(&h.cell.Settings, p.want) {
 			usual, _ := f.Undo()
 			h.apply(usual)
 		}
@@ -69,8 +62,8 @@ func (p *leaderPlacer) step(now Time, leader NodeID, h *trialHandler) {
 
 // instantLinks returns the faults that remove the delay and the loss between one voter and the others. Without them, the other
 // voters of Zab could end their final wait before the vote of a distant server arrives.
-func (s *Settings) instantLinks(id NodeID) []fault.Fault {
-	others := slices.DeleteFunc(s.members().Voters, func(o NodeID) bool { return o == id })
+func instantLinks(s *Settings, id NodeID) []fault.Fault {
+	others := slices.DeleteFunc(firstMembers(s).Voters, func(o NodeID) bool { return o == id })
 	if len(others) == 0 {
 		return nil
 	}

@@ -56,7 +56,7 @@ func (b *Violation) String() string {
 // IsMeasured reports whether the violation is a lost write in a scenario that measures lost writes. Such a
 // violation does not fail the run.
 func (b *Violation) IsMeasured() bool {
-	return b.Cell.Settings.countsLostWrites() && strings.HasPrefix(b.What, safety.LostTitle)
+	return countsLostWrites(&b.Cell.Settings) && strings.HasPrefix(b.What, safety.LostTitle)
 }
 
 // newRow returns a row that identifies a trial and has no measurements yet.

@@ -155,14 +155,3 @@ func (g *startGate) report(row *results.Trial, s *Settings) {
 		row.LateServers = strings.Trim(fmt.Sprint(g.rule.Late), "[]")
 	}
 }
-
-// StartsWithMajority reports whether a majority of the voters runs from the start of a trial.
-func (c *Cluster) StartsWithMajority() bool {
-	running := c.Voters
-	for _, id := range c.Absent {
-		if int(id) <= c.Voters {
-			running--
-		}
-	}
-	return running > c.Voters/2
-}

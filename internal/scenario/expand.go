@@ -122,7 +122,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	}
 	if !ran { // no cell was decoded, so check the required settings here
 		d := &decoder{r: f.r, source: f, regions: regionsOf(x.base)}
-		d.decodeSection(x.base.clone(), reflect.ValueOf(new(settings)).Elem(), "", "")
+		d.decodeSection(x.base.clone(), reflect.ValueOf(new(variableKeys)).Elem(), "", "")
 	}
 }
 

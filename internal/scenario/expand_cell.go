@@ -121,7 +121,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 		return
 	}
 	d := &decoder{r: x.f.r, source: x.f, regions: regionsOf(tree)}
-	var all settings
+	var all variableKeys
 	d.decodeSection(tree, reflect.ValueOf(&all).Elem(), "", "")
 	cell.Settings = all.Settings
 	cell.Settings.Params = d.decodeParams(tree, s.Name)

@@ -26,7 +26,7 @@ type document struct {
 	Seed     uint64             `toml:"seed" default:"1" doc:"seed of all random numbers of all trials"`
 	Runs     []runSpec          `toml:"run" doc:"systems to run; at least one section"`
 	Programs []declared.Program `toml:"system" doc:"a server program that live runs can name in systems. Only raftzab run --allow-commands starts it. See [Declared programs](programs.md)"`
-	settings
+	variableKeys
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
 	Figures  []figure.Figure `toml:"figure" doc:"a [figure](../figures.md) of the results; changing it does not change the run. It also takes all keys of [style]. Without this section, raftzab chooses the figures"`
 	Style    figure.Style    `toml:"style" doc:"the [look of all figures](../figures.md#style). A key in a [[figure]] overrides the same key here"`
@@ -35,9 +35,9 @@ type document struct {
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
 
-// The type settings holds the keys that cases, sweeps and flags can vary. The function fieldsOf adds one
+// variableKeys holds the keys that cases, sweeps and flags can vary. The function fieldsOf adds one
 // section for each product.
-type settings struct{ run.Settings }
+type variableKeys struct{ run.Settings }
 
 // A runSpec is one [[run]] section.
 type runSpec struct {
@@ -141,7 +141,7 @@ func lookup(t reflect.Type, name string) (field, bool) {
 var (
 	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
 	documentType    = reflect.TypeFor[document]()
-	settingsType    = reflect.TypeFor[settings]()
+	settingsType    = reflect.TypeFor[variableKeys]()
 	runSpecType     = reflect.TypeFor[runSpec]()
 	verdictSpecType = reflect.TypeFor[verdictSpec]()
 	programType     = reflect.TypeFor[declared.Program]()

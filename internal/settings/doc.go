@@ -1,0 +1,12 @@
+// Package settings says what the keys of a scenario mean. It has the one type for the settings of a cell, and the rules that
+// follow from them. The drivers and the readers of results both import it, so they cannot disagree about a cell.
+//
+//	settings.go  the keys, with their defaults, limits and descriptions
+//	duration.go  the types of times
+//	servers.go   which servers run, and what faults do to the members
+//	network.go   the links
+//	clients.go   where clients connect, and how long they wait
+//
+// Package bench/run exports the types as aliases, so each exported method is part of its API for ever. Write a new rule as a
+// function.
+package settings

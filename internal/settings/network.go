@@ -1,0 +1,66 @@
+package settings
+
+import (
+	"cmp"
+	"slices"
+
+	"raftzab/bench/network"
+	"raftzab/protocols"
+)
+
+// Datagram is the value of network.channel for links like UDP.
+const Datagram = "datagram"
+
+// NetworkConfig returns the links between the servers, and those of [clients]. If several [[link]] sections name the same
+// link, only the last one counts. Its missing keys come from [network], and not from an earlier section.
+//
+// The result lacks the sites of [writers] and [readers], because only a driver knows the numbers of their sessions.
+func NetworkConfig(s *Settings) network.Config {
+	n := &s.Network
+	q := network.Quality{Delay: n.Delay, Loss: n.Loss, Duplicate: n.Duplicate, Reorder: n.Reorder, Bandwidth: n.Bandwidth}
+	cfg := network.Config{Nodes: s.Cluster.Servers(), Default: q, RTOMin: n.RTOMin.Time(), RTOMax: n.RTOMax.Time(),
+		Clients: s.Clients.Delay, Beside: FirstServerIn(s, s.Clients.Region)}
+	if n.Channel == Datagram {
+		cfg.Channel = network.Datagram
+	}
+	for _, l := range s.Links {
+		own := network.Quality{
+			Delay:     *cmp.Or(l.Delay, &q.Delay),
+			Loss:      *cmp.Or(l.Loss, &q.Loss),
+			Duplicate: *cmp.Or(l.Duplicate, &q.Duplicate),
+			Reorder:   *cmp.Or(l.Reorder, &q.Reorder),
+			Bandwidth: *cmp.Or(l.Bandwidth, &q.Bandwidth),
+		}
+		for _, a := range l.From {
+			for _, b := range l.To {
+				cfg.Override = append(cfg.Override, network.Override{From: a, To: b, Quality: own})
+				if l.Both {
+					cfg.Override = append(cfg.Override, network.Override{From: b, To: a, Quality: own})
+				}
+			}
+		}
+	}
+	return cfg
+}
+
+// FirstServerIn returns the first server of a region, or None if the region's name is "".
+func FirstServerIn(s *Settings, region string) protocols.NodeID {
+	if region == "" {
+		return protocols.None
+	}
+	return protocols.NodeID(1 + slices.Index(s.Cluster.Regions, region))
+}
+
+// RoundTrips returns the mean round trip between each server and the writers or the readers, by the server's number.
+func (s *Settings) RoundTrips(side Side) []protocols.Time {
+	cfg := NetworkConfig(s)
+	if side.Delay != nil || side.Region != "" {
+		cfg.Clients, cfg.Beside = side.Delay, FirstServerIn(s, side.Region)
+	}
+	trips := make([]protocols.Time, cfg.Nodes+1)
+	for id := protocols.NodeID(1); int(id) <= cfg.Nodes; id++ {
+		to, from := cfg.ClientLinks(id)
+		trips[id] = to.Delay.Mean() + from.Delay.Mean()
+	}
+	return trips
+}
