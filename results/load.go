@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"raftzab/internal/files/owned"
+	"raftzab/internal/settings"
 )
 
 // Data holds the contents of a results folder.
@@ -42,6 +43,14 @@ func Describe(dir string) (*Data, error) {
 	if m := &d.Manifest; m.Schema != Schema {
 		return nil, fmt.Errorf("%s has schema %d, but this version of raftzab can read only schema %d: use the version that wrote it (commit %s), or run the scenario again",
 			filepath.Join(dir, manifestName), m.Schema, Schema, cmp.Or(m.Commit, "unknown"))
+	}
+	// Readers would take an unreadable setting for zero, and then draw or warn wrongly.
+	for _, c := range d.Manifest.Cells {
+		if _, err := settings.Decode(c.Settings, nil); err != nil {
+			cell := strings.TrimSpace(c.System + " " + c.Mode + " " + c.Case)
+			return nil, fmt.Errorf("%s, cell %s: %w. If the file is unchanged, use the version that wrote it (commit %s)",
+				filepath.Join(dir, manifestName), cell, err, cmp.Or(d.Manifest.Commit, "unknown"))
+		}
 	}
 	// The file run.json may be missing in results from other people. That is no error, because the numbers do
 	// not depend on the file.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // An OwnSystem describes a system that is not built into raftzab. With this description, any build of raftzab
@@ -90,7 +90,7 @@ func (c *Cell) Forwards() bool {
 	if c.Own != nil {
 		return c.Own.Forwards
 	}
-	return catalog.Of(c.System).Forwards || c.System == "etcd" && stored.Decode(c.Settings).Raft.Forward
+	return catalog.Of(c.System).Forwards || c.System == "etcd" && settings.Of(c.Settings).Raft.Forward
 }
 
 // Uses reports whether a scenario key applies to the cell. Keys in the sections [raft] and [zab] apply only

@@ -4,12 +4,12 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/states"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // Versions up to 1.3 did not record the states of values. This file derives them from the other columns of a row, and
@@ -206,11 +206,12 @@ func (m *Manifest) describeOldCell(c *Cell) *oldCell {
 	if c == nil {
 		return &unknownCell
 	}
-	s := stored.Decode(c.Settings)
+	s := settings.Of(c.Settings)
 	cell := &oldCell{tellsStayed: len(s.Faults) > 0 && slices.Contains(m.Added, "leader_stayed")}
-	cell.hitsLeader = len(s.Faults) > 0 && s.Faults[0].Target == "leader" && s.Faults[0].Kind != "partition"
+	cell.hitsLeader = len(s.Faults) > 0 && s.Faults[0].Target.Who == fault.Leader && s.Faults[0].Kind != fault.Partition
 	cell.endsLeader = cell.hitsLeader && isFinal(s.Faults)
-	cell.mayDesignate = c.Protocol() == "zab" && slices.ContainsFunc(s.Faults, func(f stored.Fault) bool { return f.Kind == "remove" })
+	removes := func(f settings.FaultSpec) bool { return f.Kind == fault.Remove }
+	cell.mayDesignate = c.Protocol() == "zab" && slices.ContainsFunc(s.Faults, removes)
 	cell.has = func(column *Column) bool {
 		switch {
 		case catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(column.Name):
@@ -220,44 +221,36 @@ func (m *Manifest) describeOldCell(c *Cell) *oldCell {
 		case column.Group == "columns":
 			return slices.Contains(s.Columns, column.Name)
 		case column.Group == "observe":
-			return s.Observe != ""
+			return s.Observe > 0
 		case column.Group == "phase":
-			return s.Cluster.Behind > 0 || slices.ContainsFunc(s.Faults, func(f stored.Fault) bool { return f.Phase != "" })
+			return s.Staged()
 		}
 		return true
 	}
-	cell.afterFault, cell.afterRepair = timesLeft(&s)
+	cell.afterFault, cell.afterRepair = timesLeft(s)
 	return cell
 }
 
 // isFinal reports whether the first fault stops its server, or silences it for good.
-func isFinal(faults []stored.Fault) bool {
-	switch f := faults[0]; f.Kind {
-	case "crash", "power-off", "stop":
-		return true
-	case "pause", "isolate":
-		return len(faults) == 1 && (f.For == "" || f.For == "0s")
-	}
-	return false
+func isFinal(faults []settings.FaultSpec) bool {
+	f := faults[0]
+	silences := f.Kind == fault.Pause || f.Kind == fault.Isolate
+	return f.Kind.Has(fault.Stops) || silences && len(faults) == 1 && f.For == 0
 }
 
 // timesLeft returns how long a trial runs at least after its last fault, and after its last repair. Both are 0 if a
 // fault can come at any time.
-func timesLeft(s *stored.Settings) (afterFault, afterRepair float64) {
-	ms := func(text string) float64 {
-		d, _ := time.ParseDuration(text)
-		return float64(d) / float64(time.Millisecond)
-	}
+func timesLeft(s *settings.Settings) (afterFault, afterRepair float64) {
+	ms := settings.Milliseconds[settings.Duration]
 	var lastFault, lastRepair float64
 	first := math.Inf(1)
 	for _, f := range s.Faults {
-		var at random.Distribution
-		err := at.UnmarshalText([]byte(f.At))
-		most, isBounded := at.Most()
-		if err != nil || !isBounded || f.Ready || f.CaughtUp || f.Kind == "rolling-restart" {
+		most, isBounded := f.At.Most()
+		waitsForServers := f.Ready || f.CaughtUp || f.Kind == fault.Rolling
+		if !isBounded || f.At.Shape == random.Samples || waitsForServers { // settings.Of does not read samples
 			return 0, 0
 		}
-		earliest, latest := float64(at.Least())/1e6, float64(most)/1e6
+		earliest, latest := settings.Milliseconds(f.At.Least()), settings.Milliseconds(most)
 		if f.Phase != "" {
 			latest += 2 * ms(s.Raft.Heartbeat)
 		}
@@ -266,13 +259,13 @@ func timesLeft(s *stored.Settings) (afterFault, afterRepair float64) {
 		}
 		first = min(first, earliest)
 		lastRepair = max(lastRepair, latest+ms(f.For))
-		if slices.Contains([]string{"stall", "flap", "chaos"}, f.Kind) {
+		if f.Kind.Has(fault.Repeats) {
 			latest += ms(f.For)
 		}
 		lastFault = max(lastFault, latest)
 	}
 	end := ms(s.Limit)
-	if s.Observe != "" {
+	if s.Observe > 0 {
 		end = min(end, first+ms(s.Observe))
 	}
 	return max(0, end-lastFault), max(0, end-lastRepair)

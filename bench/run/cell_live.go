@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/machine/schedstat"
+	"raftzab/internal/settings"
 )
 
 // This file says what the live trials of a cell need: how often their servers start, and beside which other clusters they run.
@@ -33,10 +34,9 @@ func (c *Cell) bootsForEachTrial() bool { return c.bootCount() >= c.Trials }
 // throughput needs grown heaps and buffers. If servers have several trials, the first one then has a predecessor too.
 func (c *Cell) needsWarmupTrial() bool {
 	s := &c.Settings
-	return !c.unmeasured && !hasFreshServers(s) && (!c.bootsForEachTrial() || c.runtime() == catalog.JVM || hasClosedLoop(s))
+	startsSlowly := c.runtime() == catalog.JVM || settings.HasClosedLoop(s)
+	return !c.unmeasured && !hasFreshServers(s) && (startsSlowly || !c.bootsForEachTrial())
 }
-
-func hasClosedLoop(s *Settings) bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }
 
 func (c *Cell) runtime() catalog.Runtime {
 	if live := c.facts().Live; live != nil {
@@ -47,15 +47,16 @@ func (c *Cell) runtime() catalog.Runtime {
 
 // settleTime returns how long a cluster must have served before a fault, so that the fault does not depend on what came before.
 func (c *Cell) settleTime() Time {
-	switch s := &c.Settings; {
+	s := &c.Settings
+	switch least, most := settings.Timeout(s, "raft"); {
 	case len(s.Faults) == 0 || c.unmeasured:
 		return 0
 	case c.facts().Protocol == "zab":
 		return s.Zab.Tick.Time()
 	case c.remembersElections():
-		return 2 * s.Raft.ElectionTimeout.Max.Time()
+		return 2 * Time(most)
 	default:
-		return s.Raft.ElectionTimeout.Min.Time()
+		return Time(least)
 	}
 }
 
@@ -83,7 +84,7 @@ func newController(c *Cell) *admission.Controller {
 }
 
 // longWait is the least timeout with which a trial of ZooKeeper sleeps for longer than its JVMs need to restart.
-const longWait = Duration(10 * time.Second)
+const longWait = 10 * time.Second
 
 // class returns the clusters beside which the cell's clusters may run. Without a number in LiveJobs, these are only the kinds of cell
 // whose results were shown to stay the same; see docs/live.md.
@@ -110,7 +111,7 @@ func (c *Cell) class() pool.Class {
 
 // needsWholeMachine reports whether a cluster of the cell fills the cores, or measures how much work they can do.
 func (c *Cell) needsWholeMachine() bool {
-	measuresCapacity := c.Settings.CPU.Quota > 0 || hasClosedLoop(&c.Settings)
+	measuresCapacity := c.Settings.CPU.Quota > 0 || settings.HasClosedLoop(&c.Settings)
 	loadsState := c.firstState().keys > 0
 	return measuresCapacity || loadsState || c.demand().Cores > machineCores()/2
 }
@@ -120,7 +121,7 @@ func waitsForZabTimeout(s *Settings) bool {
 	isSilent := func(f FaultSpec) bool {
 		return f.Kind == fault.PowerOff && f.For == 0 || slices.Contains([]fault.Kind{fault.Pause, fault.Isolate, fault.Partition}, f.Kind)
 	}
-	return len(s.Faults) == 1 && isSilent(s.Faults[0]) && s.Workload.Clients == 0 && s.Zab.Tick*Duration(s.Zab.SyncLimit) >= longWait
+	return len(s.Faults) == 1 && isSilent(s.Faults[0]) && s.Workload.Clients == 0 && settings.ZabTimeout(&s.Zab) >= longWait
 }
 
 // serverDemands has what one idle server needs. The values were measured on two cores.
@@ -145,11 +146,11 @@ func (c *Cell) demand() admission.Demand {
 			writes += probes * float64(s.Cluster.Voters-1)
 		}
 	}
-	heartbeat := max(s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min/10)
-	if c.facts().Protocol == "zab" {
-		heartbeat = s.Zab.Tick / 2
+	heartbeat := settings.Heartbeat(s, c.facts().Protocol)
+	if c.facts().Protocol != "zab" { // hashicorp/raft derives its interval, which is at least a tenth of its timeout
+		heartbeat = max(heartbeat, time.Duration(s.Raft.ElectionTimeout.Min)/10)
 	}
-	messages := 2*requests + (servers-1)*(3*writes+2/max(time.Duration(heartbeat).Seconds(), 0.001))
+	messages := 2*requests + (servers-1)*(3*writes+2/max(heartbeat.Seconds(), 0.001))
 	if s.Observe == 0 { // clients send only from the warm-up to the end of the failover
 		messages /= 2
 	}

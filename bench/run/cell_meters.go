@@ -11,19 +11,21 @@ import (
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/model/faultstate"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
 // meterConfig returns what the meters need to know of the cell. The handler adds what differs between trials.
 func (c *Cell) meterConfig(system meter.System) meter.Config {
 	s := &c.Settings
+	_, timeout := settings.Timeout(s, system.Protocol)
 	cfg := meter.Config{
 		System:         system,
 		Servers:        s.Cluster.Servers(),
 		Voters:         s.Cluster.Voters,
 		Columns:        s.Columns,
 		Observe:        s.Observe.Time(),
-		Timeout:        longestTimeout(s, system.Protocol),
+		Timeout:        Time(timeout),
 		ProbeInterval:  s.Probe.Interval.Time(),
 		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial
 		HasFaults:      len(s.Faults) > 0,
@@ -48,18 +50,6 @@ func (c *Cell) quorums() faultstate.Quorums {
 // startsWith reports whether the voters that run from the start of a trial are enough for both quorums.
 func startsWith(s *Settings, q faultstate.Quorums) bool {
 	return q.CanStart(new(firstMembers(s)), func(id NodeID) bool { return !slices.Contains(s.Cluster.Absent, id) })
-}
-
-// longestTimeout returns the longest time for which any server waits for its leader.
-func longestTimeout(s *Settings, protocol string) Time {
-	if protocol == "zab" {
-		return s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
-	}
-	timeout := s.Raft.ElectionTimeout.Max
-	for i := range s.Nodes {
-		timeout = max(timeout, s.Nodes[i].Timeout.Max)
-	}
-	return timeout.Time()
 }
 
 // loadConfig returns the settings for the meter of the cell's workload. The checks are nil in a live cell.

@@ -4,6 +4,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/schedule"
 	"raftzab/bench/network"
+	"raftzab/internal/settings"
 )
 
 // scheduleConfig returns the faults of the cell for a schedule.
@@ -34,7 +35,8 @@ func (c *Cell) scheduleConfig() *schedule.Config {
 			LeaderFirst: f.Order == "leader-first",
 		}
 		if f.Handover && system.Supports(c.World(), fault.Transfer) {
-			spec.Handover = s.Raft.ElectionTimeout.Max.Time()
+			_, timeout := settings.Timeout(s, "raft")
+			spec.Handover = Time(timeout)
 		}
 		cfg.Faults = append(cfg.Faults, spec)
 	}

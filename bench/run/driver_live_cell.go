@@ -194,8 +194,7 @@ var maxTries = 3 // this package's tests set maxTries to 1, because they do not 
 
 // store keeps the result of an attempt, as final or as provisional.
 func (c *pooledCell) store(i int, result *TrialResult) pool.Outcome {
-	s := &c.cell.Settings
-	rule := disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
+	rule := disturbance.NewRule(&c.cell.Settings)
 	if earlier := c.provisional[i]; earlier != nil {
 		result.Replaced = slices.Concat(earlier.Replaced, earlier.Rows)
 		c.cell.stats.countDisturbed(rule.Reason(&earlier.Rows[0]), true)

@@ -94,7 +94,8 @@ func (w *declaredWorker) command(n adapter.Node) *exec.Cmd {
 	}
 	self, err := os.Executable()
 	if err == nil {
-		n.Command, err = p.Launch(declared.Server{ID: int(n.ID), Addresses: n.Addresses, Dir: n.Dir, Timeouts: timeoutPlaceholders(s)}, n.Life == 1)
+		n.Command, err = p.Launch(declared.Server{ID: int(n.ID), Addresses: n.Addresses, Dir: n.Dir,
+			Timeouts: timeoutPlaceholders(s)}, n.Life == 1)
 	}
 	var text []byte
 	if err == nil {

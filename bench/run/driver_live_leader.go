@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -54,10 +55,11 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 	for _, id := range others {
 		star = append(star, []NodeID{successor, id})
 	}
-	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
+	timeout := Time(settings.ZabTimeout(&s.Zab))
 	write := func(now Time) {
 		id := h.meters.Probes.NextID(leader)
-		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: fenceKey(s), Size: 8, Value: meter.ValueOf(id)}})
+		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: fenceKey(s), Size: 8,
+			Value: meter.ValueOf(id)}})
 	}
 	serves := func(id NodeID) bool {
 		status, ok := w.servers.Status(id)

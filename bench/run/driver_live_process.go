@@ -84,7 +84,8 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.Cluster.Servers(), cell.Settings.Cluster.Absent, clientPort
+	cfg.Network, cfg.Port = w.network, clientPort
+	cfg.Nodes, cfg.Absent = cell.Settings.Cluster.Servers(), cell.Settings.Cluster.Absent
 	cfg.Dial = dialTimeout(&cell.Settings)
 	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, catalog.NetworkFaults), readModesOf(system.facts(), Live)
 	if system.Protocol == "raft" { // a spare of Zab follows

@@ -163,7 +163,8 @@ func (r *lastReader) Wake(now Time) Time {
 	}
 	r.tries++
 	r.fence, r.deadline = h.meters.Probes.NextID(r.node), now+r.timeout
-	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: fenceKey(&h.cell.Settings), Size: 8, Value: meter.ValueOf(r.fence)}})
+	h.submit(now, r.node, bench.Request{Command: protocols.Command{ID: r.fence, Op: kv.Put, Key: fenceKey(&h.cell.Settings),
+		Size: 8, Value: meter.ValueOf(r.fence)}})
 	r.fenceAt = h.safety.History.Now()
 	return 0
 }

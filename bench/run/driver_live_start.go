@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/startup"
 	"raftzab/bench/live/clock"
+	"raftzab/internal/settings"
 )
 
 // startServers starts the servers, and waits until they are ready. Later boots of the cell learn which servers were late.
@@ -16,7 +17,8 @@ func (w *liveWorker) startServers(start starter) (err error) {
 		defer w.announce("the servers start with " + w.cell.describeState())()
 	}
 	s, stats := &w.cell.Settings, w.cell.stats
-	w.waiter = startup.Waiter{Members: firstMembers(s), Timeout: longestTimeout(s, w.system.Protocol)}
+	_, timeout := settings.Timeout(s, w.system.Protocol)
+	w.waiter = startup.Waiter{Members: firstMembers(s), Timeout: Time(timeout)}
 	if w.protocol == "zab" { // a spare of Zab follows
 		w.waiter.Members.Observers = slices.Concat(w.waiter.Members.Observers, spareIDs(s))
 	}

@@ -87,7 +87,8 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: initialRegisters(s), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+	return sim.Config[M]{Registers: initialRegisters(s), Network: networkConfig(s), Absent: s.Cluster.Absent,
+		Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
 		Message: s.CPU.Message.Time(), Costs: costsOf(&s.CPU), Entries: entriesIn[M],
 		Images: s.Cluster.SnapshotEntries, Reads: readModesOf(catalog.Of(system), Sim)}
 }
@@ -208,7 +209,7 @@ func widen(m check.Margins) check.Margins {
 // checkMargins returns the margins of the checks for a first attempt. A leader continues to send entries to a
 // silent server until a timeout, and may then send one of its next snapshots.
 func checkMargins(s *Settings) check.Margins {
-	silence := 2 * time.Duration(max(s.Zab.Tick*Duration(s.Zab.SyncLimit), 10*s.Raft.Heartbeat))
+	silence := 2 * max(settings.ZabTimeout(&s.Zab), 10*time.Duration(s.Raft.Heartbeat))
 	ahead := s.Workload.Rate*(1-s.Workload.Reads)*silence.Seconds() + 3*float64(s.Cluster.SnapshotEntries)
 	return check.Margins{Behind: 1 << 13, Ahead: 1<<17 + int(min(ahead, 1<<30)), Requests: 2, Timeout: s.Workload.Timeout.Time() + Time(silence)}
 }

@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/limit"
+	"raftzab/internal/settings"
 )
 
 // A guard stops a simulated trial that is interrupted or has too much work.
@@ -34,9 +35,10 @@ func (g *guard) reset(base *Time) {
 	if len(s.Faults) == 0 && s.Observe == 0 {
 		start = 0 // the trial ends with the first election
 	}
-	g.work = limit.Work{Parties: s.Cluster.Servers() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()), Progress: limit.BeginPass(g.ctx)}
+	g.work = limit.Work{Parties: s.Cluster.Servers() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()),
+		Progress: limit.BeginPass(g.ctx)}
 	if s.Workload.Clients > 0 {
-		g.work.Start = max(0, s.Warmup.Time()-connectTime)
+		g.work.Start = max(0, s.Warmup.Time()-Time(settings.ClientLead))
 	} else if s.Probe.Interval > 0 {
 		g.work.Start = s.Warmup.Time()
 	}
@@ -58,7 +60,8 @@ func (g *guard) check(now Time, events uint64) error {
 	case !errors.Is(err, limit.ErrStandstill):
 		return fmt.Errorf("%w; %s", err, g.cell.lessWork())
 	case s.Workload.Clients > 0 && s.Workload.Rate == 0:
-		return fmt.Errorf("%w; operations take no time, and each client starts the next one at once; set workload.rate, or set %s above 0s", err, joinKeys(clientDelayKeys(s)))
+		return fmt.Errorf("%w; operations take no time, and each client starts the next one at once; "+
+			"set workload.rate, or set %s above 0s", err, joinKeys(clientDelayKeys(s)))
 	}
 	return fmt.Errorf("%w; the servers answer each other in no time; set network.delay and the delay of each link above 0s", err)
 }
@@ -100,10 +103,15 @@ func (c *Cell) lessWork() string {
 	if s.Workload.Window > 0 {
 		increase = append(increase, "workload.window")
 	}
-	timers := map[string]Duration{"raft.heartbeat": s.Raft.Heartbeat, "raft.election_timeout": s.Raft.ElectionTimeout.Min, "raft.candidate_timeout": s.Raft.CandidateTimeout.Min,
-		"zab.tick": s.Zab.Tick, "zab.min_notification_interval": s.Zab.MinNotification, "zab.connect_retry": s.Zab.ConnectRetry}
+	least, _ := settings.Timeout(s, "raft")
+	timers := map[string]Duration{settings.TimeoutKey(s, "raft"): Duration(least),
+		"raft.heartbeat": s.Raft.Heartbeat, "raft.candidate_timeout": s.Raft.CandidateTimeout.Min}
+	if catalog.Of(c.System).Protocol == "zab" {
+		timers = map[string]Duration{"zab.tick": s.Zab.Tick,
+			"zab.min_notification_interval": s.Zab.MinNotification, "zab.connect_retry": s.Zab.ConnectRetry}
+	}
 	for _, key := range slices.Sorted(maps.Keys(timers)) {
-		if d := timers[key]; d > 0 && d <= shortTimer && strings.HasPrefix(key, catalog.Of(c.System).Protocol) {
+		if d := timers[key]; d > 0 && d <= shortTimer {
 			increase = append(increase, key)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/stopwatch"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -64,13 +65,14 @@ func estimateLive(cell *Cell) time.Duration {
 	if catalog.Of(cell.System).Product == catalog.Of("zookeeper").Product {
 		restart = time.Duration(s.Cluster.Servers()) * 350 * time.Millisecond // the JVMs share the cores
 	}
-	election := time.Duration(s.Raft.ElectionTimeout.Min+s.Raft.ElectionTimeout.Max) / 2
+	least, most := settings.Timeout(s, "raft")
+	election := (least + most) / 2
 	failover := election
 	if catalog.Of(cell.System).Protocol == "zab" {
 		election = time.Duration(s.Zab.FinalizeWait)
 		failover = election
 		if slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Kind != fault.Crash }) {
-			failover += time.Duration(s.Zab.Tick) * time.Duration(s.Zab.SyncLimit)
+			failover += settings.ZabTimeout(&s.Zab)
 		}
 	}
 	each := time.Duration(s.Warmup + s.Observe)

@@ -12,7 +12,8 @@ import (
 // configuration of the servers, network, clients and measurements.
 func Effective(c *Cell) string {
 	s := &c.Settings
-	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.LeaderFirst, s.Cluster.Regions, clockFaults(s))
+	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind,
+		s.Cluster.LeaderFirst, s.Cluster.Regions, clockFaults(s))
 	if w := s.Workload; w.Clients > 0 {
 		p := workloadConfig(s, protocolOf(c))
 		if catalog.Of(c.System).Forwards {
@@ -72,7 +73,8 @@ func serverConfig(system string, s *Settings, id NodeID) any {
 		cfg := hashicorpConfig(s, 1)
 		return fmt.Sprint(cfg.Settings, cfg.SnapshotEntries, cfg.Trailing)
 	case "etcd-server", "consul-server": // the settings that their processes read
-		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, settings.IsTrue(s.Raft.PreVote), s.Raft.Forward) // Forward permits reads at followers
+		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, settings.IsTrue(s.Raft.PreVote),
+			s.Raft.Forward) // Forward permits reads at followers
 	case "zookeeper", "mixed":
 		return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && isOurs(s, id))
 	}

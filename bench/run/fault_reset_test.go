@@ -13,7 +13,8 @@ func TestResetDeposesLeadersWhoseFollowersWatchConnections(t *testing.T) {
 		system     string
 		disconnect Range
 		stays      results.Number
-	}{{"raft", Range{}, 1}, {"etcd", Range{}, 1}, {"hashicorp", Range{}, 1}, {"raft", Range{Min: 1 * ms, Max: 3 * ms}, 0}, {"zab", Range{}, 0}, {"zookeeper", Range{}, 0}} {
+	}{{"raft", Range{}, 1}, {"etcd", Range{}, 1}, {"hashicorp", Range{}, 1}, {"raft", Range{Min: 1 * ms, Max: 3 * ms}, 0},
+		{"zab", Range{}, 0}, {"zookeeper", Range{}, 0}} {
 		cell := failoverCell(c.system, fault.Reset, 3)
 		s := &cell.Settings
 		s.Raft.ElectionTimeout, s.Raft.Disconnect, s.Probe.Interval = Range{Min: 300 * ms, Max: 600 * ms}, c.disconnect, 0

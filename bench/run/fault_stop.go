@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -37,7 +38,7 @@ func (m *stopper) reset(h *trialHandler) bool {
 
 func (m *stopper) stop(now Time, ids []NodeID) {
 	h := m.trial
-	leader, x := h.currentLeader(), &h.cell.Settings.Raft
+	leader, s := h.currentLeader(), &h.cell.Settings
 	switch {
 	case !slices.Contains(ids, leader):
 	case m.peers != nil:
@@ -46,7 +47,8 @@ func (m *stopper) stop(now Time, ids []NodeID) {
 		if m.successor == protocols.None {
 			break
 		}
-		m.leaving, m.lookAt, m.giveUpAt = leader, now+x.Heartbeat.Time(), now+Time(5*time.Second)+2*x.ElectionTimeout.Min.Time()
+		patience := Time(5*time.Second) + 2*settings.ElectionTimeout(s, leader).Min.Time()
+		m.leaving, m.lookAt, m.giveUpAt = leader, now+s.Raft.Heartbeat.Time(), now+patience
 		h.apply(fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{m.successor}})
 	case h.cell.System == "zookeeper":
 		m.exit()

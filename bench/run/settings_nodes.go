@@ -1,9 +1,8 @@
 package run
 
 import (
-	"slices"
-
 	"raftzab/bench/fault"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -31,14 +30,13 @@ func memberIDs(s *Settings) (voters, observers []NodeID) {
 // forNode returns the settings for one Raft server. If a [[node]] section sets an election timeout for the
 // server, the result has this timeout.
 func forNode(x *Settings, id NodeID) *Settings {
-	for i := range x.Nodes {
-		if n := &x.Nodes[i]; n.Timeout != (Range{}) && slices.Contains(n.ID, id) {
-			of := *x
-			of.Raft.ElectionTimeout = n.Timeout
-			return &of
-		}
+	timeout := settings.ElectionTimeout(x, id)
+	if timeout == x.Raft.ElectionTimeout { // each start of a simulated server comes here, so avoid the copy
+		return x
 	}
-	return x
+	of := *x
+	of.Raft.ElectionTimeout = timeout
+	return &of
 }
 
 // initialRegisters returns the registers that each Raft server has on its disk at the first start, indexed by

@@ -73,12 +73,8 @@ func parseAttach(name string) workload.Attach {
 // quorum.
 func strictReadModes(s *Settings) (modes []protocols.ReadMode) {
 	modes = append(modes, protocols.ReadIndex)
-	drifts := func(d float64) bool { return max(d, -d) > s.Raft.ClockDrift }
-	leasesUnsafe := slices.ContainsFunc(s.Nodes, func(n Node) bool { return drifts(n.ClockDrift) }) ||
-		slices.ContainsFunc(s.Faults, func(f FaultSpec) bool {
-			return f.Kind == fault.Clock && (drifts(f.Drift) || f.Skew > 0 || f.Back > 0) || f.Kind == fault.Chaotic
-		})
-	if !leasesUnsafe {
+	hasChaos := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Kind == fault.Chaotic })
+	if !hasChaos && !settings.ExceedsClockBound(s) {
 		modes = append(modes, protocols.ReadLease)
 	}
 	if s.Zab.Sync == zab.SyncQuorum.String() {

@@ -115,7 +115,8 @@ func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 		}
 	}
 	if live := s.facts().Live; p == nil {
-		addIf(live != nil && live.Runtime == catalog.GoProgram && hasColumn(x, "join_ms"), "columns", "it does not report what it applies, so join_ms stays empty")
+		addIf(live != nil && live.Runtime == catalog.GoProgram && hasColumn(x, "join_ms"), "columns",
+			"it does not report what it applies, so join_ms stays empty")
 		return all
 	}
 	isMaelstrom, t := p.Client == declared.Maelstrom, x.Raft.ElectionTimeout
@@ -142,7 +143,8 @@ func timeoutDurations(x *Settings) map[string]timeoutValue {
 
 // timeoutPlaceholders returns the value of each placeholder in declared.Timeouts.
 func timeoutPlaceholders(x *Settings) map[string]string {
-	all := map[string]string{"prevote": strconv.FormatBool(settings.IsTrue(x.Raft.PreVote)), "init_limit": strconv.Itoa(x.Zab.InitLimit), "sync_limit": strconv.Itoa(x.Zab.SyncLimit)}
+	all := map[string]string{"prevote": strconv.FormatBool(settings.IsTrue(x.Raft.PreVote)),
+		"init_limit": strconv.Itoa(x.Zab.InitLimit), "sync_limit": strconv.Itoa(x.Zab.SyncLimit)}
 	for name, d := range timeoutDurations(x) {
 		all[name] = fmt.Sprint(int64(d.value / d.unit))
 	}

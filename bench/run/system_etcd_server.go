@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"raftzab/bench/internal/stock"
-	"raftzab/internal/catalog/effective"
 	"raftzab/internal/machine/proctree"
 	"raftzab/internal/settings"
 )
@@ -42,7 +41,7 @@ var etcdServerNotes = []string{
 // etcdRange returns the range from which etcd draws its election timeout. The range can differ from the
 // configured one, because etcd counts in heartbeat intervals.
 func etcdRange(s *Settings) Range {
-	least, most := effective.EtcdTimeout(time.Duration(s.Raft.ElectionTimeout.Min), time.Duration(s.Raft.Heartbeat))
+	least, most := settings.EtcdTimeout(&s.Raft)
 	return Range{Min: Duration(least), Max: Duration(most)}
 }
 
@@ -53,7 +52,9 @@ func checkEtcdServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat
 	if t.Max != 2*t.Min || t.Min%whole != 0 || t.Min > most {
 		least := min(most, max(5*whole, (t.Min+whole/2)/whole*whole))
-		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" + Range{Min: least, Max: 2 * least}.String() + "\""})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout",
+			"etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" +
+				upToTwice(least) + "\""})
 	}
 	if beat%whole != 0 || beat < whole || 5*beat > t.Min {
 		unsupported = append(unsupported, Unsupported{"raft.heartbeat", fmt.Sprintf("%v: etcd needs whole milliseconds, and at least five heartbeats in the minimum election timeout; set another value for it in [etcd-server]", beat)})
@@ -69,7 +70,8 @@ func completeEtcdServer(x *Settings) {
 }
 
 func etcdWantSettings(s *Settings) map[string]string {
-	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(settings.IsTrue(s.Raft.PreVote))}
+	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(),
+		"pre-vote": fmt.Sprint(settings.IsTrue(s.Raft.PreVote))}
 }
 
 // etcdServerLiveNotes returns the notes on etcd, with an added note on the election timeout that etcd really

@@ -66,15 +66,17 @@ func hashicorpNotesOn(s *Settings, notes []string) []string {
 func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
 	if r.Max != 2*r.Min {
-		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{Min: r.Min, Max: 2 * r.Min}.String() +
-			"\", or set another range only for hashicorp in [hashicorp]"})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout",
+			"hashicorp/raft always draws from T to 2T; write for instance \"" +
+				upToTwice(r.Min) + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	if least := Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a shorter lease, which is T/2
-		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{Min: least, Max: 2 * least}.String() + "\""})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout",
+			"hashicorp/raft accepts no T below 10ms; write for instance \"" + upToTwice(least) + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
 		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
-			Range{Min: least, Max: 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
+			upToTwice(least) + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	const most = 1024 // limit in the library's ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {
@@ -186,3 +188,6 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
+
+// upToTwice returns the range from t to 2t, as a scenario has it. The products draw their timeouts only from such ranges.
+func upToTwice(t Duration) string { return Range{Min: t, Max: 2 * t}.String() }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"raftzab/internal/settings"
 	"raftzab/protocols"
@@ -98,15 +99,12 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 
 // checkDisconnect rejects a disconnect timeout that can have no effect.
 func checkDisconnect(mode Mode, s *Settings) []Unsupported {
-	longest := s.Raft.ElectionTimeout.Max
-	for i := range s.Nodes {
-		longest = max(longest, s.Nodes[i].Timeout.Max)
-	}
+	_, longest := settings.Timeout(s, "raft")
 	switch {
 	case s.Raft.Disconnect == Range{}:
 	case mode == Sim && s.Network.Channel == settings.Datagram:
 		return []Unsupported{{"raft.disconnect_timeout", `datagrams have no connections; remove it, or write channel = "stream" in [network]`}}
-	case s.Raft.Disconnect.Min >= longest:
+	case time.Duration(s.Raft.Disconnect.Min) >= longest:
 		return []Unsupported{{"raft.disconnect_timeout", fmt.Sprintf("the election timeout always ends first; write a range that begins below %v", longest)}}
 	}
 	return nil
@@ -115,13 +113,8 @@ func checkDisconnect(mode Mode, s *Settings) []Unsupported {
 // checkHeartbeat rejects a heartbeat interval that is not shorter than every election timeout. With so long
 // an interval, followers would depose a healthy leader.
 func checkHeartbeat(_ Mode, s *Settings) []Unsupported {
-	h, t := s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min
-	for i := range s.Nodes {
-		if own := s.Nodes[i].Timeout; own != (Range{}) {
-			t = min(t, own.Min)
-		}
-	}
-	if h >= t {
+	t, _ := settings.Timeout(s, "raft")
+	if h := time.Duration(s.Raft.Heartbeat); h >= t {
 		return []Unsupported{{"raft.heartbeat", fmt.Sprintf("%v is not less than the minimum election timeout of %v; write for instance \"%v\"", h, t, t/2)}}
 	}
 	return nil

@@ -45,7 +45,8 @@ func init() {
 // server returns the settings of a server, without its disk and random source.
 func (r registered) server(s *Settings, id NodeID) registry.Server {
 	voters, observers := memberIDs(s)
-	return registry.Server{ID: id, Voters: voters, Observers: observers, Raft: raftConfig(forNode(s, id)), Zab: zabConfig(s), Params: s.Params}
+	return registry.Server{ID: id, Voters: voters, Observers: observers, Raft: raftConfig(forNode(s, id)), Zab: zabConfig(s),
+		Params: s.Params}
 }
 
 // configuration returns what the system's code makes of the settings.
@@ -103,7 +104,9 @@ func (r registered) checkQuorums(mode Mode, s *Settings) []Unsupported {
 // checkOtherProtocol returns the settings that only Raft has.
 func (r registered) checkOtherProtocol(s *Settings) (unsupported []Unsupported) {
 	leases := slices.Contains(r.Reads, protocols.ReadLease)
-	keys := map[string]bool{"raft.prevote": settings.IsTrue(s.Raft.PreVote), "raft.check_quorum": settings.IsTrue(s.Raft.CheckQuorum) && !leases, "raft.clock_drift": s.Raft.ClockDrift > 0 && !leases, "raft.commit_notice": s.Raft.CommitNotice != ""}
+	keys := map[string]bool{"raft.prevote": settings.IsTrue(s.Raft.PreVote),
+		"raft.check_quorum": settings.IsTrue(s.Raft.CheckQuorum) && !leases, "raft.clock_drift": s.Raft.ClockDrift > 0 && !leases,
+		"raft.commit_notice": s.Raft.CommitNotice != ""}
 	for _, use := range featuresOf(s, Sim) {
 		if _, decided := keys[use.key]; !decided {
 			keys[use.key] = strings.HasPrefix(use.key, "raft.")

@@ -73,9 +73,12 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 
 // Every feature in catalog.System.Lacks must be a feature that some setting can ask for.
 func TestEveryLackedFeatureHasASetting(t *testing.T) {
-	x := Settings{Observe: 1, Workload: Workload{Clients: 1, Monotonic: new(true)}, Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: settings.Datagram}, Nodes: []Node{{Timeout: Range{Min: 1, Max: 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
-		Zab:  Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true, Connected: true},
-		Raft: Raft{CommitTimeout: 1, Forward: true, Disconnect: Range{Min: 1, Max: 1}, CandidateTimeout: Range{Min: 1, Max: 1}, CheckQuorum: new(false), ClockDrift: 1, Backtrack: byOne, Window: 1, MaxEntries: 1, ChunkSize: 1, Trailing: new(1)}}
+	x := Settings{Observe: 1, Workload: Workload{Clients: 1, Monotonic: new(true)},
+		Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: settings.Datagram},
+		Nodes: []Node{{Timeout: Range{Min: 1, Max: 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
+		Zab: Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true, Connected: true},
+		Raft: Raft{CommitTimeout: 1, Forward: true, Disconnect: Range{Min: 1, Max: 1}, CandidateTimeout: Range{Min: 1, Max: 1},
+			CheckQuorum: new(false), ClockDrift: 1, Backtrack: byOne, Window: 1, MaxEntries: 1, ChunkSize: 1, Trailing: new(1)}}
 	can := map[string]bool{}
 	for _, a := range featuresOf(&x, Sim) {
 		can[a.feature] = true
@@ -101,7 +104,8 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 		s.Raft.PreVote, s.Raft.CheckQuorum = new(true), new(true)
 		if system == "raft" {
 			s.Cluster.SnapshotEntries, s.Raft.Trailing, s.Raft.ChunkSize = 50, new(0), 64
-			s.Raft.Backtrack, s.Raft.CommitNotice, s.Raft.Window, s.Raft.CandidateTimeout = "one", "eager", 3, Range{Min: 100_000_000, Max: 200_000_000}
+			s.Raft.Backtrack, s.Raft.CommitNotice, s.Raft.Window, s.Raft.CandidateTimeout = "one", "eager", 3,
+				Range{Min: 100_000_000, Max: 200_000_000}
 			s.Raft.ClockDrift = 0.02
 		}
 		rows, sum := measure(t, cell, 1)

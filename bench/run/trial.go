@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/schedule"
 	"raftzab/internal/safety"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -20,10 +21,6 @@ type (
 
 // runStep is how long the system runs before the handler checks again whether the trial is done.
 const runStep = Time(10_000_000)
-
-// connectTime is the time that live clients need to connect. Clients therefore start this much earlier than
-// the end of the warm-up.
-const connectTime = Time(300_000_000)
 
 // A trialHandler is the bench.Handler of a trial. It injects the faults, runs the clients, and passes events
 // and replies to the meters. The same code serves every system, in virtual and in real time.
@@ -126,7 +123,7 @@ func (h *trialHandler) resetMeters() {
 	}
 	start := h.base + s.Warmup.Time()
 	if h.cell.Mode == Live {
-		start = max(h.base, start-connectTime)
+		start = max(h.base, start-Time(settings.ClientLead))
 	}
 	h.meters.Probes.Reset(possibleVoters(s), s.Probe.Interval.Time(), start)
 	h.meters.Reset(&h.config, h.sys, &h.schedule, h.base)
@@ -143,7 +140,7 @@ func (h *trialHandler) planWarmup() {
 	end := h.base + h.cell.Settings.Warmup.Time()
 	h.meters.EndWarmupAt(end)
 	if c := h.clients; c != nil {
-		c.start = max(h.base, end-connectTime)
+		c.start = max(h.base, end-Time(settings.ClientLead))
 		c.Reset(h.cell.Seed, h.trial, c.start)
 	}
 }

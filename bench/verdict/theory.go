@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/expr-lang/expr/ast"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
 	"raftzab/internal/analysis"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -45,7 +44,7 @@ func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 			if e.dry {
 				return Statistic{e: e, value: analysis.Exact(1), noInterval: true}, nil
 			}
-			value, err := formula(&theoryCell{stored.Decode(s.Cell), s.System, s.Live})
+			value, err := formula(&theoryCell{settings.Of(s.Cell), s.System, s.Live})
 			return Statistic{e: e, text: name + "()", value: analysis.Exact(value), n: math.MaxInt, noInterval: true}, err
 		}
 	}
@@ -53,33 +52,31 @@ func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 
 // A theoryCell has the settings from which the formulas compute.
 type theoryCell struct {
-	stored.Settings
+	*settings.Settings
 	system string
 	live   bool
 }
 
-func inMilliseconds(text string) float64 {
-	d, _ := time.ParseDuration(text) // an unset key is 0
-	return float64(d) / float64(time.Millisecond)
-}
-
 // distributionOf returns the mean of a distribution, and the width of its range. The width is +Inf if the range has no end.
-func distributionOf(text string) (mean, width float64) {
-	var d random.Distribution
-	if d.UnmarshalText([]byte(cmp.Or(text, "0s"))) != nil {
+// The mean of samples is NaN, because settings.Of does not read their files.
+func distributionOf(d *random.Distribution) (mean, width float64) {
+	if d.Shape == random.Samples {
 		return math.NaN(), math.Inf(1)
 	}
 	most, bounded := d.Most()
 	if !bounded {
 		most = protocols.Time(math.MaxInt64)
 	}
-	return float64(d.Mean()) / 1e6, float64(most-d.Least()) / 1e6
+	return settings.Milliseconds(d.Mean()), settings.Milliseconds(most - d.Least())
 }
 
 // splitVotes returns the probability of a split vote as in Ongaro's dissertation, which has no disk.
 func (c *theoryCell) splitVotes() (float64, error) {
-	if c.system != "raft" && c.system != "etcd" || c.Raft.PreVote {
+	if c.system != "raft" && c.system != "etcd" || settings.IsTrue(c.Raft.PreVote) {
 		return 0, &missingError{"theory is about raft and etcd without prevote"}
+	}
+	if slices.ContainsFunc(c.Nodes, func(n settings.Node) bool { return n.Timeout != settings.Range{} }) {
+		return 0, &missingError{"theory needs the election timeout of [raft] at all servers"}
 	}
 	r := c.raft(false)
 	if r.Jitter != 0 || r.Width <= 0 || len(c.Links) > 0 {
@@ -91,31 +88,32 @@ func (c *theoryCell) splitVotes() (float64, error) {
 // cluster returns the inputs of both protocols. Probes count as writes if they run in the measured trials.
 func (c *theoryCell) cluster(probed bool) theory.Cluster {
 	x := theory.Cluster{Servers: c.Cluster.Voters, Writes: c.Workload.Rate * (1 - c.Workload.Reads)}
-	x.Delay, x.Jitter = distributionOf(c.Network.Delay)
-	x.Fsync, _ = distributionOf(c.Disk.Fsync)
-	x.ClientDelay, _ = distributionOf(cmp.Or(c.Clients.Delay, c.Network.Delay))
-	if interval := inMilliseconds(c.Probe.Interval); interval > 0 && (probed || c.live || c.Observe != "") {
+	x.Delay, x.Jitter = distributionOf(&c.Network.Delay)
+	x.Fsync, _ = distributionOf(&c.Disk.Fsync)
+	x.ClientDelay, _ = distributionOf(cmp.Or(c.Clients.Delay, &c.Network.Delay))
+	if interval := settings.Milliseconds(c.Probe.Interval); interval > 0 && (probed || c.live || c.Observe > 0) {
 		x.Writes += 1000 / interval
 	}
 	return x
 }
 
 func (c *theoryCell) raft(probed bool) theory.Raft {
-	low, high, _ := strings.Cut(c.Raft.ElectionTimeout, "-")
-	return theory.Raft{Cluster: c.cluster(probed), Timeout: inMilliseconds(low), Width: inMilliseconds(high) - inMilliseconds(low),
-		Heartbeat: inMilliseconds(c.Raft.Heartbeat), PreVote: c.Raft.PreVote}
+	least, most := settings.Timeout(c.Settings, "raft")
+	return theory.Raft{Cluster: c.cluster(probed), Timeout: settings.Milliseconds(least), Width: settings.Milliseconds(most - least),
+		Heartbeat: settings.Milliseconds(c.Raft.Heartbeat), PreVote: settings.IsTrue(c.Raft.PreVote)}
 }
 
 func (c *theoryCell) zab(probed bool) theory.Zab {
-	tick := inMilliseconds(c.Zab.Tick)
-	return theory.Zab{Cluster: c.cluster(probed), Tick: tick, Timeout: tick * float64(c.Zab.SyncLimit),
-		FinalWait: inMilliseconds(c.Zab.FinalizeWait), ConnectRetry: inMilliseconds(c.Zab.ConnectRetry)}
+	return theory.Zab{Cluster: c.cluster(probed), Tick: settings.Milliseconds(c.Zab.Tick),
+		Timeout:   settings.Milliseconds(settings.ZabTimeout(&c.Zab)),
+		FinalWait: settings.Milliseconds(c.Zab.FinalizeWait), ConnectRetry: settings.Milliseconds(c.Zab.ConnectRetry)}
 }
 
 // check returns an error if the formulas do not describe the cell.
 func (c *theoryCell) check() error {
 	x := c.cluster(false)
-	lateTimers, _ := distributionOf(c.CPU.Timer)
+	lateTimers, _ := distributionOf(&c.CPU.Timer)
+	hasOtherTimeouts := c.Raft.Disconnect != settings.Range{} || c.Raft.CandidateTimeout != settings.Range{}
 	switch {
 	case c.system != "raft" && c.system != "zab":
 		return &missingError{"the formulas are for raft and zab"}
@@ -125,12 +123,11 @@ func (c *theoryCell) check() error {
 		return &missingError{"the formulas need links without loss, reordering and a limit on the bandwidth"}
 	case !(x.Jitter <= x.Delay), math.IsNaN(x.Fsync + x.ClientDelay):
 		return &missingError{"the formulas need a delay that varies by less than its mean, and no samples from files"}
-	case c.CPU.HasCosts(), lateTimers != 0, c.Workload.Clients > 0 && c.Workload.Rate == 0:
+	case settings.HasCosts(&c.CPU), lateTimers != 0, settings.HasClosedLoop(c.Settings):
 		return &missingError{"the formulas need servers without costs or late timers, and clients with a fixed rate"}
 	case 2*(x.Delay+x.Fsync) > c.timeout()/2:
 		return &missingError{"the formulas need a round trip and two fsyncs to take at most half of the timeout"}
-	case c.system == "raft" && (c.Raft.Disconnect+c.Raft.CandidateTimeout != "" || c.Raft.CommitNotice == "eager" ||
-		c.raft(false).Width <= 0),
+	case c.system == "raft" && (hasOtherTimeouts || c.Raft.CommitNotice == "eager" || c.raft(false).Width <= 0),
 		c.system == "zab" && (c.Zab.FinalizeEarly || c.Zab.Connected):
 		return &missingError{"the formulas are for the protocols without options, except prevote and check_quorum"}
 	}
@@ -139,13 +136,16 @@ func (c *theoryCell) check() error {
 
 // failure returns whether the leader fails silently. It returns an error if the cell has other faults.
 func (c *theoryCell) failure() (silent bool, err error) {
-	if len(c.Faults) != 1 || c.Faults[0].Target != "leader" || !slices.Contains([]string{"crash", "power-off"}, c.Faults[0].Kind) {
+	failsLeader := func(f settings.FaultSpec) bool {
+		return f.Target.Who == fault.Leader && (f.Kind == fault.Crash || f.Kind == fault.PowerOff)
+	}
+	if len(c.Faults) != 1 || !failsLeader(c.Faults[0]) {
 		return false, &missingError{"the formula needs one crash or power-off of the leader"}
 	}
-	if down := inMilliseconds(c.Faults[0].For); down > 0 && down < 2*c.timeout()+c.raft(false).Width {
+	if down := settings.Milliseconds(c.Faults[0].For); down > 0 && down < 2*c.timeout()+c.raft(false).Width {
 		return false, cmp.Or[error](c.check(), &missingError{"the formula needs a leader that stays down during the election"})
 	}
-	return c.Faults[0].Kind != "crash", c.check()
+	return c.Faults[0].Kind != fault.Crash, c.check()
 }
 
 // timeout returns the least time for which a follower waits for a silent leader.
@@ -174,7 +174,7 @@ func (c *theoryCell) failoverTime() (float64, error) {
 
 func (c *theoryCell) outageTime() (float64, error) {
 	silent, err := c.failure()
-	interval := inMilliseconds(c.Probe.Interval)
+	interval := settings.Milliseconds(c.Probe.Interval)
 	if c.system == "zab" {
 		return c.zab(true).Outage(silent, interval), err
 	}
@@ -196,11 +196,11 @@ func (c *theoryCell) staleTime() (float64, error) {
 	if c.system == "raft" && c.Workload.Arrivals == "constant" {
 		return 0, &missingError{"the formula needs writes at random times"}
 	}
-	if c.system == "zab" && cmp.Or(c.Writers.Attach, c.Workload.Attach) != "leader" {
+	if c.system == "zab" && settings.WritersAttach(c.Settings) != "leader" {
 		return 0, &missingError{"the formula needs writers at the leader"}
 	}
-	writers, _ := distributionOf(cmp.Or(c.Writers.Delay, c.Clients.Delay, c.Network.Delay))
-	readers, _ := distributionOf(cmp.Or(c.Readers.Delay, c.Clients.Delay, c.Network.Delay))
+	writers, _ := distributionOf(cmp.Or(c.Writers.Delay, c.Clients.Delay, &c.Network.Delay))
+	readers, _ := distributionOf(cmp.Or(c.Readers.Delay, c.Clients.Delay, &c.Network.Delay))
 	r, z := c.raft(true), c.zab(true)
 	r.ClientDelay = (writers + readers) / 2
 	z.ClientDelay = r.ClientDelay

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 const exampleSettings = `{"Cluster": {"Voters": 3}, "Network": {"Delay": "uniform(4ms, 6ms)"},
@@ -24,11 +24,11 @@ func TestFormulasReadTheSettingsOfACell(t *testing.T) {
 		{"raft", "failover_time", 441}, {"zab", "failover_time", 738}, {"raft", "second_round", 0.046},
 		{"raft", "stale_time", 13.9}, {"zab", "stale_time", 4.6},
 	} {
-		settings := stored.Decode([]byte(exampleSettings))
+		s := settings.Of([]byte(exampleSettings))
 		if c.formula == "stale_time" {
-			settings.Faults = nil
+			s.Faults = nil
 		}
-		got, err := formulas[c.formula](&theoryCell{Settings: settings, system: c.system})
+		got, err := formulas[c.formula](&theoryCell{Settings: s, system: c.system})
 		if err != nil || math.Abs(got/c.want-1) > 0.005 {
 			t.Errorf("%s() of %s is %v with the error %v, want %v", c.formula, c.system, got, err, c.want)
 		}
@@ -46,9 +46,19 @@ func TestFormulasLeaveOutCellsThatTheyDoNotDescribe(t *testing.T) {
 		`"power-off"`:         `"isolate"`,
 		`"150ms"`:             `"150ms", "Disconnect": "1ms-50ms"`,
 	} {
-		settings := stored.Decode([]byte(strings.Replace(exampleSettings, old, other, 1)))
-		if got, err := (&theoryCell{Settings: settings, system: "raft"}).failoverTime(); err == nil {
+		s := settings.Of([]byte(strings.Replace(exampleSettings, old, other, 1)))
+		if got, err := (&theoryCell{Settings: s, system: "raft"}).failoverTime(); err == nil {
 			t.Errorf("with %s, the failover time is %v, want none", other, got)
+		}
+	}
+}
+
+func TestSplitVotesLeavesOutServersWithTheirOwnTimeout(t *testing.T) {
+	const common = `{"Cluster": {"Voters": 3}, "Network": {"Delay": "5ms"}, "Raft": {"ElectionTimeout": "150ms-300ms"}, `
+	for node, isDescribed := range map[string]bool{`"Term": 9`: true, `"Timeout": "80ms-85ms"`: false} {
+		s := settings.Of([]byte(common + `"Nodes": [{"ID": [1], ` + node + `}]}`))
+		if got, err := (&theoryCell{Settings: s, system: "raft"}).splitVotes(); (err == nil) != isDescribed {
+			t.Errorf("with %s, split_votes() is %v with the error %v", node, got, err)
 		}
 	}
 }

@@ -28,6 +28,12 @@ const (
 	Pause         // length of a pause of a process
 )
 
+// PurposeOf returns the purpose of the file that a key of a scenario names, such as "link[0].delay".
+func PurposeOf(key string) Purpose {
+	name := key[strings.LastIndex(key, ".")+1:]
+	return map[string]Purpose{"delay": Delay, "fsync": Fsync, "down": Pause}[name]
+}
+
 // A Description says what was read from a file.
 type Description struct {
 	File     string

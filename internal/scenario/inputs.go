@@ -123,9 +123,6 @@ func parseOnce[T any](f *source, name, id string, parse func(text string) (*T, e
 	return value, p.err
 }
 
-// purposes maps the last part of a key to the purpose of its file.
-var purposes = map[string]measured.Purpose{"delay": measured.Delay, "fsync": measured.Fsync, "down": measured.Pause}
-
 // decodeSamples returns the distribution for a text such as "samples(ping.txt)". The result ok is false if
 // the text does not start with "samples(".
 func (d *decoder) decodeSamples(text string, f field, path string) (x random.Distribution, ok bool, err error) {
@@ -135,9 +132,9 @@ func (d *decoder) decodeSamples(text string, f field, path string) (x random.Dis
 	}
 	s, err := parseOnce(d.source, r.File, f.name+" "+text, func(content string) (*measured.Samples, error) {
 		if d.source.fromManifest {
-			return measured.ReadStored(r, content, purposes[f.name])
+			return measured.ReadStored(r, content, measured.PurposeOf(f.name))
 		}
-		return measured.Read(r, content, purposes[f.name])
+		return measured.Read(r, content, measured.PurposeOf(f.name))
 	})
 	switch {
 	case err == errTableSkipped:

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -66,7 +67,7 @@ const trialsPerBoot = 10
 func (e *runSpec) bootCount(cell *run.Cell) int {
 	live, w := catalog.Of(cell.System).Live, &cell.Settings.Workload
 	startsQuickly := live != nil && live.Runtime == catalog.OwnProgram && cell.Settings.Declared == nil
-	measuresThroughput := w.Clients > 0 && w.Rate == 0
+	measuresThroughput := settings.HasClosedLoop(&cell.Settings)
 	switch {
 	case e.Boots != nil:
 		return min(*e.Boots, cell.Trials)

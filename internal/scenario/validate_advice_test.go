@@ -34,6 +34,8 @@ func TestAdviceOnATimeoutBeginsWhereTheTimeoutIsTooShort(t *testing.T) {
 		{"network.delay = '§'", "75ms", "76ms", trip},
 		{"cluster.voters = §; network.delay = '76ms'", "1", "2", trip},
 		{zab + "network.delay = '§'", "100ms", "101ms", trip},
+		{"network.delay = '60ms'; node = [{id = [2], election_timeout = '§-300ms'}]", "120ms", "119ms", trip},
+		{"network.delay = '§'; node = [{id = [1, 2, 3, 4, 5], election_timeout = '1s-2s'}]", "500ms", "501ms", trip},
 		// Server 1 needs two of the four others for a majority.
 		{"link = [{from = [1], to = [§], both = true, delay = '76ms'}]", "2, 3", "2, 3, 4", trip},
 		{"link = [{from = [1], to = [2, 3, 4], both = §, delay = '76ms'}]", "false", "true", trip},

@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/settings"
 )
 
 // checkWorkload checks the settings of clients. A workload needs clients, an observation time, and servers
@@ -78,7 +79,7 @@ func addsObserver(f run.FaultSpec) bool { return f.Role == "observer" }
 // checkNewcomers warns if no reader uses a server that a fault adds. The results would then hide its stale reads.
 func (v *validator) checkNewcomers() {
 	s, c := v.s, &v.s.Cluster
-	place := cmp.Or(s.Readers.Attach, s.Workload.Attach)
+	place := settings.ReadersAttach(s)
 	if s.Workload.Reads == 0 || place == "leader" || place == "" && s.Workload.OfLeader() {
 		return
 	}

@@ -12,6 +12,18 @@ const (
 	DefaultDeadline       = Duration(5 * time.Second) // of clients.deadline, as in etcdctl
 )
 
+// ClientLead is the time by which clients start before the end of the warm-up, because live clients need time to connect.
+const ClientLead = 300 * time.Millisecond
+
+// HasClosedLoop reports whether each client of the workload waits for a reply before it sends its next request.
+func HasClosedLoop(s *Settings) bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }
+
+// WritersAttach returns the value of attach for the sessions that write.
+func WritersAttach(s *Settings) string { return cmp.Or(s.Writers.Attach, s.Workload.Attach) }
+
+// ReadersAttach returns the value of attach for the sessions that read.
+func ReadersAttach(s *Settings) string { return cmp.Or(s.Readers.Attach, s.Workload.Attach) }
+
 // IsStock reports whether the clients use the product's usual library.
 func (c *Clients) IsStock() bool { return c.Library == "stock" }
 

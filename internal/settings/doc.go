@@ -4,8 +4,11 @@
 //	settings.go  the keys, with their defaults, limits and descriptions
 //	duration.go  the types of times
 //	servers.go   which servers run, and what faults do to the members
-//	network.go   the links
+//	timeouts.go  how long servers wait for their leader
+//	network.go   the links, and the round trip to a quorum
 //	clients.go   where clients connect, and how long they wait
+//	decode.go    the settings in a manifest
+//	keys.go      the same as texts, by their keys
 //
 // Package bench/run exports the types as aliases, so each exported method is part of its API for ever. Write a new rule as a
 // function.

@@ -14,6 +14,9 @@ type Duration protocols.Time
 // Time converts d to a protocols.Time.
 func (d Duration) Time() protocols.Time { return protocols.Time(d) }
 
+// Milliseconds returns a time in the unit of the columns.
+func Milliseconds[T ~int64](t T) float64 { return float64(t) / float64(time.Millisecond) }
+
 func (d Duration) String() string { return time.Duration(d).String() }
 
 // MarshalText returns the same text as String.

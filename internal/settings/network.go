@@ -3,6 +3,7 @@ package settings
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"raftzab/bench/network"
 	"raftzab/protocols"
@@ -63,4 +64,26 @@ func (s *Settings) RoundTrips(side Side) []protocols.Time {
 		trips[id] = to.Delay.Mean() + from.Delay.Mean()
 	}
 	return trips
+}
+
+// QuorumRoundTrip returns the mean round trip from a voter to its nearest majority. Any voter can become a candidate or the
+// leader, so the result is that of the most distant voter. A single voter counts as having the delay of [network].
+func QuorumRoundTrip(s *Settings) time.Duration {
+	voters := protocols.NodeID(s.Cluster.Voters)
+	if len(s.Links) == 0 || voters < 2 {
+		return 2 * time.Duration(s.Network.Delay.Mean())
+	}
+	cfg := NetworkConfig(s)
+	var longest protocols.Time
+	for a := protocols.NodeID(1); a <= voters; a++ {
+		var trips []protocols.Time
+		for b := protocols.NodeID(1); b <= voters; b++ {
+			if a != b {
+				trips = append(trips, cfg.Quality(a, b).Delay.Mean()+cfg.Quality(b, a).Delay.Mean())
+			}
+		}
+		slices.Sort(trips)
+		longest = max(longest, trips[voters/2-1]) // the voter itself is part of the majority
+	}
+	return time.Duration(longest)
 }

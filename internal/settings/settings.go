@@ -13,8 +13,8 @@ import (
 // sweep point are already applied. Overrides from a product's section, such as [etcd], are already merged
 // into [raft] or [zab].
 //
-// The struct tags define the schema of scenario files. Package experiments uses the tags to parse the files
-// and to generate the reference of all keys.
+// The struct tags are the only description of a key. Package internal/scenario uses them to parse the files and to generate
+// the reference of all keys. Manifests store the settings as JSON under the names of the fields, so these names never change.
 type Settings struct {
 	Timeouts string      `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": the timeouts in [raft] and [zab]. \"matched\": Zab's tick is the mean of Raft's election timeout, divided by sync_limit. \"defaults\": each product's own, such as 1-2 s for etcd (with heartbeats every 100 ms) and hashicorp, and 10 s for zab and zookeeper. A product's section, such as [etcd], overrides all three."`
 	Warmup   Duration    `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements. Without this key, a trial [waits longer](../measurement.md#the-start-of-a-trial) if the cluster does not serve yet."`
@@ -38,13 +38,13 @@ type Settings struct {
 	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes in simulated trials. They need observe. raftzab replay shows their answers, but cannot repeat a trial of hashicorp."`
 
 	// WindowLatencies adds latencies to the time series of Workload.Window. It is set if a figure shows them.
-	WindowLatencies bool `json:",omitzero"`
+	WindowLatencies bool `key:"-" json:",omitzero"`
 
 	// Params holds the parameters of a system that a program has registered, as a JSON object.
 	Params json.RawMessage `json:",omitempty"`
 
 	// Declared is the [[system]] section of the cell's system. It is nil for all other systems.
-	Declared *declared.Program `json:",omitzero"`
+	Declared *declared.Program `key:"system" json:",omitzero"`
 }
 
 // Cluster describes the servers.
@@ -123,6 +123,13 @@ type CPU struct {
 	Quota    float64             `toml:"quota" json:",omitzero" example:"0.2" doc:"CPU limit of a server, in cores, for each 10 ms. For live runs, and for simulated ones that work in batches. Live cells are skipped if the machine does not support it. Default: no limit."`
 	Timer    random.Distribution `toml:"timer" default:"constant(0s)" doc:"delay between the end of a timeout and the server's reaction; for raft, zab and etcd"`
 }
+
+// WorksInBatches reports whether a simulated server pays for its work in batches. The key cpu.message alone charges each
+// message by itself.
+func WorksInBatches(c *CPU) bool { return c.Request+c.Entry+c.IO+c.Syscall+c.Kilobyte > 0 }
+
+// HasCosts reports whether a simulated server needs time to compute.
+func HasCosts(c *CPU) bool { return WorksInBatches(c) || c.Message > 0 }
 
 // Raft holds the timeouts and options of the Raft systems.
 type Raft struct {

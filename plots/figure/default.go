@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -27,18 +27,18 @@ type Facts struct {
 // FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
 	for _, c := range d.Manifest.Cells {
-		s := stored.Decode(c.Settings)
+		s := settings.Of(c.Settings)
 		w := s.Workload
-		f.Probed = f.Probed || milliseconds(s.Probe.Interval) > 0
+		f.Probed = f.Probed || s.Probe.Interval > 0
 		f.Clients = f.Clients || w.Clients > 0
 		f.Regions = f.Regions || s.Cluster.Regions != nil
-		f.observed = f.observed || milliseconds(s.Observe) > 0
+		f.observed = f.observed || s.Observe > 0
 		f.faults = f.faults || w.Clients > 0 && len(s.Faults) > 0
 		f.writes = f.writes || w.Clients > 0 && w.Reads < 1
 		f.staleReads = f.staleReads || w.Reads > 0 && w.Reads < 1 && w.ReadMode != "readindex"
 		f.ownWrites = f.ownWrites || slices.Contains(s.Columns, "own_write_missed")
-		f.windows = f.windows || milliseconds(w.Window) > 0
-		f.timeline = f.timeline || milliseconds(s.Probe.Timeline) > 0
+		f.windows = f.windows || w.Window > 0
+		f.timeline = f.timeline || s.Probe.Timeline > 0
 	}
 	return f
 }

@@ -8,9 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/verdict"
 	"raftzab/internal/scenario/partition"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // A map shows each swept partition as a graph, with one share for each series.
@@ -98,15 +99,15 @@ func (s *Source) MapPanels(f *Figure) (all []MapPanel, err error) {
 	if match == nil {
 		return nil, nil // the figure is from a scenario with another sweep
 	}
-	fault, _ := strconv.Atoi(match[1])
+	index, _ := strconv.Atoi(match[1])
 	if f.Panel != "cluster.voters" && countValues(s.scope, "cluster.voters") > 1 {
-		return s.mapPanelsBySize(table, fault)
+		return s.mapPanelsBySize(table, index)
 	}
-	return s.mapPanels(&table, fault)
+	return s.mapPanels(&table, index)
 }
 
 // mapPanelsBySize returns the panels of a map for each swept number of voters.
-func (s *Source) mapPanelsBySize(f Figure, fault int) (all []MapPanel, err error) {
+func (s *Source) mapPanelsBySize(f Figure, index int) (all []MapPanel, err error) {
 	var sizes []string
 	for i := range s.scope.Cells {
 		if size := dimensionValue(&s.scope.Cells[i], "cluster.voters"); !slices.Contains(sizes, size) {
@@ -116,7 +117,7 @@ func (s *Source) mapPanelsBySize(f Figure, fault int) (all []MapPanel, err error
 	where := cmp.Or(f.Where, "true")
 	for _, size := range sizes {
 		f.Where = fmt.Sprintf("(%s) && cluster.voters == %s", where, size)
-		panels, err := s.mapPanels(&f, fault)
+		panels, err := s.mapPanels(&f, index)
 		if err != nil {
 			return nil, err
 		}
@@ -132,19 +133,19 @@ func (s *Source) mapPanelsBySize(f Figure, fault int) (all []MapPanel, err error
 }
 
 // mapPanels returns the panels of a table whose rows are the partitions of a fault, and adds the graphs.
-func (s *Source) mapPanels(f *Figure, fault int) (all []MapPanel, err error) {
+func (s *Source) mapPanels(f *Figure, index int) (all []MapPanel, err error) {
 	cells, err := s.Placed(f)
 	if err != nil || len(cells) == 0 {
 		return nil, err
 	}
 	graphs := map[[2]string]Partition{} // by panel and row
 	for _, c := range cells {
-		settings := stored.Decode(c.Cell.Settings)
-		if fault >= len(settings.Faults) || settings.Cluster.Voters > 32 {
+		set := settings.Of(c.Cell.Settings)
+		if index >= len(set.Faults) || set.Cluster.Voters > 32 {
 			return nil, fmt.Errorf("the manifest lacks the partition of a cell of %s", c.Cell.System)
 		}
-		spec := settings.Faults[fault]
-		p := Partition{partition.Of(spec.Groups, settings.Cluster.Voters), spec.Target == "leader", settings.Cluster.Observers > 0}
+		spec := set.Faults[index]
+		p := Partition{partition.Of(spec.Groups, set.Cluster.Voters), spec.Target.Who == fault.Leader, set.Cluster.Observers > 0}
 		at := [2]string{c.Panel, f.labelOf(s.termOf(f, f.X, dimensionValue(&verdict.Cell{Swept: c.Cell.Swept}, f.X)))}
 		if other, ok := graphs[at]; ok && (!slices.Equal(other.Graph, p.Graph) || other.HasLeader != p.HasLeader) {
 			return nil, fmt.Errorf(`%s means different partitions in one panel; write panel = "case"`, at[1])

@@ -3,10 +3,9 @@ package figure
 import (
 	"encoding/json"
 	"slices"
-	"time"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
@@ -14,13 +13,12 @@ import (
 
 // ZabTimeout returns how long Zab's servers wait for a silent leader with the given settings, formatted for
 // readers. It returns "" if the settings do not say.
-func ZabTimeout(settings json.RawMessage) string {
-	s := stored.Decode(settings)
-	tick, err := time.ParseDuration(s.Zab.Tick)
-	if err != nil || tick == 0 || s.Zab.SyncLimit == 0 {
+func ZabTimeout(text json.RawMessage) string {
+	timeout := settings.ZabTimeout(&settings.Of(text).Zab)
+	if timeout == 0 {
 		return ""
 	}
-	return Plain((time.Duration(s.Zab.SyncLimit) * tick).String())
+	return Plain(timeout.String())
 }
 
 // isMatchedKey reports whether key is Raft's timeout, and a system with another protocol runs for each of its values.
@@ -35,7 +33,7 @@ func (s *Source) isMatchedKey(key string) bool {
 func MatchedNote(cells []Placed) string {
 	var titles, timeouts []string
 	for _, p := range cells {
-		if stored.Decode(p.Cell.Settings).Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
+		if settings.Of(p.Cell.Settings).Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
 			continue
 		}
 		if !slices.Contains(titles, p.Cell.Title()) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // This file explains why a figure lacks values: before the run from the cells, and afterwards from the trials.
@@ -105,7 +105,9 @@ func (s *Source) Foresee(f *Figure) (problems []Problem) {
 		if why := f.whyNoLine(l); why != "" {
 			add("x", "%s", why)
 		}
-		if key := keysOfData[f.Mark]; key.name != "" && !slices.ContainsFunc(l.cells, func(c *verdict.Cell) bool { return key.isSet(stored.Decode(s.cells[c].Settings)) }) {
+		key := keysOfData[f.Mark]
+		hasKey := func(c *verdict.Cell) bool { return settings.ByKey(s.cells[c].Settings)[key.name] != "" }
+		if key.name != "" && !slices.ContainsFunc(l.cells, hasKey) {
 			add("mark", "%s has no data without the key %s; write for instance %s", f.Mark, key.name, key.example)
 		}
 		for _, d := range f.dimensions() {
@@ -141,13 +143,10 @@ func (s *Source) leastTrials(f *Figure, text string) (least int) {
 }
 
 // keysOfData has the key of a scenario that produces the data of a mark.
-var keysOfData = map[string]struct {
-	name, example string
-	isSet         func(stored.Settings) bool
-}{
-	Rate:       {"workload.window", `window = "100ms" in [workload]`, func(s stored.Settings) bool { return milliseconds(s.Workload.Window) > 0 }},
-	Timeline:   {"probe.timeline", `timeline = "50ms" in [probe]`, func(s stored.Settings) bool { return milliseconds(s.Probe.Timeline) > 0 }},
-	Visibility: {"workload.visibility_batches", "visibility_batches = 10 in [workload]", func(s stored.Settings) bool { return s.Workload.Batches > 0 }},
+var keysOfData = map[string]struct{ name, example string }{
+	Rate:       {"workload.window", `window = "100ms" in [workload]`},
+	Timeline:   {"probe.timeline", `timeline = "50ms" in [probe]`},
+	Visibility: {"workload.visibility_batches", "visibility_batches = 10 in [workload]"},
 }
 
 // whyNoLine returns why a line figure has no horizontal axis, or "".

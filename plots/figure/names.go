@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // This file matches the names in the keys order, rename and colors with series, rows, panels and phases.
@@ -205,8 +205,8 @@ func (n names) terms() (all []term) {
 }
 
 // possibleLeaders returns the values that the column "leader" can have with the given settings.
-func possibleLeaders(settings json.RawMessage) (ids []string) {
-	for id := range stored.Decode(settings).Cluster.Voters + 1 { // 0 means no leader
+func possibleLeaders(text json.RawMessage) (ids []string) {
+	for id := range settings.Of(text).Cluster.Voters + 1 { // 0 means no leader
 		ids = append(ids, strconv.Itoa(id))
 	}
 	return ids

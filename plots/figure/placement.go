@@ -6,7 +6,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -147,7 +147,7 @@ func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 		return []string{"leader", "follower", "candidate", "observer"}
 	case key == "region":
 		read := s.rows.Distinct(c, key, false)
-		for _, name := range stored.Decode(s.cells[c].Settings).Cluster.Regions {
+		for _, name := range settings.Of(s.cells[c].Settings).Cluster.Regions {
 			if (s.planned || slices.Contains(read, name)) && !slices.Contains(all, name) {
 				all = append(all, name)
 			}

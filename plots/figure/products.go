@@ -10,8 +10,7 @@ import (
 	"time"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/catalog/effective"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -109,18 +108,14 @@ func joinNames(names []string) string {
 
 // etcdTimeout returns the range of election timeouts that the etcd server really uses with the given
 // settings. It returns "" for other systems.
-func etcdTimeout(system string, settings json.RawMessage) string {
+func etcdTimeout(system string, text json.RawMessage) string {
 	if catalog.Of(system).Heartbeat != catalog.HeartbeatTicks {
 		return ""
 	}
-	s := stored.Decode(settings)
-	low, _, _ := strings.Cut(s.Raft.ElectionTimeout, "-")
-	setting, err1 := time.ParseDuration(low)
-	heartbeat, err2 := time.ParseDuration(s.Raft.Heartbeat)
-	if err1 != nil || err2 != nil {
+	least, most := settings.EtcdTimeout(&settings.Of(text).Raft)
+	if least == 0 {
 		return ""
 	}
-	least, most := effective.EtcdTimeout(setting, heartbeat)
 	return least.String() + "-" + most.String()
 }
 

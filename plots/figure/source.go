@@ -7,7 +7,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -43,7 +43,7 @@ func NewSource(d *results.Data, file File) *Source {
 	s.measures = map[string]*verdict.Measure{}
 	for i := range s.scope.Cells {
 		s.cells[&s.scope.Cells[i]] = &d.Manifest.Cells[i]
-		s.scope.Reads = s.scope.Reads || stored.Decode(d.Manifest.Cells[i].Settings).Workload.Reads > 0
+		s.scope.Reads = s.scope.Reads || settings.Of(d.Manifest.Cells[i].Settings).Workload.Reads > 0
 	}
 	return s
 }
@@ -67,8 +67,8 @@ func ScopeOf(d *results.Data) verdict.Scope {
 		for _, name := range c.TypeColumns {
 			s.Columns = appendNew(s.Columns, name)
 		}
-		set := stored.Decode(c.Settings)
-		s.Watched = s.Watched && milliseconds(set.Observe) > 0
+		set := settings.Of(c.Settings)
+		s.Watched = s.Watched && set.Observe > 0
 		s.Regions = s.Regions || set.Cluster.Regions != nil && set.Workload.Reads > 0
 		s.Latencies = s.Latencies || set.Workload.Clients > 0
 	}
@@ -79,7 +79,7 @@ func ScopeOf(d *results.Data) verdict.Scope {
 // names include the ID. Regions returns nil if there are no regions, or if the regions differ between cells.
 func Regions(d *results.Data) (names []string) {
 	for i := range d.Manifest.Cells {
-		all := stored.Decode(d.Manifest.Cells[i].Settings).Cluster.Regions
+		all := settings.Of(d.Manifest.Cells[i].Settings).Cluster.Regions
 		var cellNames []string
 		for id, r := range all {
 			if slices.Index(all, r) != id || slices.Contains(all[id+1:], r) {

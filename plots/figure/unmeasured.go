@@ -10,7 +10,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/states"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -114,7 +114,7 @@ func (s *Source) whyUnmeasured(c *verdict.Cell, column string) string {
 		}
 	}
 	column = cmp.Or(results.ColumnOf(column).PartOf, column)
-	if !catalog.BuiltIn(c.System) && needsInsight(column) && stored.Decode(s.cells[c].Settings).Declared != nil {
+	if !catalog.BuiltIn(c.System) && needsInsight(column) && settings.Of(s.cells[c].Settings).Declared != nil {
 		return "a declared program is seen only from outside"
 	}
 	return catalog.Of(c.System).WhyUnmeasured(column, c.Mode == "live")

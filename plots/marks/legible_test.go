@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
-	"raftzab/internal/text/number"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -89,13 +89,12 @@ func TestWritesSentWithoutAQuorumAreNotShownAsAcknowledgedAtOnce(t *testing.T) {
 }
 
 func TestRateFiguresNameTheTargetsOfFaults(t *testing.T) {
-	settings := map[string]string{"warmup": "1s"}
-	for i, fault := range []string{"2s follower", "2s follower", "9s leader"} {
-		at, target, _ := strings.Cut(fault, " ")
-		prefix := "fault[" + number.Count(i) + "]."
-		settings[prefix+"kind"], settings[prefix+"at"], settings[prefix+"target"], settings[prefix+"for"] = "crash", "constant("+at+")", target, "3s"
-	}
-	got := describeFaults([]faultMark{{At: 1.8, Label: "crash crash"}, {At: 4.8, Label: "restart restart"}, {At: 6, Label: "pause"}, {At: 9, Label: "crash"}}, settings, 0.6)
+	const ofFollower = `{"Kind": "crash", "At": "2s", "Target": "follower", "For": "3s"}, `
+	const ofLeader = `{"Kind": "crash", "At": "9s", "Target": "leader", "For": "3s"}`
+	faults := settings.Of([]byte(`{"Faults": [` + ofFollower + ofFollower + ofLeader + `]}`)).Faults
+	marks := []faultMark{
+		{At: 1.8, Label: "crash crash"}, {At: 4.8, Label: "restart restart"}, {At: 6, Label: "pause"}, {At: 9, Label: "crash"}}
+	got := describeFaults(marks, faults, 0.6)
 	if want := []faultMark{{At: 2, Label: "crash: 2 followers", Lasts: 3}, {At: 5, Label: "restart"}, {At: 6, Label: "pause"}, {At: 9, Label: "crash: leader", Lasts: 3}}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}

@@ -14,7 +14,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/confidence"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/canvas"
 	"raftzab/results"
@@ -84,13 +84,12 @@ const minRateWindow = 0.05
 
 // rateOf computes the operation rate of a cell. It has no points if the cell has no data.
 func rateOf(d *results.Data, cell *results.Cell) (r rate) {
-	settings := stored.Decode(cell.Settings)
-	width, start := figure.Size(settings.Workload.Window)/1000, figure.Size(cmp.Or(settings.Warmup, "0"))/1000
-	if !(width > 0) {
+	s := settings.Of(cell.Settings)
+	width, start, limit := secondsOf(s.Workload.Window), secondsOf(s.Warmup), secondsOf(s.Limit)
+	if width == 0 {
 		return r
 	}
 	r.start, r.width = start, width
-	limit := figure.Size(settings.Limit) / 1000
 	trials := map[int][]*results.Window{}
 	for i := range d.Windows {
 		if w := &d.Windows[i]; w.Mode == cell.Mode && w.System == cell.System && w.Case == cell.Case && slices.Equal(w.Swept, cell.Swept) {
@@ -141,7 +140,7 @@ func rateOf(d *results.Data, cell *results.Cell) (r rate) {
 		}
 		r.points = append(r.points, figure.Point{X: start + (float64(k)+0.5)*step, Values: []verdict.Value{v}})
 	}
-	r.faults = describeFaults(r.faults, stored.ByKey(cell.Settings), width)
+	r.faults = describeFaults(r.faults, s.Faults, width)
 	return r
 }
 

@@ -3,16 +3,17 @@ package marks
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"raftzab/bench/random"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 )
 
 // describeFaults adds the exact times, the targets and the durations from the settings to the faults of a trial. The labels of
 // the given marks list what began or ended in a window of the given width.
-func describeFaults(marks []faultMark, settings map[string]string, width float64) (described []faultMark) {
+func describeFaults(marks []faultMark, faults []settings.FaultSpec, width float64) (described []faultMark) {
 	const lateness = 0.1 // of a live fault, in seconds
 	for _, m := range marks {
 		words, window := strings.Fields(m.Label), m.At
@@ -21,14 +22,16 @@ func describeFaults(marks []faultMark, settings map[string]string, width float64
 		}
 		isInWindow := func(at float64) bool { return at > window-lateness && at < window+width }
 		var targets, fsyncs []string
-		for i := 0; settings[fmt.Sprintf("fault[%d].kind", i)] != ""; i++ {
-			key := func(name string) string { return settings[fmt.Sprintf("fault[%d].%s", i, name)] }
-			at, lasts := constantSeconds(key("at")), constantSeconds(key("for"))
-			if key("kind") == words[0] && isInWindow(at) {
-				targets, m.At = append(targets, key("target")), at
-				m.Lasts = max(0, lasts)
-				if key("fsync") != "" {
-					fsyncs = append(fsyncs, figure.Plain(key("fsync")))
+		for _, f := range faults {
+			if f.At.Shape != random.Constant { // the settings do not say when it came
+				continue
+			}
+			at, lasts := secondsOf(f.At.A), secondsOf(f.For)
+			if f.Kind.String() == words[0] && isInWindow(at) {
+				targets = append(targets, f.Target.String())
+				m.At, m.Lasts = at, lasts
+				if f.Fsync != nil && *f.Fsync != random.Always(0) {
+					fsyncs = append(fsyncs, figure.Plain(f.Fsync.String()))
 				}
 			} else if lasts > 0 && isInWindow(at+lasts) {
 				m.At = at + lasts
@@ -49,13 +52,7 @@ func describeFaults(marks []faultMark, settings map[string]string, width float64
 	return described
 }
 
-// constantSeconds returns a time of the settings in seconds. The result is -Inf if the time is drawn at random.
-func constantSeconds(text string) float64 {
-	if strings.Contains(text, "(") && !strings.HasPrefix(text, "constant(") {
-		return math.Inf(-1)
-	}
-	return figure.Size(cmp.Or(text, "0")) / 1000
-}
+func secondsOf[T ~int64](t T) float64 { return settings.Milliseconds(t) / 1000 }
 
 // mergeFaults returns the faults of two series in the order of their times, each once.
 func mergeFaults(a, b []faultMark) []faultMark {

@@ -14,7 +14,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -29,9 +29,8 @@ func drawTimeline(ch *chart, d *results.Data, cells []figure.Placed) (drawing, b
 			continue // If there are live cells, omit the other cells.
 		}
 		p := timelinePanel{Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
-		width, err := time.ParseDuration(stored.ByKey(c.Cell.Settings)["probe.timeline"])
-		p.width = width.Seconds()
-		if err == nil && p.load(d) {
+		p.width = time.Duration(settings.Of(c.Cell.Settings).Probe.Timeline).Seconds()
+		if p.width > 0 && p.load(d) {
 			panels, ch.panels = append(panels, p), append(ch.panels, figure.Panel{Title: withSign(c.Title, &c.Series)})
 		}
 	}
@@ -102,7 +101,7 @@ func (p *timelinePanel) load(d *results.Data) bool {
 	from := max(0, first-int(before/p.width+0.5))
 	zero := float64(byServer[1][first].At) / 1000
 	p.From = float64(byServer[1][from].At)/1000 - zero
-	voters := stored.Decode(p.cell.Settings).Cluster.Voters
+	voters := settings.Of(p.cell.Settings).Cluster.Voters
 	for _, id := range p.Servers {
 		var row []serverWindow
 		partition, hadQuorum := "", true

@@ -3,7 +3,6 @@ package marks
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -11,7 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis/confidence"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -61,8 +60,8 @@ func (v *visibilityCurve) interval(step int) metric.Interval {
 
 // visibilityCurveOf estimates the curve of a cell. The result ok is false if the cell has too few reads.
 func visibilityCurveOf(d *results.Data, of figure.Placed) (v visibilityCurve, ok bool) {
-	batches, err := strconv.Atoi(stored.ByKey(of.Cell.Settings)["workload.visibility_batches"])
-	if err != nil {
+	batches := settings.Of(of.Cell.Settings).Workload.Batches
+	if batches == 0 {
 		return v, false
 	}
 	var all []readBin

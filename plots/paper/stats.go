@@ -13,9 +13,8 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -78,8 +77,8 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 
 // ranTwice reports whether each trial of a cell ran with and without probing clients.
 func ranTwice(c *results.Cell) bool {
-	s := stored.Decode(c.Settings)
-	return c.Mode == "sim" && figure.Size(s.Probe.Interval) > 0 && !(figure.Size(s.Observe) > 0)
+	s := settings.Of(c.Settings)
+	return c.Mode == "sim" && s.Probe.Interval > 0 && s.Observe == 0
 }
 
 // withSummaries adds the statistics from the summaries of a cell that stats lacks. Summaries describe the trials

@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/printable"
@@ -164,18 +164,21 @@ func (s *Scenario) comparisonTable() *Table {
 // A Condition is a setting and the values that it has in the cells.
 type Condition struct{ What, Is string }
 
-// shownSettings lists the settings that the page shows. Each entry has a path in the manifest, a label, and a
-// scope. The scope selects the cells to which the setting applies (see scopeApplies).
-var shownSettings = []struct{ path, what, of string }{
-	{"Cluster.Voters", "voters", ""}, {"Cluster.Observers", "observers", ""},
-	{"Network.Delay", "delay, one way", "network"}, {"Network.Loss", "loss", "network"}, {"Network.Channel", "channels", "sim"},
-	{"Disk.Fsync", "fsync", "sim"}, {"CPU.Message", "computing, per message", "sim"},
-	{"CPU.Request", "computing, per request", "sim"}, {"CPU.Entry", "computing, per entry", "sim"}, {"CPU.IO", "computing, per send or receive", "sim"},
-	{"CPU.Syscall", "computing, per system call", "sim"}, {"CPU.Kilobyte", "computing, per kB", "sim"},
-	{"Timeouts", "timeouts", ""}, {"Raft.ElectionTimeout", "Raft: election timeout", "raft"}, {"Raft.Heartbeat", "Raft: heartbeat", "raft"},
-	{"Zab.Tick", "Zab: tick", "zab"}, {"Zab.SyncLimit", "Zab: syncLimit", "zab"}, {"Zab.FinalizeWait", "Zab: finalizeWait", "zab"},
-	{"Probe.Interval", "a probe each", ""}, {"Workload.Clients", "clients", ""}, {"Workload.Rate", "operations per second", ""},
-	{"Workload.Reads", "share of reads", ""}, {"Workload.ReadMode", "reads are", "reads"}, {"Observe", "watched for", ""}, {"Limit", "censored after", ""},
+// shownSettings lists the settings that the page shows. Each entry has a key, a label, and a scope. The scope selects
+// the cells to which the setting applies (see scopeApplies).
+var shownSettings = []struct{ key, what, of string }{
+	{"cluster.voters", "voters", ""}, {"cluster.observers", "observers", ""},
+	{"network.delay", "delay, one way", "network"}, {"network.loss", "loss", "network"}, {"network.channel", "channels", "sim"},
+	{"disk.fsync", "fsync", "sim"}, {"cpu.message", "computing, per message", "sim"},
+	{"cpu.request", "computing, per request", "sim"}, {"cpu.entry", "computing, per entry", "sim"},
+	{"cpu.io", "computing, per send or receive", "sim"},
+	{"cpu.syscall", "computing, per system call", "sim"}, {"cpu.kilobyte", "computing, per kB", "sim"},
+	{"timeouts", "timeouts", ""},
+	{"raft.election_timeout", "Raft: election timeout", "raft"}, {"raft.heartbeat", "Raft: heartbeat", "raft"},
+	{"zab.tick", "Zab: tick", "zab"}, {"zab.sync_limit", "Zab: syncLimit", "zab"}, {"zab.finalize_wait", "Zab: finalizeWait", "zab"},
+	{"probe.interval", "a probe each", ""}, {"workload.clients", "clients", ""}, {"workload.rate", "operations per second", ""},
+	{"workload.reads", "share of reads", ""}, {"workload.read_mode", "reads are", "reads"},
+	{"observe", "watched for", ""}, {"limit", "censored after", ""},
 }
 
 // Conditions returns the settings under which a scenario ran. If a setting differs between cells, the result
@@ -189,23 +192,19 @@ func (s *Scenario) Conditions() (all []Condition) {
 	var faults []string
 	for i := range s.Data.Manifest.Cells {
 		c := &s.Data.Manifest.Cells[i]
-		settings := stored.Tree(c.Settings)
-		if c.Mode == "conversation" || settings == nil {
+		byKey := settings.ByKey(c.Settings)
+		if c.Mode == "conversation" || len(byKey) == 0 {
 			continue // Skip conversations, which state their own conditions, and unknown formats.
 		}
 		for j, k := range shownSettings {
-			texts := []string{settingText(settings, k.path)}
-			if k.path == "Network.Delay" { // Links can have their own delays.
-				texts = figure.Delays(c)
-			}
-			for _, text := range texts {
+			for _, text := range settingTexts(c, k.key, byKey[k.key]) {
 				text = cmp.Or(text, unset)
-				if scopeApplies(k.of, c, settings) && !slices.Contains(values[j], text) {
+				if scopeApplies(k.of, c, byKey) && !slices.Contains(values[j], text) {
 					values[j] = append(values[j], text)
 				}
 			}
 		}
-		if text := describeFaults(settings); !slices.Contains(faults, text) {
+		if text := describeFaults(byKey); !slices.Contains(faults, text) {
 			faults = append(faults, text)
 		}
 	}
@@ -228,26 +227,22 @@ func joinValues(values []string) string {
 	return strings.Join(values, "; ")
 }
 
-// settingText returns the setting at a dotted path as text. It returns "" if the setting is missing or zero.
-func settingText(settings map[string]any, path string) string {
-	var x any = settings
-	for part := range strings.SplitSeq(path, ".") {
-		section, _ := x.(map[string]any)
-		x = section[part]
+// settingTexts returns the values that a key has in a cell. The argument text is the value in the key's own section, which
+// [[link]] and [[node]] can override.
+func settingTexts(c *results.Cell, key, text string) []string {
+	switch x, err := strconv.ParseFloat(text, 64); {
+	case key == "network.delay":
+		return figure.Delays(c)
+	case key == "raft.election_timeout" && text != "":
+		text = settings.UsualTimeout(settings.Of(c.Settings)).String()
+	case err == nil:
+		text = number.Setting(x)
 	}
-	if value, ok := x.(float64); ok {
-		x = number.Setting(value)
-	}
-	switch text := fmt.Sprint(x); text {
-	case "<nil>", "0", "0s", "", "constant(0s)":
-		return ""
-	default:
-		return text
-	}
+	return []string{text}
 }
 
 // scopeApplies reports whether settings of the given scope affect cell c.
-func scopeApplies(of string, c *results.Cell, settings map[string]any) bool {
+func scopeApplies(of string, c *results.Cell, byKey map[string]string) bool {
 	switch of {
 	case "network":
 		return c.Mode != "live" || c.Switch
@@ -256,27 +251,25 @@ func scopeApplies(of string, c *results.Cell, settings map[string]any) bool {
 	case "raft", "zab":
 		return c.Uses(of)
 	case "reads":
-		return settingText(settings, "Workload.Reads") != ""
+		return byKey["workload.reads"] != ""
 	}
 	return true
 }
 
 // describeFaults lists the faults of a cell in order.
-func describeFaults(settings map[string]any) string {
-	list, _ := settings["Faults"].([]any)
+func describeFaults(byKey map[string]string) string {
+	parts := []struct{ key, before string }{
+		{"target", "of "}, {"from", "from "}, {"to", "to "}, {"fsync", "with fsync "}, {"at", "at "}, {"for", "for "}}
 	var faults []string
-	for _, x := range list {
-		fault, _ := x.(map[string]any)
-		text := settingText(fault, "Kind")
-		for _, k := range []struct{ key, before string }{{"Target", "of "}, {"From", "from "}, {"To", "to "}, {"Fsync", "with fsync "}, {"At", "at "}, {"For", "for "}} {
-			if v := settingText(fault, k.key); v != "" {
+	valueOf := func(key string) string { return byKey[fmt.Sprintf("fault[%d].%s", len(faults), key)] } // of the next fault
+	for valueOf("kind") != "" {
+		text := valueOf("kind")
+		for _, k := range parts {
+			if v := valueOf(k.key); v != "" {
 				text += " " + k.before + v
 			}
 		}
 		faults = append(faults, text)
 	}
-	if len(faults) == 0 {
-		return "none"
-	}
-	return strings.Join(faults, ", then ")
+	return cmp.Or(strings.Join(faults, ", then "), "none")
 }

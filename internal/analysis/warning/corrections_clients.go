@@ -1,21 +1,21 @@
 package warning
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // spreadsClientsOver reports whether several of raftzab's clients choose among the servers of one of the places.
 func (c *cell) spreadsClientsOver(places ...string) bool {
 	w := &c.Workload
-	if w.Clients < 2 || w.Stay || c.Clients.Library == "stock" {
+	if w.Clients < 2 || w.Stay || c.Clients.IsStock() {
 		return false
 	}
-	readers := w.Reads > 0 && slices.Contains(places, cmp.Or(c.Readers.Attach, w.Attach))
-	writers := c.writes() && (c.Forwards() || w.FindLeader == "each") && slices.Contains(places, c.writersPlace())
+	readers := w.Reads > 0 && slices.Contains(places, c.readersPlace())
+	writesAnywhere := c.Forwards() || w.FindLeader == "each" // otherwise all writers go to the leader
+	writers := c.writes() && writesAnywhere && slices.Contains(places, c.writersPlace())
 	return readers || writers
 }
 
@@ -24,7 +24,7 @@ func attachedUnevenly(c *cell) bool {
 }
 
 func reconnectedUnevenly(c *cell) bool {
-	failures := len(c.Cluster.Absent) + c.countFaults(func(f stored.Fault) bool { return !isRepair(f) })
+	failures := len(c.Cluster.Absent) + c.countFaults(func(f settings.FaultSpec) bool { return !isRepair(f) })
 	return failures > 0 && c.spreadsClientsOver("any", "followers", "observers")
 }
 
@@ -34,14 +34,11 @@ func exceededDialTimeout(c *cell) bool {
 	if c.hasJVMs() {
 		timeout = time.Second
 	}
-	delays := []string{c.Readers.Delay, c.Writers.Delay, cmp.Or(c.Clients.Delay, c.Network.Delay)}
-	if c.Clients.Delay == "" { // the clients have the links of a server
-		for _, l := range c.Links {
-			delays = append(delays, l.Delay)
-		}
+	delay := max(mean(c.Readers.Delay), mean(c.Writers.Delay), mean(c.Clients.Delay))
+	if c.Clients.Delay == nil { // the clients have the links of a server
+		delay = max(delay, c.longestDelay())
 	}
-	isLong := func(delay string) bool { return 2*c.meanDelay(delay) >= timeout }
-	return !c.isSimulated() && c.Clients.Library != "stock" && slices.ContainsFunc(delays, isLong)
+	return !c.isSimulated() && !c.Clients.IsStock() && 2*delay >= timeout
 }
 
 func exceededJVM(c *cell) bool { return c.hasJVMs() && c.Workload.ValueSize > 64<<10 }

@@ -5,32 +5,32 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/measured"
-	"raftzab/internal/scenario/stored"
+	"raftzab/bench/fault"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
 // endedAtRepair reports whether a recovery has ended a trial before the servers could notice a cut.
 func endedAtRepair(c *cell) bool {
 	_, timeout := c.timeout()
-	isLong := func(f stored.Fault) bool { return mayDepose(f) && c.cutLength(f) > timeout/8 }
+	isLong := func(f settings.FaultSpec) bool { return mayDepose(f) && c.cutLength(f) > timeout/8 }
 	isUnnoticed := func(t *results.Trial) bool { return hasStayed(t) && !t.Probed && t.FollowMS <= 1 }
-	return c.Observe == "" && slices.ContainsFunc(c.Faults, isLong) && c.hasRow(isUnnoticed)
+	return c.Observe == 0 && slices.ContainsFunc(c.Faults, isLong) && c.hasRow(isUnnoticed)
 }
 
 // hasVerySlowDisk reports whether a few fsyncs during a fault can take 100 ms.
 func hasVerySlowDisk(c *cell) bool {
-	return slices.ContainsFunc(c.Faults, func(f stored.Fault) bool {
-		return time.Duration(c.distribution(f.Fsync, measured.Fsync).Mean()) > 20*time.Millisecond
-	})
+	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool { return mean(f.Fsync) > 20*time.Millisecond })
 }
 
 func simulatesLoss(c *cell) bool {
-	return c.isSimulated() && c.Network.Channel != "datagram" && c.losesPackets()
+	return c.isSimulated() && c.Network.Channel != settings.Datagram && c.losesPackets()
 }
 
 func hasFaultBetweenFollowers(c *cell) bool {
-	return c.countFaults(func(f stored.Fault) bool { return f.To == "follower" && (f.From == f.To || f.Target == f.To) }) > 0
+	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
+		return f.To.Who == fault.Follower && (f.From.Who == fault.Follower || f.Target.Who == fault.Follower)
+	})
 }
 
 func sweepsKeyTwice(c *cell) bool {
@@ -42,21 +42,22 @@ func sweepsKeyTwice(c *cell) bool {
 }
 
 func restarts(c *cell) bool {
-	ends := func(f stored.Fault) bool { return f.Kind == "crash" || f.Kind == "power-off" || f.Kind == "stop" }
-	return c.longestFault(ends) > 0 || c.hasFault("rolling-restart", "chaos")
+	ends := func(f settings.FaultSpec) bool { return f.Kind.Has(fault.Stops) }
+	return c.longestFault(ends) > 0 || c.hasFault(fault.Rolling, fault.Chaotic)
 }
 
 func hitsLeaderTwiceAtOnce(c *cell) bool {
-	return slices.ContainsFunc(c.Faults, func(a stored.Fault) bool {
-		return c.countFaults(func(b stored.Fault) bool { return b.At == a.At && b.Target == "leader" }) > 1
+	return slices.ContainsFunc(c.Faults, func(a settings.FaultSpec) bool {
+		hitsLeaderThen := func(b settings.FaultSpec) bool { return b.At.String() == a.At.String() && b.Target.Who == fault.Leader }
+		return c.countFaults(hitsLeaderThen) > 1
 	})
 }
 
 // beganEarly reports whether Raft's first election could last longer than the wait for the clients or the first fault.
 func beganEarly(c *cell) bool {
 	_, timeout := c.timeout()
-	isEarly := func(f stored.Fault) bool { return c.mean(f.At) < timeout }
-	hasEarlyClients := c.Workload.Clients > 0 && duration(c.Warmup) < timeout
+	isEarly := func(f settings.FaultSpec) bool { return mean(&f.At) < timeout }
+	hasEarlyClients := c.Workload.Clients > 0 && time.Duration(c.Warmup) < timeout
 	return c.isSimulated() && !c.isZab() && (hasEarlyClients || c.countFaults(isEarly) > 0)
 }
 
@@ -67,25 +68,27 @@ func ranOnBusyCores(c *cell) bool {
 }
 
 func changesRoleInZab(c *cell) bool {
-	return c.System == "zab" && c.countFaults(func(f stored.Fault) bool { return adds(f) && f.Target != "spare" }) > 0
+	addsMember := func(f settings.FaultSpec) bool { return adds(f) && f.Target.Who != fault.Spare }
+	return c.System == "zab" && slices.ContainsFunc(c.Faults, addsMember)
 }
 
 // mixesMessages reports whether the messages of writes could count for reads, or the reverse.
 func mixesMessages(c *cell) bool {
 	w := &c.Workload
-	overlap := w.Reads > 0 && w.Reads < 1 && (w.Clients > 1 || w.Rate > 0)
+	hasConcurrentRequests := w.Clients > 1 || w.Rate > 0
+	overlap := w.Reads > 0 && w.Reads < 1 && hasConcurrentRequests
 	readsSend := slices.Contains([]string{"readindex", "lease", "sync"}, w.ReadMode)
 	return c.isSimulated() && overlap && (c.hasBatchCosts() || readsSend)
 }
 
 // transfersLeadership reports whether a transfer could count as an expired timer.
 func transfersLeadership(c *cell) bool {
-	return c.isSimulated() && c.Protocol() == "raft" && (c.Cluster.Leader != "" || c.hasFault("transfer", "chaos", "rolling-restart"))
+	transfers := c.placesLeader() || c.hasFault(fault.Transfer, fault.Chaotic, fault.Rolling) // Raft places a leader by a transfer
+	return c.isSimulated() && c.Protocol() == "raft" && transfers
 }
 
-func changesMembers(c *cell) bool       { return c.hasFault("add", "remove") }
-func awaitsServers(f stored.Fault) bool { return f.Ready }
-func isCensored(t *results.Trial) bool  { return t.Outcome == results.Censored }
+func awaitsServers(f settings.FaultSpec) bool { return f.Ready }
+func isCensored(t *results.Trial) bool        { return t.Outcome == results.Censored }
 
 func isStalled(t *results.Trial) bool {
 	return isCensored(t) || t.Settled == results.Deadlock || t.Settled == results.Livelock

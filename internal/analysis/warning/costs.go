@@ -2,6 +2,7 @@ package warning
 
 import (
 	"cmp"
+	"time"
 
 	"raftzab/results"
 )
@@ -15,7 +16,7 @@ var requestCost = &kind{
 	columns: speed,
 	key:     "cpu.request",
 	class: where(func(c *cell) bool {
-		return duration(c.CPU.Request) > 0 && duration(c.CPU.Syscall) == 0 && c.leaderUtilization() >= 0.5
+		return c.CPU.Request > 0 && c.CPU.Syscall == 0 && c.leaderUtilization() >= 0.5
 	}),
 	sentence: says("Simulated servers pay for each request alone, but real ones read many at once, so they can manage several times the rate"),
 	remedy:   "Move most of cpu.request to cpu.syscall; raftzab manual simulation has measured costs",
@@ -45,7 +46,7 @@ var hugeValues = &kind{
 	key:     "workload.value_size",
 	class: where(func(c *cell) bool {
 		isHuge := c.writes() && c.Workload.ValueSize > largestComparedValue
-		return isHuge && duration(c.CPU.Kilobyte) > 0 && (c.Workload.Rate == 0 || c.writesQuickly())
+		return isHuge && c.CPU.Kilobyte > 0 && (c.Workload.Rate == 0 || c.writesQuickly())
 	}),
 	sentence: says("A simulated disk needs no more time for large values, so real servers can be much slower"),
 	remedy:   confirmLive,
@@ -68,14 +69,14 @@ var freeSnapshots = &kind{
 // leaderUtilization returns the share of the leader's processor time that a fixed rate needs, even with the largest batches.
 func (c *cell) leaderUtilization() float64 {
 	w, servers := &c.Workload, float64(c.Cluster.Voters+c.Cluster.Observers)
-	value := duration(c.CPU.Kilobyte).Seconds() * float64(w.ValueSize) / 1000
-	read := duration(c.CPU.Request).Seconds() + value
+	value := time.Duration(c.CPU.Kilobyte).Seconds() * float64(w.ValueSize) / 1000
+	read := time.Duration(c.CPU.Request).Seconds() + value
 	write := read
 	if c.writersPlace() != "leader" && c.Forwards() {
 		write /= servers
 	}
-	write += servers * (duration(c.CPU.Entry).Seconds() + value)
-	if cmp.Or(c.Readers.Attach, w.Attach) != "leader" {
+	write += servers * (time.Duration(c.CPU.Entry).Seconds() + value)
+	if c.readersPlace() != "leader" {
 		read /= servers
 	}
 	return w.Rate * (w.Reads*read + (1-w.Reads)*write) / min(1, cmp.Or(c.CPU.Quota, 1))

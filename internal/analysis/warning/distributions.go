@@ -1,49 +1,52 @@
 package warning
 
 import (
+	"fmt"
 	"time"
 
 	"raftzab/bench/random"
 	"raftzab/internal/measured"
+	"raftzab/internal/settings"
 )
 
-// A distributionKey identifies a parsed distribution. The purpose decides how a file with samples is read.
-type distributionKey struct {
-	text    string
-	purpose measured.Purpose
-}
-
-// mean returns the mean of the time of a fault.
-func (c *cell) mean(at string) time.Duration {
-	return time.Duration(c.distribution(at, measured.Other).Mean())
-}
-
-// meanDelay returns the mean of a one-way delay.
-func (c *cell) meanDelay(delay string) time.Duration {
-	return time.Duration(c.distribution(delay, measured.Delay).Mean())
-}
-
-func (c *cell) meanFsync() time.Duration {
-	return time.Duration(c.distribution(c.Disk.Fsync, measured.Fsync).Mean())
-}
-
-// distribution parses a text once for all cells. It returns the constant 0 for a text that is no distribution.
-func (c *cell) distribution(text string, p measured.Purpose) random.Distribution {
-	key := distributionKey{text, p}
-	if _, ok := c.parsed[key]; !ok {
-		c.parsed[key] = key.parse(c.data.Manifest.Tables)
+// mean returns the mean of a distribution. It is 0 for an optional key that is not set.
+func mean(d *random.Distribution) time.Duration {
+	if d == nil {
+		return 0
 	}
-	return c.parsed[key]
+	return time.Duration(d.Mean())
 }
 
-func (key distributionKey) parse(files map[string]string) (d random.Distribution) {
-	if d.UnmarshalText([]byte(key.text)) == nil {
-		return d
-	}
-	if r, ok, err := measured.ParseReference(key.text); ok && err == nil {
-		if samples, err := measured.ReadStored(r, files[r.File], key.purpose); err == nil {
-			return samples.Distribution
+// samplesIn returns a reader for the files of a manifest. All cells can name the same large file, so it parses each only once.
+func samplesIn(files map[string]string) settings.SampleReader {
+	parsed := map[string]random.Distribution{}
+	return func(key, text string) (random.Distribution, error) {
+		purpose := measured.PurposeOf(key) // it decides which times of a file count
+		id := fmt.Sprint(purpose, text)
+		if d, ok := parsed[id]; ok {
+			return d, nil
 		}
+		r, _, err := measured.ParseReference(text)
+		if err != nil {
+			return random.Distribution{}, err
+		}
+		samples, err := measured.ReadStored(r, files[r.File], purpose)
+		if err != nil {
+			return random.Distribution{}, fmt.Errorf("the manifest has no readable copy of %s", r.File)
+		}
+		parsed[id] = samples.Distribution
+		return samples.Distribution, nil
 	}
-	return random.Always(0)
+}
+
+// The trials of such a cell are right, so its results still open. But the conditions of the other warnings read the setting as 0.
+var unreadableSetting = &kind{
+	name:    "unreadable-setting",
+	when:    "The manifest lacks its copy of a file that `samples(...)` names, or the copy is damaged.",
+	columns: allColumns,
+	class:   where(func(c *cell) bool { return c.unreadable != nil }),
+	sentence: func(g groups) string {
+		return fmt.Sprintf("A setting is unknown, so other warnings can be missing or wrong (%v)", g.first().unreadable)
+	},
+	remedy: "Ask for the original manifest.json, or run the scenario again",
 }

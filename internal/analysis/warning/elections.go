@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/column/states"
-	"raftzab/internal/measured"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -41,7 +40,8 @@ var noLeader = &kind{
 // lacksLeader reports whether a trial has ended without the leader that it needed. If a trial measures the first election,
 // its bound is a result. Such a trial counts only if a longer limit would hardly help.
 func (c *cell) lacksLeader(t *results.Trial) bool {
-	if len(c.Faults) == 0 && c.Observe == "" && t.LeftOut() == "" {
+	measuresFirstElection := len(c.Faults) == 0 && c.Observe == 0
+	if measuresFirstElection && t.LeftOut() == "" {
 		return isCensored(t) && math.IsNaN(float64(t.ElectMS)) && c.votesTooSlowly()
 	}
 	return t.LeftOut() == states.NoLeader
@@ -55,7 +55,7 @@ func (c *cell) whyNoLeader() string {
 		return ""
 	case c.votesTooSlowly():
 		return slowVotes
-	case !c.isZab() && duration(c.Limit) < enoughTimeouts*timeout: // Zab's first election waits for no timeout
+	case !c.isZab() && time.Duration(c.Limit) < enoughTimeouts*timeout: // Zab's first election waits for no timeout
 		return shortLimit
 	case c.hasCosts() || c.CPU.Quota > 0 || c.Network.Bandwidth > 0:
 		return busyCores
@@ -64,24 +64,25 @@ func (c *cell) whyNoLeader() string {
 }
 
 // voteTime returns how long a candidate waits for its votes. Both the candidate and the voters write to their disks.
-func (c *cell) voteTime() time.Duration { return c.quorumRoundTrip() + 2*c.meanFsync() }
+func (c *cell) voteTime() time.Duration {
+	return settings.QuorumRoundTrip(c.Settings) + 2*mean(&c.Disk.Fsync)
+}
 
+// votesTooSlowly reports whether a candidate can give up before its votes arrive. Each new round then fails in the same way.
 func (c *cell) votesTooSlowly() bool {
 	timeout, _ := c.timeout()
 	if c.isZab() {
 		timeout = min(timeout, c.initLimit())
-	} else if shortest, _, isSet := strings.Cut(c.Raft.CandidateTimeout, "-"); isSet {
-		timeout = min(timeout, duration(shortest))
+	} else if shortest := c.Raft.CandidateTimeout.Min; shortest > 0 {
+		timeout = min(timeout, time.Duration(shortest))
 	}
 	return timeout > 0 && c.voteTime() >= timeout
 }
 
 // settingForLeader returns what a scenario must change to get a leader.
 func (c *cell) settingForLeader() string {
-	key := "raft.election_timeout"
-	if c.isZab() && c.Timeouts != "matched" {
-		key = "zab.tick"
-	} else if timeout, _ := c.timeout(); !c.isZab() && c.votesTooSlowly() && c.voteTime() < timeout {
+	key := settings.TimeoutKey(c.Settings, c.Protocol())
+	if timeout, _ := c.timeout(); !c.isZab() && c.votesTooSlowly() && c.voteTime() < timeout { // only candidates wait too briefly
 		key = "raft.candidate_timeout"
 	}
 	switch c.whyNoLeader() {
@@ -109,23 +110,23 @@ var shortTrial = &kind{
 func hasStayed(t *results.Trial) bool { return t.LeaderStayed == 1 }
 
 // mayDeposeAfterEnd reports whether a fault can still cause an election when a trial ends.
-func (c *cell) mayDeposeAfterEnd(f stored.Fault) bool {
-	if !cutsLinks(f) && !slices.Contains([]string{"pause", "stall", "flap"}, f.Kind) {
+func (c *cell) mayDeposeAfterEnd(f settings.FaultSpec) bool {
+	if !cutsLinks(f) && !isKind(f, fault.Pause, fault.Stalling, fault.Flapping) {
 		return false
 	}
 	shortest, longest := c.timeout()
 	silence := c.lengthOf(f) // 0 if it never ends
-	if cutsLinks(f) && c.Network.Channel != "datagram" {
-		silence += min(silence, c.rtoMax())
+	if cutsLinks(f) && c.Network.Channel != settings.Datagram {
+		silence += min(silence, c.rtoMax()) // TCP's back-off can keep a link silent for as long again
 	}
 	switch left := c.timeAfter(f); {
 	case silence > 0 && silence < shortest/2: // a heartbeat arrives in time
 		return false
 	case silence > 0 && cutsLinks(f) && c.returnsWithHigherTerm():
 		return left < silence+longest
-	case sparesLeader(f) && f.Kind != "partition":
+	case sparesLeader(f) && f.Kind != fault.Partition:
 		return false
-	case silence > 0 && f.Kind == "pause":
+	case silence > 0 && f.Kind == fault.Pause:
 		return left < min(silence, 2*longest)
 	default:
 		return left < 2*longest
@@ -133,34 +134,37 @@ func (c *cell) mayDeposeAfterEnd(f stored.Fault) bool {
 }
 
 // returnsWithHigherTerm reports whether a follower that was cut off deposes the leader when it returns.
-func (c *cell) returnsWithHigherTerm() bool { return c.Protocol() == "raft" && !c.Raft.PreVote }
+func (c *cell) returnsWithHigherTerm() bool {
+	return c.Protocol() == "raft" && !settings.IsTrue(c.Raft.PreVote)
+}
 
 // timeAfter returns for how long a trial can continue after a fault has begun.
-func (c *cell) timeAfter(f stored.Fault) time.Duration {
-	if c.Observe == "" {
-		latest, _ := c.distribution(f.At, measured.Other).Most()
-		return duration(c.Limit) - time.Duration(latest)
+func (c *cell) timeAfter(f settings.FaultSpec) time.Duration {
+	if c.Observe == 0 {
+		latest, _ := f.At.Most()
+		return time.Duration(c.Limit) - time.Duration(latest)
 	}
-	first := c.mean(f.At)
+	first := mean(&f.At)
 	for _, other := range c.Faults {
-		first = min(first, c.mean(other.At))
+		first = min(first, mean(&other.At))
 	}
-	return first + duration(c.Observe) - c.mean(f.At)
+	return first + time.Duration(c.Observe) - mean(&f.At)
 }
 
 // lengthOf returns for how long a fault cuts links or pauses a server at a time. It returns 0 if the fault is never repaired.
-func (c *cell) lengthOf(f stored.Fault) time.Duration {
-	if f.Down != "" {
-		return c.mean(f.Down)
+func (c *cell) lengthOf(f settings.FaultSpec) time.Duration {
+	if f.Down != nil {
+		return mean(f.Down)
 	}
-	repair := "heal"
-	if f.Kind == "pause" {
-		repair = "resume"
+	repair := fault.Heal
+	if f.Kind == fault.Pause {
+		repair = fault.Resume
 	}
-	length := duration(f.For)
+	length := time.Duration(f.For)
 	for _, later := range c.Faults {
-		after := c.mean(later.At) - c.mean(f.At)
-		if later.Kind == repair && after > 0 && (length == 0 || after < length) {
+		after := mean(&later.At) - mean(&f.At)
+		comesSooner := length == 0 || after < length
+		if later.Kind == repair && after > 0 && comesSooner {
 			length = after
 		}
 	}

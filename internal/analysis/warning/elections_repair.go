@@ -2,11 +2,12 @@ package warning
 
 import (
 	"reflect"
-	"strings"
+	"slices"
 	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -22,7 +23,8 @@ var backoff = &kind{
 	when:    "Links were cut for over 1 s, TCP may wait over 1 s to retransmit, and a time continues for over 0.5 s after the repair.",
 	columns: named("elect_ms", "vote_ms", "paper_ms", "outage_ms", "down_ms", "up", "follow_ms", "recover_ms", "level_ms").and(resume, staleness),
 	class: where(func(c *cell) bool {
-		return c.Network.Channel != "datagram" && c.rtoMax() > boundedRTO && !c.sweeps("rto_max") && c.longestCut() > boundedRTO
+		backsOffLong := c.Network.Channel != settings.Datagram && c.rtoMax() > boundedRTO
+		return backsOffLong && !c.sweeps("rto_max") && c.longestCut() > boundedRTO
 	}),
 	affects: func(c *cell, column string) bool {
 		cut := c.longestCut()
@@ -46,7 +48,7 @@ func (c *cell) afterRepairMS(t *results.Trial, column string, cut time.Duration)
 	}
 	causes := c.Faults
 	if cause, hasCause := c.causeOf(t); hasCause {
-		causes = []stored.Fault{cause}
+		causes = []settings.FaultSpec{cause}
 		cut = c.cutLength(cause)
 	}
 	after := 0.0
@@ -61,11 +63,11 @@ func (c *cell) afterRepairMS(t *results.Trial, column string, cut time.Duration)
 
 // inOtherBackoffMS returns how much of a time that counts from a cause falls into the back-off after another fault. It leaves
 // out the timeout, for which the servers would wait anyway.
-func (c *cell) inOtherBackoffMS(cause stored.Fault, ms float64) (longest float64) {
+func (c *cell) inOtherBackoffMS(cause settings.FaultSpec, ms float64) (longest float64) {
 	if isRepair(cause) {
 		return 0
 	}
-	begin := c.mean(cause.At)
+	begin := mean(&cause.At)
 	endMS := float64(begin.Milliseconds()) + ms
 	if c.waitsForTimeout(cause) {
 		_, timeout := c.timeout()
@@ -76,7 +78,7 @@ func (c *cell) inOtherBackoffMS(cause stored.Fault, ms float64) (longest float64
 		if cut <= boundedRTO || reflect.DeepEqual(f, cause) || c.keepsMajority(f, cause) {
 			continue
 		}
-		repair := c.mean(f.At) + cut
+		repair := mean(&f.At) + cut
 		latestRetry := repair + min(cut, c.rtoMax())
 		fromMS := float64(max(begin, repair).Milliseconds())
 		toMS := min(endMS, float64(latestRetry.Milliseconds()))
@@ -86,12 +88,13 @@ func (c *cell) inOtherBackoffMS(cause stored.Fault, ms float64) (longest float64
 }
 
 // keepsMajority reports whether a majority certainly stays connected during both a cut and another fault.
-func (c *cell) keepsMajority(cut, other stored.Fault) bool {
-	hitsOne := func(f stored.Fault) bool {
-		return f.Kind != "partition" && (f.Target == "leader" || f.Target == "follower" || strings.HasPrefix(f.Target, "node:"))
+func (c *cell) keepsMajority(cut, other settings.FaultSpec) bool {
+	hitsOne := func(f settings.FaultSpec) bool {
+		return f.Kind != fault.Partition && slices.Contains([]fault.Who{fault.Leader, fault.Follower, fault.Fixed}, f.Target.Who)
 	}
 	faults := len(c.Faults) - c.countFaults(isRepair)
-	return c.Cluster.Voters >= 5 && faults == 2 && hitsOne(cut) && hitsOne(other)
+	losesTwoServers := faults == 2 && hitsOne(cut) && hitsOne(other)
+	return losesTwoServers && c.Cluster.Voters >= 5
 }
 
 var leaderServed = &kind{
@@ -108,23 +111,24 @@ var leaderServed = &kind{
 // both ends of a fault. But only at the repair is a server a candidate already, so that the detection takes no time.
 func (c *cell) countsFromRepair(t *results.Trial) bool {
 	f, hasCause := c.causeOf(t)
-	if !hasCause || f.Kind == "isolate" && f.Target == "leader" {
+	if !hasCause || f.Kind == fault.Isolate && f.Target.Who == fault.Leader {
 		return false
 	}
-	return f.Kind == "heal" || t.DetectMS == 0 && cutsLinks(f) && duration(f.For) > 0
+	endsByItself := cutsLinks(f) && f.For > 0
+	return f.Kind == fault.Heal || endsByItself && t.DetectMS == 0
 }
 
 // causeOf returns the fault from which the failover of a trial counts.
-func (c *cell) causeOf(t *results.Trial) (stored.Fault, bool) {
+func (c *cell) causeOf(t *results.Trial) (settings.FaultSpec, bool) {
 	if t.Cause >= 0 && t.Cause < results.Number(len(c.Faults)) {
 		return c.Faults[int(t.Cause)], true
 	}
-	return stored.Fault{}, false
+	return settings.FaultSpec{}, false
 }
 
 // cutLength returns 0 for a fault that cuts no link, or is never repaired.
-func (c *cell) cutLength(f stored.Fault) time.Duration {
-	if cutsLinks(f) || f.Kind == "flap" {
+func (c *cell) cutLength(f settings.FaultSpec) time.Duration {
+	if cutsLinks(f) || f.Kind == fault.Flapping {
 		return c.lengthOf(f)
 	}
 	return 0

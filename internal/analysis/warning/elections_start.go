@@ -3,8 +3,9 @@ package warning
 import (
 	"slices"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/column/states"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -24,9 +25,9 @@ func (c *cell) hasEarlyCandidate(t *results.Trial) bool {
 	if t.DetectMS != 0 || !hasCause || c.countsFromRepair(t) {
 		return false
 	}
-	return slices.ContainsFunc(c.Faults, func(f stored.Fault) bool {
-		mayCut := cutsLinks(f) || f.Kind == "flap" || f.Loss > 0
-		return mayCut && c.mean(f.At) < c.mean(cause.At)
+	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
+		mayCut := cutsLinks(f) || f.Kind == fault.Flapping || addsLoss(f)
+		return mayCut && mean(&f.At) < mean(&cause.At)
 	})
 }
 

@@ -51,3 +51,16 @@ func TestAnElectionWithoutAMeasurementHasAWarning(t *testing.T) {
 		wantOnly(t, states, printedFor("elect_ms", "", `"Faults": [{"Kind": "remove", "Target": "leader", "At": "3s"}]`, row, "raft"), want)
 	}
 }
+
+func TestATimeoutGetsTheSameDiagnosisInRaftAndInNodes(t *testing.T) {
+	row := results.NewTrial()
+	row.Outcome, row.States = results.Censored, "trial:no_leader"
+	const slow = `"Limit": "5s", "Network": {"Delay": "60ms"}, `
+	for timeout, key := range map[string]string{
+		`"Raft": {"ElectionTimeout": "80ms-85ms"}`:                                                         "raft",
+		`"Raft": {"ElectionTimeout": "150ms-300ms"}, "Nodes": [{"ID": [1, 2, 3], "Timeout": "80ms-85ms"}]`: "node[0]",
+	} {
+		wantOnly(t, timeout, printedFor("elect_ms", "", slow+timeout, row, "raft"),
+			slowVotes+". Write a longer "+key+".election_timeout")
+	}
+}

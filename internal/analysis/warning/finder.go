@@ -3,9 +3,8 @@ package warning
 import (
 	"slices"
 
-	"raftzab/bench/random"
 	"raftzab/internal/analysis"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -25,10 +24,11 @@ func In(d *results.Data) *Finder { return WithTrials(d, analysis.Cells(d)) }
 // WithTrials is like In, for a caller that has the rows by cell.
 func WithTrials(d *results.Data, trials []*analysis.Cell) *Finder {
 	f := &Finder{byKey: map[string]*cell{}}
-	parsed := map[distributionKey]random.Distribution{}
+	samples := samplesIn(d.Manifest.Tables)
 	for i := range d.Manifest.Cells {
 		m := &d.Manifest.Cells[i]
-		f.add(&cell{Cell: m, Settings: stored.Decode(m.Settings), data: d, parsed: parsed, stalled: map[string]float64{},
+		s, err := settings.Decode(m.Settings, samples)
+		f.add(&cell{Cell: m, Settings: s, unreadable: err, data: d, stalled: map[string]float64{},
 			trials: &analysis.Cell{ID: IDOf(m)}, corrections: correctionsWithoutRun(d)})
 	}
 	for _, rows := range trials {
@@ -91,8 +91,9 @@ func (f *Finder) concerned(k *kind, c *cell, columns []string) (some []string) {
 	if c.classOf(k) == "" || k.onlyStored && !f.stored {
 		return nil
 	}
+	needsPeer := k.peers != nil && (k.alone == nil || !k.alone(c))
 	for _, column := range columns {
-		if k.concerns(c, column) && (k.peers == nil || k.alone != nil && k.alone(c) || f.unequalPeer(k, c, column) != nil) {
+		if k.concerns(c, column) && (!needsPeer || f.unequalPeer(k, c, column) != nil) {
 			some = append(some, column)
 		}
 	}
@@ -111,7 +112,8 @@ func (f *Finder) unequalPeer(k *kind, c *cell, column string) *cell {
 	}
 	peers := k.peers(f, c)
 	i := slices.IndexFunc(peers, func(o *cell) bool {
-		return o.classOf(k) != c.classOf(k) && k.concerns(o, column) && (k.differ == nil || k.differ(c, o)) && !o.wasSkipped()
+		isOtherClass := o.classOf(k) != c.classOf(k) && k.concerns(o, column)
+		return isOtherClass && (k.differ == nil || k.differ(c, o)) && !o.wasSkipped()
 	})
 	if i < 0 {
 		return nil
@@ -121,5 +123,6 @@ func (f *Finder) unequalPeer(k *kind, c *cell, column string) *cell {
 
 // wasSkipped reports whether the system of a cell could not run on the machine.
 func (c *cell) wasSkipped() bool {
-	return !c.hasRows() && slices.ContainsFunc(c.data.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == c.Mode && l.System == c.System })
+	isOfCell := func(l results.LeftOut) bool { return l.Mode == c.Mode && l.System == c.System }
+	return !c.hasRows() && slices.ContainsFunc(c.data.Run.LeftOut, isOfCell)
 }

@@ -1,13 +1,13 @@
 package warning
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
-	"raftzab/internal/scenario/stored"
+	"raftzab/bench/fault"
+	"raftzab/bench/network"
+	"raftzab/internal/settings"
+	"raftzab/protocols"
 )
 
 // Without cluster.leader, the systems have different leaders. That matters wherever the voters are not all alike.
@@ -38,7 +38,7 @@ var successor = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch {
-		case c.Cluster.Leader == "" || !slices.ContainsFunc(c.Faults, mayHitLeader) || !c.placesDiffer():
+		case !c.placesLeader() || !slices.ContainsFunc(c.Faults, mayHitLeader) || !c.placesDiffer():
 			return ""
 		case c.isZab():
 			return "mostly has the greatest number"
@@ -61,7 +61,8 @@ var readersAtLeader = &kind{
 	class: func(c *cell) string {
 		w, servers := &c.Workload, max(1, c.Cluster.Voters+c.Cluster.Observers)
 		isUneven := 50*(w.Clients%servers) > w.Clients*(servers-1) // the share of the other reads can differ by more than 2 %
-		if w.Reads == 0 || cmp.Or(c.Readers.Attach, w.Attach) != "any" || !isUneven || c.asymmetry() != "" {
+		readsAnywhere := w.Reads > 0 && c.readersPlace() == "any"
+		if !readsAnywhere || !isUneven || c.asymmetry() != "" { // an asymmetry already has the warning unequal-leaders
 			return ""
 		}
 		return c.leaderRule()
@@ -74,10 +75,10 @@ const greatestNumber = "the greatest number"
 // leaderRule says how a cell gets its leader. It returns "" if the scenario has chosen one for all systems, or cannot do so.
 func (c *cell) leaderRule() string {
 	switch {
-	case c.Cluster.Leader != "" || c.Cluster.Voters == 1 || c.Declared != nil:
+	case c.placesLeader() || c.Cluster.Voters == 1 || c.Declared != nil:
 		return ""
-	case c.isZab() && c.Zab.FirstLeader != "":
-		return c.Zab.FirstLeader
+	case c.isZab() && c.Zab.FirstLeader.Who != fault.Nobody:
+		return c.Zab.FirstLeader.String()
 	case c.isZab():
 		return greatestNumber
 	case c.Mode == "live": // the leader of the last trial stays
@@ -96,35 +97,28 @@ func otherLeaders(g groups) string {
 
 // asymmetry says why it matters which voter leads, or returns "".
 func (c *cell) asymmetry() string {
-	isVoter := func(id int) bool { return id <= c.Cluster.Voters }
+	isVoter := func(id protocols.NodeID) bool { return int(id) <= c.Cluster.Voters }
+	namesVoter := func(f settings.FaultSpec) bool { return slices.ContainsFunc(namedServers(f), isVoter) }
 	switch {
 	case c.placesDiffer():
 		return "The servers differ in their place"
-	case slices.ContainsFunc(c.Nodes, func(n stored.Node) bool { return slices.ContainsFunc(n.ID, isVoter) }):
+	case slices.ContainsFunc(c.Nodes, func(n settings.Node) bool { return slices.ContainsFunc(n.ID, isVoter) }):
 		return "The servers differ in their settings"
-	case !c.Cluster.LeaderFirst && slices.ContainsFunc(c.Faults, func(f stored.Fault) bool { return slices.ContainsFunc(namedServers(&f), isVoter) }):
+	case !c.Cluster.LeaderFirst && slices.ContainsFunc(c.Faults, namesVoter): // with leader_first, the numbers follow the leader
 		return "A fault names servers by their numbers"
 	}
 	return ""
 }
 
 // namedServers returns the servers that a fault hits whatever their roles are. An absent server is not the leader in any system.
-func namedServers(f *stored.Fault) (ids []int) {
-	if f.Kind == "start" {
+func namedServers(f settings.FaultSpec) (ids []protocols.NodeID) {
+	if f.Kind == fault.Start {
 		return nil
 	}
-	if f.Target == "" {
+	if f.Target.Who == fault.Nobody { // with a target, the numbers in the groups stand for roles
 		ids = slices.Concat(f.Groups...)
 	}
-	for _, target := range []string{f.Target, f.From, f.To} {
-		_, list, _ := strings.Cut(target, ":")
-		for text := range strings.SplitSeq(list, ",") {
-			if id, err := strconv.Atoi(text); err == nil {
-				ids = append(ids, id)
-			}
-		}
-	}
-	return ids
+	return slices.Concat(ids, f.Target.Named(), f.From.Named(), f.To.Named())
 }
 
 // placesDiffer reports whether the voters have different links to the other servers, or to the clients.
@@ -132,8 +126,10 @@ func (c *cell) placesDiffer() bool {
 	if len(c.Links) == 0 {
 		return false
 	}
-	for id := 2; id <= c.Cluster.Voters; id++ {
-		if !slices.Equal(c.linksOf(id), c.linksOf(1)) {
+	cfg := settings.NetworkConfig(c.Settings)
+	first := c.linksOf(cfg, 1)
+	for id := protocols.NodeID(2); int(id) <= c.Cluster.Voters; id++ {
+		if !slices.Equal(c.linksOf(cfg, id), first) {
 			return true
 		}
 	}
@@ -141,27 +137,18 @@ func (c *cell) placesDiffer() bool {
 }
 
 // linksOf describes the links of a voter, in an order that does not depend on the numbers of the servers.
-func (c *cell) linksOf(id int) (links []string) {
-	for peer := 1; peer <= c.Cluster.Voters+c.Cluster.Observers+c.Cluster.Spare; peer++ {
+func (c *cell) linksOf(cfg network.Config, id protocols.NodeID) (links []string) {
+	for peer := protocols.NodeID(1); int(peer) <= cfg.Nodes; peer++ {
 		if peer != id {
-			links = append(links, fmt.Sprint(peer <= c.Cluster.Voters, c.link(id, peer), c.link(peer, id)))
+			links = append(links, fmt.Sprint(int(peer) <= c.Cluster.Voters, cfg.Quality(id, peer), cfg.Quality(peer, id)))
 		}
 	}
 	slices.Sort(links)
 	for _, region := range []string{c.Clients.Region, c.Writers.Region, c.Readers.Region} {
-		if home := 1 + slices.Index(c.Cluster.Regions, region); home > 0 {
-			links = append(links, fmt.Sprint(c.link(home, id), c.link(id, home)))
+		if region != "" {
+			cfg.Clients, cfg.Beside = nil, settings.FirstServerIn(c.Settings, region)
+			links = append(links, fmt.Sprint(cfg.ClientLinks(id)))
 		}
 	}
 	return links
-}
-
-// link returns the properties of a directed link that the scenario has set for it.
-func (c *cell) link(from, to int) (q stored.Quality) {
-	for _, l := range c.Links {
-		if from != to && (slices.Contains(l.From, from) && slices.Contains(l.To, to) || l.Both && slices.Contains(l.From, to) && slices.Contains(l.To, from)) {
-			q = l.Quality
-		}
-	}
-	return q
 }

@@ -11,6 +11,9 @@
 //	trials.go              what happened in the trials, and statistics that can mislead
 //	corrections.go         errors of earlier versions
 //
+// Package internal/settings has the rules that the drivers use too, such as a server's timeout. The files cell.go and faults.go
+// add what only warnings ask.
+//
 // A [Finder] says which warnings a column of a cell has. A [Sheet] collects those of one output.
 package warning
 
@@ -24,14 +27,14 @@ type kind struct {
 	key     string               // the key of the scenario at which raftzab check points
 	keyFor  func(c *cell) string // optional; replaces the key
 
-	// The function class is the condition. It returns "" for a cell without the warning. Cells that the sentence must tell apart
+	// class is the condition. It returns "" for a cell without the warning. Cells that the sentence must tell apart
 	// get different classes.
 	class func(c *cell) string
 
 	// A warning about one statistic has no class. It has the text that files store in their field "warning".
 	statistic string
 
-	// The function peers is for a warning about a comparison. A cell has that warning only if one of its peers has another class.
+	// peers is for a warning about a comparison. A cell has that warning only if one of its peers has another class.
 	peers  func(f *Finder, c *cell) []*cell
 	differ func(a, b *cell) bool // optional; can say that two peers of different classes are equal enough
 	alone  func(c *cell) bool    // optional; reports a cell that needs no peer
@@ -40,7 +43,7 @@ type kind struct {
 
 	onlyStored bool // it concerns only the statistics in the files of a run; see Finder.ForStored
 
-	// The function sentence states the condition for a caption, so it has no advice and no TOML. It has no full stop.
+	// sentence states the condition for a caption, so it has no advice and no TOML. It has no full stop.
 	sentence  func(g groups) string
 	remedy    string
 	remedyFor func(g groups) string // optional; replaces the remedy, unless it returns ""

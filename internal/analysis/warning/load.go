@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -26,7 +27,7 @@ var shortTimeout = &kind{
 	columns: speed.and(named("writes_failed", "reads_failed")),
 	key:     "workload.timeout",
 	class: where(func(c *cell) bool {
-		timeout := duration(c.Workload.Timeout)
+		timeout := time.Duration(c.Workload.Timeout)
 		return timeout > 0 && c.clientRoundTrip() >= timeout
 	}),
 	sentence:  says("Clients give up a request before its reply can arrive"),
@@ -38,7 +39,7 @@ var shortTimeout = &kind{
 const raiseTimeout = "Raise workload.timeout to five times the latency"
 
 func raiseDeadline(g groups) string {
-	if g.first().Clients.Library == "stock" {
+	if g.first().Clients.IsStock() {
 		return "Raise clients.deadline"
 	}
 	return ""
@@ -49,8 +50,8 @@ var failedRequests = &kind{
 	when:    "At least 1 % of the reads or of the writes fail without a fault.",
 	columns: speed,
 	class: where(func(c *cell) bool {
-		expectsRefusals := c.Workload.Stay && c.writes() && !c.Forwards()
-		return len(c.Faults) == 0 && !expectsRefusals && c.failedShare() >= relevantFailures
+		failsByDesign := c.writes() && c.expectsRefusals()
+		return len(c.Faults) == 0 && !failsByDesign && c.failedShare() >= relevantFailures
 	}),
 	sentence: func(g groups) string {
 		requests := "reads or writes"
@@ -74,6 +75,9 @@ var failedRequests = &kind{
 	},
 }
 
+// expectsRefusals reports whether clients stay at followers that refuse all writes.
+func (c *cell) expectsRefusals() bool { return c.Workload.Stay && !c.Forwards() }
+
 // keptLeader reports whether no trial has replaced its first leader. After a short warm-up, the first election can count as a change.
 func (c *cell) keptLeader() bool {
 	return !c.hasRow(func(t *results.Trial) bool { return float64(t.LeaderChanges) > orZero(t.WarmupShort) })
@@ -85,7 +89,7 @@ func (c *cell) timeoutKey() string {
 	case c.Uses("zab.tick") && c.Timeouts != "matched":
 		return "zab.sync_limit"
 	case c.Uses("zab.tick"), c.Uses("raft.election_timeout"):
-		return "raft.election_timeout"
+		return settings.TimeoutKey(c.Settings, c.Protocol())
 	}
 	return "the election timeout of the servers"
 }
@@ -131,7 +135,7 @@ func (c *cell) failedShare() float64 {
 // backlogShare returns by which share of its requests the backlog of an open loop has grown, or 0 if chance can explain the growth.
 // The columns reads and writes count what was due in the measured time, but the throughput counts what ended in it.
 func (c *cell) backlogShare() float64 {
-	if c.Workload.Rate == 0 || c.Observe == "" {
+	if c.Workload.Rate == 0 || c.Observe == 0 {
 		return 0
 	}
 	var growth, all float64
@@ -146,7 +150,7 @@ func (c *cell) backlogShare() float64 {
 		growth += answered - float64(t.Throughput)*seconds
 		all += due
 	}
-	if growth <= 2*math.Sqrt(all) {
+	if growth <= 2*math.Sqrt(all) { // two standard deviations of a Poisson count
 		return 0
 	}
 	return growth / all
@@ -167,7 +171,7 @@ func (c *cell) isInLockstep() bool {
 
 // networkExplainsLatency reports whether requests take long against the measured time, and spend most of it outside queues.
 func (c *cell) networkExplainsLatency() bool {
-	idle := c.clientRoundTrip() + c.quorumRoundTrip() + c.meanFsync()
+	idle := c.clientRoundTrip() + settings.QuorumRoundTrip(c.Settings) + mean(&c.Disk.Fsync)
 	latency := c.latencySeconds()
 	return latency <= 2*idle.Seconds() && enoughLatencies*latency > c.measuredTime().Seconds()
 }
@@ -182,13 +186,13 @@ func (c *cell) latencySeconds() float64 {
 // measuredTime returns the planned time from the end of the warm-up to the end of observe.
 func (c *cell) measuredTime() time.Duration {
 	if len(c.Faults) == 0 {
-		return duration(c.Observe)
+		return time.Duration(c.Observe)
 	}
-	first := c.mean(c.Faults[0].At)
+	first := mean(&c.Faults[0].At)
 	for _, f := range c.Faults {
-		first = min(first, c.mean(f.At))
+		first = min(first, mean(&f.At))
 	}
-	return first - duration(c.Warmup) + duration(c.Observe)
+	return first - time.Duration(c.Warmup) + time.Duration(c.Observe)
 }
 
 // clientRoundTrip returns the mean round trip of the writers or of the readers, whichever is longer. It leaves out delays that
@@ -196,13 +200,13 @@ func (c *cell) measuredTime() time.Duration {
 func (c *cell) clientRoundTrip() (longest time.Duration) {
 	delay := c.Clients.Delay
 	if len(c.Links) == 0 {
-		delay = cmp.Or(delay, c.Network.Delay)
+		delay = cmp.Or(delay, &c.Network.Delay)
 	}
 	if c.writes() && c.Writers.Region == "" {
-		longest = 2 * c.meanDelay(cmp.Or(c.Writers.Delay, delay))
+		longest = 2 * mean(cmp.Or(c.Writers.Delay, delay))
 	}
 	if c.Workload.Reads > 0 && c.Readers.Region == "" {
-		longest = max(longest, 2*c.meanDelay(cmp.Or(c.Readers.Delay, delay)))
+		longest = max(longest, 2*mean(cmp.Or(c.Readers.Delay, delay)))
 	}
 	return longest
 }

@@ -1,13 +1,13 @@
 package warning
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/model/tcp"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -38,7 +38,7 @@ var valueCosts = &kind{
 	columns: speed,
 	key:     "workload.value_size",
 	class: where(func(c *cell) bool {
-		ignoresSize := c.hasCosts() && duration(c.CPU.Kilobyte) == 0
+		ignoresSize := c.hasCosts() && c.CPU.Kilobyte == 0
 		return ignoresSize && c.Workload.ValueSize > largeValue && (c.Workload.Rate == 0 || c.writesQuickly())
 	}),
 	sentence: says("The costs of simulated servers do not grow with the size of a value, so real servers can be several times slower"),
@@ -54,7 +54,7 @@ var messageCost = &kind{
 	when:    "`cpu.message` has saturated a core.",
 	columns: speed,
 	class: where(func(c *cell) bool {
-		return duration(c.CPU.Message) > 0 && slices.Contains(c.data.Run.Observed, Saturation)
+		return c.CPU.Message > 0 && slices.Contains(c.data.Run.Observed, Saturation)
 	}),
 	sentence: says("Simulated servers pay for each message alone, which understates the throughput of busy ones"),
 	remedy:   "Replace cpu.message with costs that know batches; raftzab manual simulation has measured ones",
@@ -70,7 +70,7 @@ var slowStart = &kind{
 			return false
 		}
 		timeout, _ := c.timeout()
-		rtt := c.quorumRoundTrip()
+		rtt := settings.QuorumRoundTrip(c.Settings)
 		wait := slowStartTime(c.Workload.ValueSize, rtt)
 		return wait > 0 && wait+rtt > timeout/2
 	}),
@@ -101,7 +101,7 @@ var retransmission = &kind{
 	columns: recovery.and(named("down_ms", "up", "outside", "settled")),
 	key:     "network.rto_max",
 	class: func(c *cell) string {
-		if c.Network.Channel == "datagram" || c.longestFault(cutsLinks) == 0 {
+		if c.Network.Channel == settings.Datagram || c.longestFault(cutsLinks) == 0 {
 			return ""
 		}
 		return c.rtoMax().String()
@@ -127,7 +127,7 @@ func (g groups) inMode(mode string) *cell {
 func (c *cell) rtoMax() time.Duration {
 	switch {
 	case c.isSimulated():
-		return duration(c.Network.RTOMax)
+		return time.Duration(c.Network.RTOMax)
 	case lacksRTOLimit(c.origin.Machine):
 		return 2 * time.Minute
 	}
@@ -147,32 +147,12 @@ func exceptFixedRate(c *cell, column string) bool {
 }
 
 func (c *cell) simulatesTCP() bool {
-	return c.isSimulated() && c.Cluster.Voters > 1 && c.Network.Channel != "datagram"
+	return c.isSimulated() && c.Cluster.Voters > 1 && c.Network.Channel != settings.Datagram
 }
 
 // writesQuickly reports whether the simulated network and disk hardly delay a write.
 func (c *cell) writesQuickly() bool {
-	return c.simulatesTCP() && c.writes() && c.quorumRoundTrip()+c.meanFsync() < shortRoundTrip
-}
-
-// quorumRoundTrip returns the longest mean round trip from a voter to its nearest majority.
-func (c *cell) quorumRoundTrip() (longest time.Duration) {
-	n := c.Cluster.Voters
-	if len(c.Links) == 0 || n < 2 {
-		return 2 * c.meanDelay(c.Network.Delay)
-	}
-	delay := func(from, to int) time.Duration { return c.meanDelay(cmp.Or(c.link(from, to).Delay, c.Network.Delay)) }
-	for a := 1; a <= n; a++ {
-		var trips []time.Duration
-		for b := 1; b <= n; b++ {
-			if a != b {
-				trips = append(trips, delay(a, b)+delay(b, a))
-			}
-		}
-		slices.Sort(trips)
-		longest = max(longest, trips[n/2-1])
-	}
-	return longest
+	return c.simulatesTCP() && c.writes() && settings.QuorumRoundTrip(c.Settings)+mean(&c.Disk.Fsync) < shortRoundTrip
 }
 
 func slowStartTime(size int, rtt time.Duration) time.Duration {

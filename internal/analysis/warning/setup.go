@@ -7,13 +7,14 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
-	"raftzab/internal/measured"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
-var setupKinds = []*kind{closedLoop, clientTimeout, abandonedRequests, separateSessions, fixedTime, initLimit}
+var setupKinds = []*kind{closedLoop, clientTimeout, abandonedRequests, separateSessions, fixedTime, initLimit,
+	unreadableSetting}
 
 var closedLoop = &kind{
 	name:    "coordinated-omission",
@@ -21,7 +22,11 @@ var closedLoop = &kind{
 	columns: writeLatency.and(readLatency),
 	key:     "workload.rate",
 	class: where(func(c *cell) bool {
-		return c.Workload.Clients > 0 && c.Workload.Rate == 0 && (c.countFaults(c.stallsClients) > 0 || c.losesPackets() || c.hidesStalls("read") || c.hidesStalls("write"))
+		if !settings.HasClosedLoop(c.Settings) {
+			return false
+		}
+		plansStalls := c.countFaults(c.stallsClients) > 0 || c.losesPackets()
+		return plansStalls || c.hidesStalls("read") || c.hidesStalls("write")
 	}),
 	affects: func(c *cell, column string) bool {
 		switch {
@@ -39,14 +44,14 @@ var closedLoop = &kind{
 }
 
 // stallsClients reports whether a fault holds up requests for a part of the measured time.
-func (c *cell) stallsClients(f stored.Fault) bool {
+func (c *cell) stallsClients(f settings.FaultSpec) bool {
 	switch {
-	case !mayHitLeader(f), f.Kind == "clock":
+	case !mayHitLeader(f), f.Kind == fault.Clock:
 		return false
-	case f.Kind == "link", f.Kind == "disk": // if it lasts from the start of the measurement, it slows all requests alike
-		return duration(f.For) > 0 || len(c.Faults) > 1
+	case f.Kind == fault.Link, f.Kind == fault.Disk: // if it lasts from the start of the measurement, it slows all requests alike
+		return f.For > 0 || len(c.Faults) > 1
 	case sparesLeader(f):
-		readsThere := c.Workload.Reads > 0 && cmp.Or(c.Readers.Attach, c.Workload.Attach) != "leader"
+		readsThere := c.Workload.Reads > 0 && c.readersPlace() != "leader"
 		return readsThere || c.writersPlace() != "leader" && c.Forwards()
 	}
 	return true
@@ -60,7 +65,9 @@ var separateSessions = &kind{
 	class: where(func(c *cell) bool {
 		w := &c.Workload
 		misses := c.hasRow(func(t *results.Trial) bool { return t.OwnWriteMissed > 0 })
-		return (c.isZab() || w.Monotonic) && w.ReadMode == "local" && !w.Stay && c.Clients.Library != "stock" && misses
+		promisesOrder := c.isZab() || settings.IsTrue(w.Monotonic)
+		usesTwoServers := w.ReadMode == "local" && !w.Stay && !c.Clients.IsStock()
+		return promisesOrder && usesTwoServers && misses
 	}),
 	sentence: says("A client writes in one session and reads in another, so a missed write breaks no guarantee of a session"),
 	remedy:   `To measure one session of live ZooKeeper, write clients.library = "stock"`,
@@ -83,14 +90,17 @@ var fixedTime = &kind{
 func (c *cell) dependsOnFaultTime(probed bool) bool {
 	const relevant = 0.02 // share of the timeout
 	i := slices.IndexFunc(c.Faults, mayDepose)
-	if !c.isSimulated() || i < 0 || !c.waitsForTimeout(c.Faults[i]) || c.Faults[i].Phase != "" {
+	if !c.isSimulated() || i < 0 {
+		return false
+	}
+	f := c.Faults[i]
+	if !c.waitsForTimeout(f) || f.Phase != "" { // a fault with a phase draws its moment between two heartbeats
 		return false
 	}
 	low, high := c.timeout()
 	interval := c.messageInterval(probed)
-	at := c.distribution(c.Faults[i].At, measured.Other)
-	latest, isBounded := at.Most()
-	if !isBounded || 2*time.Duration(latest-at.Least()) >= interval {
+	latest, isBounded := f.At.Most()
+	if !isBounded || 2*time.Duration(latest-f.At.Least()) >= interval {
 		return false
 	}
 	// The heartbeats begin with the first election, whose time is about exponential with this deviation. The time since the last
@@ -101,23 +111,22 @@ func (c *cell) dependsOnFaultTime(probed bool) bool {
 }
 
 // waitsForTimeout reports whether the followers notice a fault of the leader only by its silence.
-func (c *cell) waitsForTimeout(f stored.Fault) bool {
-	if low, _ := c.timeout(); duration(f.For) > 0 && duration(f.For) < low/2 && f.Kind != "crash" && f.Kind != "power-off" {
-		return false
+func (c *cell) waitsForTimeout(f settings.FaultSpec) bool {
+	switch f.Kind {
+	case fault.Crash: // it closes the connections, which only Zab and Raft with disconnect_timeout notice
+		return !c.isZab() && c.Raft.Disconnect == settings.Range{}
+	case fault.PowerOff: // the leadership ends even if the machine returns at once
+		return true
 	}
-	if f.Kind == "crash" {
-		return !c.isZab() && c.Raft.Disconnect == ""
-	}
-	return f.Kind == "power-off" || f.Kind == "pause" || cutsLinks(f)
+	low, _ := c.timeout()
+	endsInTime := f.For > 0 && time.Duration(f.For) < low/2
+	return (f.Kind == fault.Pause || cutsLinks(f)) && !endsInTime
 }
 
 // messageInterval returns the usual time between two messages of the leader. It returns 0 if they have no fixed rhythm.
 func (c *cell) messageInterval(probed bool) time.Duration {
-	interval := duration(c.Raft.Heartbeat)
-	if c.isZab() {
-		interval = duration(c.Zab.Tick) / 2
-	}
-	if probes := duration(c.Probe.Interval); probes > 0 && (probed || c.Observe != "") {
+	interval := settings.Heartbeat(c.Settings, c.Protocol())
+	if probes := time.Duration(c.Probe.Interval); probes > 0 && (probed || c.Observe > 0) {
 		interval = min(interval, probes)
 	}
 	if w := &c.Workload; c.writes() && (w.Rate == 0 || w.Rate*(1-w.Reads)*interval.Seconds() > 2) {
@@ -148,14 +157,14 @@ var initLimit = &kind{
 	remedyFor: func(g groups) string {
 		const usual = 20 * time.Second // in zoo_sample.cfg
 		if c := g.first(); c.initLimit() < usual {
-			return fmt.Sprintf("Raise zab.init_limit; %d ticks are ZooKeeper's usual 20 s", usual/duration(c.Zab.Tick))
+			return fmt.Sprintf("Raise zab.init_limit; %d ticks are ZooKeeper's usual 20 s", usual/time.Duration(c.Zab.Tick))
 		}
 		return ""
 	},
 }
 
 func (c *cell) initLimit() time.Duration {
-	return duration(c.Zab.Tick) * time.Duration(c.Zab.InitLimit)
+	return time.Duration(c.Zab.Tick) * time.Duration(c.Zab.InitLimit)
 }
 
 // joinsLate reports whether a server of a trial has stayed outside for longer than initLimit.
@@ -163,36 +172,38 @@ func (c *cell) joinsLate(t *results.Trial) bool {
 	isLate := func(column string) bool {
 		return analysis.RangeOf(t, column).High > float64(c.initLimit().Milliseconds())
 	}
-	return t.Outside > 0 || t.LateServers != "" || slices.ContainsFunc(recovery, isLate) || isLate("change_ms")
+	staysOutside := t.Outside > 0 || t.LateServers != ""
+	return staysOutside || slices.ContainsFunc(recovery, isLate) || isLate("change_ms")
 }
 
 // synchronizationTime estimates how long a server needs to get what it has missed, over the slowest link.
 func (c *cell) synchronizationTime() time.Duration {
-	delay, bandwidth := c.meanDelay(c.Network.Delay), cmp.Or(c.Network.Bandwidth, math.Inf(1))
+	delay, bandwidth := c.longestDelay(), cmp.Or(c.Network.Bandwidth, math.Inf(1))
 	for _, l := range c.Links {
-		delay = max(delay, c.meanDelay(l.Delay))
-		bandwidth = min(bandwidth, cmp.Or(l.Bandwidth, bandwidth))
+		if l.Bandwidth != nil && *l.Bandwidth > 0 { // 0 means no limit
+			bandwidth = min(bandwidth, *l.Bandwidth)
+		}
 	}
 	size := min(c.missedBytes(), math.MaxInt32/4)
 	transfer := time.Duration(8 * size / bandwidth * float64(time.Second))
-	return 2*delay + 2*c.meanFsync() + max(transfer, slowStartTime(int(size), 2*delay))
+	return 2*delay + 2*mean(&c.Disk.Fsync) + max(transfer, slowStartTime(int(size), 2*delay))
 }
 
 // missedBytes estimates the size of the entries or the snapshot that a returning or new server needs.
 func (c *cell) missedBytes() float64 {
 	const overhead = 40 // bytes of an entry without its value
-	away := c.longestFault(func(f stored.Fault) bool { return !isRepair(f) && f.Kind != "link" && f.Kind != "disk" })
+	away := c.longestFault(func(f settings.FaultSpec) bool { return !isRepair(f) && !isKind(f, fault.Link, fault.Disk) })
 	for _, f := range c.Faults {
-		if f.Kind == "start" || f.EmptyDisk {
-			away = max(away, c.mean(f.At)+duration(f.For))
+		if f.Kind == fault.Start || f.EmptyDisk {
+			away = max(away, mean(&f.At)+time.Duration(f.For))
 		}
 	}
 	writes := c.writeRate() * away.Seconds()
-	if every := float64(c.Cluster.SnapshotEntries); every > 0 && writes > every {
+	if every := float64(c.Cluster.SnapshotEntries); every > 0 && writes > every { // a snapshot has each key only once
 		writes = min(writes, float64(c.Workload.Keys))
 	}
 	size := writes * float64(c.Workload.ValueSize+overhead)
-	if interval := duration(c.Probe.Interval); interval > 0 && c.Cluster.SnapshotEntries == 0 {
+	if interval := time.Duration(c.Probe.Interval); interval > 0 && c.Cluster.SnapshotEntries == 0 {
 		size += float64(c.Cluster.Voters-1) * float64(away/interval) * overhead
 	}
 	return size

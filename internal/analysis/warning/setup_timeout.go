@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/measured"
-	"raftzab/internal/scenario/stored"
+	"raftzab/bench/fault"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -22,7 +22,8 @@ var clientTimeout = &kind{
 // waitsForClientTimeout reports whether clients still wait for a silent leader long after it was replaced.
 func (c *cell) waitsForClientTimeout() bool {
 	w := &c.Workload
-	if c.Observe == "" || w.Stay || c.Clients.Library == "stock" || c.sweeps("timeout") || !c.writesAtLeader() {
+	movesAfterTimeout := !w.Stay && !c.Clients.IsStock() // a library has its own timeouts
+	if c.Observe == 0 || !movesAfterTimeout || c.sweeps("timeout") || !c.writesAtLeader() {
 		return false
 	}
 	_, replacement := c.timeout()
@@ -30,12 +31,12 @@ func (c *cell) waitsForClientTimeout() bool {
 		return false
 	}
 	if c.isZab() {
-		replacement += duration(c.Zab.FinalizeWait)
+		replacement += time.Duration(c.Zab.FinalizeWait)
 	}
-	wait := duration(w.Timeout)
-	return wait > 2*replacement && slices.ContainsFunc(c.Faults, func(f stored.Fault) bool {
-		isSilent := f.Kind == "power-off" || f.Kind == "pause"
-		return isSilent && f.Target == "leader" && (duration(f.For) == 0 || duration(f.For) >= wait)
+	wait := time.Duration(w.Timeout)
+	return wait > 2*replacement && slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
+		silencesLeader := isKind(f, fault.PowerOff, fault.Pause) && f.Target.Who == fault.Leader
+		return silencesLeader && (f.For == 0 || f.For >= w.Timeout)
 	})
 }
 
@@ -55,15 +56,14 @@ var abandonedRequests = &kind{
 
 // abandonsRequests reports whether requests have failed that could have succeeded with more patient clients.
 func (c *cell) abandonsRequests() bool {
-	wait := duration(c.Workload.Timeout)
-	if wait == 0 || c.Clients.Library == "stock" || c.sweeps("timeout") || c.Workload.Stay && !c.Forwards() {
+	wait := time.Duration(c.Workload.Timeout)
+	if wait == 0 || c.Clients.IsStock() || c.sweeps("timeout") || c.expectsRefusals() {
 		return false
 	}
-	isSlow := func(f stored.Fault) bool { // A request can need a round trip, or wait for the previous fsync.
-		fsync := time.Duration(c.distribution(f.Fsync, measured.Fsync).Mean())
-		return 2*max(c.meanDelay(f.Delay), fsync) >= wait
+	isSlow := func(f settings.FaultSpec) bool { // A request can need a round trip, or wait for the previous fsync.
+		return 2*max(mean(f.Delay), mean(f.Fsync)) >= wait
 	}
-	isPause := func(f stored.Fault) bool { return f.Kind == "pause" }
+	isPause := func(f settings.FaultSpec) bool { return f.Kind == fault.Pause }
 	if c.countFaults(isSlow) == 0 && c.longestFault(isPause) < wait {
 		return false
 	}

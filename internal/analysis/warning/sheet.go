@@ -110,7 +110,7 @@ func (s *Sheet) AddPlanned(used []string) {
 		isUsed[wholeOf(column)] = true
 	}
 	for _, c := range s.finder.cells {
-		keepsLeader := c.Observe != "" && !c.mayLoseLeader()
+		keepsLeader := c.Observe > 0 && !c.mayLoseLeader()
 		isUnused := func(column string) bool {
 			if messageSizes.columns.has(column) {
 				return !isUsed[column] && !slices.Contains(c.Columns, column)

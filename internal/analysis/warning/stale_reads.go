@@ -1,12 +1,8 @@
 package warning
 
 import (
-	"math"
-	"slices"
-	"time"
-
 	"raftzab/internal/column/states"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -36,27 +32,23 @@ var brokenLease = &kind{
 	when:    "Lease reads were stale, and a clock jumps or drifts by more than `raft.clock_drift`.",
 	columns: staleness,
 	class: where(func(c *cell) bool {
-		return c.Workload.ReadMode == "lease" && exceedsClockBound(c) && c.hasRow(func(t *results.Trial) bool { return t.Stale > 0 })
+		isStale := func(t *results.Trial) bool { return t.Stale > 0 }
+		return c.Workload.ReadMode == "lease" && settings.ExceedsClockBound(c.Settings) && c.hasRow(isStale)
 	}),
 	sentence: says("A clock jumps or drifts by more than the lease assumes, so stale lease reads are expected and do not count as violations"),
 	remedy:   `Write read_mode = "readindex", which needs no clock. A greater raft.clock_drift helps against drift, but not against jumps`,
 }
 
-func exceedsClockBound(c *cell) bool {
-	drifts := func(drift float64) bool { return math.Abs(drift) > c.Raft.ClockDrift }
-	exceeds := func(f stored.Fault) bool { return drifts(f.Drift) || duration(f.Skew) > 0 || duration(f.Back) > 0 }
-	return c.countFaults(exceeds) > 0 || slices.ContainsFunc(c.Nodes, func(n stored.Node) bool { return drifts(n.ClockDrift) })
-}
-
 // hasLongStaleness reports whether reads were stale for much of a trial.
 func hasLongStaleness(c *cell) bool {
-	observeMS := results.Number(duration(c.Observe)) / results.Number(time.Millisecond)
+	observeMS := results.Number(settings.Milliseconds(c.Observe))
 	return c.hasRow(func(t *results.Trial) bool { return t.TimeMost > observeMS/4 || t.StaleTime > observeMS })
 }
 
 // mayLagAsCandidate reports whether the cell measures the lag, and a server can have campaigned meanwhile.
 func mayLagAsCandidate(c *cell) bool {
 	return c.hasRow(func(t *results.Trial) bool {
-		return t.LagP5 >= 0 && (len(c.Faults) > 0 || t.Outside > 0 || t.LeaderChanges > 0)
+		mayCampaign := len(c.Faults) > 0 || t.Outside > 0 || t.LeaderChanges > 0
+		return t.LagP5 >= 0 && mayCampaign
 	})
 }

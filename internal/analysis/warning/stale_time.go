@@ -1,9 +1,7 @@
 package warning
 
 import (
-	"cmp"
-	"time"
-
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -17,25 +15,19 @@ var startupStaleness = &kind{
 	remedy: "Write a longer observe, and use stale_time_ms, because the greatest age still includes the start",
 }
 
-// clientLead is the time for which clients work before the measured period.
-const clientLead = 300 * time.Millisecond
-
 // startInflatesStaleTime assumes that the stalest reads are from the first two round trips. It reports whether they
 // then explain more than 5 % of the stale time.
 func startInflatesStaleTime(c *cell) bool {
 	if len(c.Faults) > 0 || !c.hasRow(hasPositiveStaleTime) || c.hasRow(endsBehind) {
 		return false
 	}
-	delay := c.meanDelay(c.Network.Delay)
-	for _, l := range c.Links {
-		delay = max(delay, c.meanDelay(l.Delay))
-	}
+	delay := c.longestDelay()
 	stale := c.meanOf(func(t *results.Trial) results.Number { return t.StaleTime }) / 1000
 	excess := c.meanOf(func(t *results.Trial) results.Number { return t.TimeMost })/1000 - stale
 	if linkExplainsBoth := stale > delay.Seconds()/2 && excess > delay.Seconds(); !linkExplainsBoth {
 		return false
 	}
-	measuredStart := 4*delay - clientLead
+	measuredStart := 4*delay - settings.ClientLead
 	return excess*measuredStart.Seconds() > 0.05*stale*c.measuredTime().Seconds()
 }
 
@@ -51,8 +43,7 @@ var briefFollowerReads = &kind{
 
 // readsAtLeader reports whether all reads go to the leader of a healthy cluster.
 func (c *cell) readsAtLeader() bool {
-	servers := c.Cluster.Voters + c.Cluster.Observers + c.Cluster.Spare
-	return servers == 1 || c.Workload.ReadMode == "leader" || cmp.Or(c.Readers.Attach, c.Workload.Attach) == "leader"
+	return c.Cluster.Servers() == 1 || c.Workload.ReadMode == "leader" || c.readersPlace() == "leader"
 }
 
 var noStaleTime = &kind{

@@ -6,8 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 )
 
 // These settings are not equal for the cells of a comparison, although the user has not chosen different ones.
@@ -43,7 +44,7 @@ var timeouts = &kind{
 		return float64(max(lowA+highA, lowB+highB)) >= timeoutFactor*float64(min(lowA+highA, lowB+highB))
 	},
 	affects: func(c *cell, column string) bool {
-		if len(c.Faults) == 0 && c.Observe != "" {
+		if len(c.Faults) == 0 && c.Observe > 0 {
 			return c.Network.Loss > 0 && stability.has(column)
 		}
 		return len(c.Faults) == 0 || slices.ContainsFunc(c.Faults, mayHitLeader)
@@ -59,7 +60,7 @@ var timeouts = &kind{
 
 // waitsForDefaultTick reports whether a fault makes Zab wait for ZooKeeper's long default timeout.
 func (c *cell) waitsForDefaultTick() bool {
-	return c.isZab() && duration(c.Zab.Tick) == time.Duration(catalog.Of("zab").Defaults.Tick) && c.countFaults(c.waitsForTimeout) > 0
+	return c.isZab() && time.Duration(c.Zab.Tick) == catalog.Of("zab").Defaults.Tick && c.countFaults(c.waitsForTimeout) > 0
 }
 
 // Servers describes each value of the key attach in words.
@@ -79,10 +80,11 @@ var writers = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		w, attach := &c.Workload, c.writersPlace()
+		knowsLeader := attach == "leader" && w.FindLeader != "asked"
 		switch {
-		case w.Clients == 0 || w.Reads == 1 || c.Cluster.Voters+c.Cluster.Observers == 1:
+		case !c.writes() || c.Cluster.Voters+c.Cluster.Observers == 1:
 			return ""
-		case !w.Stay && (attach == "leader" && w.FindLeader != "asked" || w.FindLeader == "each"): // the writers begin at the same servers in every system
+		case !w.Stay && (knowsLeader || w.FindLeader == "each"): // the writers begin at the same servers in every system
 			return ""
 		case !c.Forwards():
 			return notForwarded
@@ -135,7 +137,9 @@ var ofWriters = writeLatency.and(throughput, staleness, visibility, resume, name
 
 // dependsOnWriters excludes a throughput that equals the rate wherever the writers are.
 func dependsOnWriters(c *cell, column string) bool {
-	keepsRate := c.Workload.Rate > 0 && len(c.Faults) == 0 && c.isSimulated() && !c.hasCosts() && !c.Workload.Stay
+	hasNoLimit := c.isSimulated() && !c.hasCosts()
+	losesNoRequest := len(c.Faults) == 0 && !c.Workload.Stay
+	keepsRate := c.Workload.Rate > 0 && hasNoLimit && losesNoRequest
 	return !keepsRate || !throughput.has(column)
 }
 
@@ -157,10 +161,12 @@ var writersByReadMode = &kind{
 // defaultWriters returns the place of the writers if it is the default for the read mode, or "".
 func defaultWriters(c *cell) string {
 	place := "any"
-	if slices.Contains([]string{"leader", "lease", "readindex"}, c.Workload.ReadMode) {
+	if c.Workload.OfLeader() {
 		place = "leader"
 	}
-	if !c.writes() || c.Workload.Attach != place || c.Writers.Attach != "" || c.Workload.Stay || c.sweeps("attach") || !c.Forwards() {
+	isDefault := c.Workload.Attach == place && c.Writers.Attach == "" && !c.sweeps("attach")
+	obeysAttach := c.Forwards() && !c.Workload.Stay // without forwarding, all writes go to the leader anyway
+	if !c.writes() || !isDefault || !obeysAttach {
 		return ""
 	}
 	return place
@@ -177,18 +183,19 @@ var heartbeats = &kind{
 	sentence: says("Raft's heartbeat interval grows with its timeout, so its followers also learn later of a commit"),
 }
 
-// defaultHeartbeat returns the interval of heartbeats if it is the default for the timeout, and if commits wait for it. Otherwise it returns "".
+// defaultHeartbeat returns the interval of heartbeats if it is the default for the timeout, and if commits wait for it.
+// Otherwise it returns "". The default follows the timeout in [raft], even if [[node]] gives the servers another one.
 func defaultHeartbeat(c *cell) string {
 	const frequent = 5 // so many writes in an interval announce nearly all commits
-	timeout, _ := c.timeout()
-	interval := duration(c.Raft.Heartbeat)
-	if c.isZab() || !c.writes() || c.Raft.CommitNotice != "heartbeat" || interval != timeout/2 || c.sweeps("heartbeat") {
+	interval := time.Duration(c.Raft.Heartbeat)
+	isDefault := c.Uses("raft.heartbeat") && c.Raft.Heartbeat == c.Raft.ElectionTimeout.Min/2 && !c.sweeps("heartbeat")
+	if !isDefault || !c.writes() || c.Raft.CommitNotice != "heartbeat" {
 		return ""
 	}
 	if rate := c.Workload.Rate * (1 - c.Workload.Reads); rate == 0 || rate > frequent/min(interval, 100*time.Millisecond).Seconds() {
 		return ""
 	}
-	return c.Raft.Heartbeat
+	return interval.String()
 }
 
 // derivedDefaults describes the settings that follow another key, and what decides which columns they affect.
@@ -208,11 +215,11 @@ var probes = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch timeout, _ := c.timeout(); {
-		case duration(c.Probe.Interval) == 0 || c.Cluster.Voters == 1:
+		case c.Probe.Interval == 0 || c.Cluster.Voters == 1:
 			return ""
 		case c.Forwards():
 			return "forwarded"
-		case float64(duration(c.Probe.Interval)) < outageShare*float64(timeout):
+		case float64(c.Probe.Interval) < outageShare*float64(timeout):
 			return ""
 		}
 		return notForwarded
@@ -233,7 +240,7 @@ var backlog = &kind{
 	remedy:  "Write a longer probe.interval",
 	peers:   otherSystems,
 	class: func(c *cell) string {
-		interval, w := duration(c.Probe.Interval), &c.Workload
+		interval, w := time.Duration(c.Probe.Interval), &c.Workload
 		if interval == 0 || float64(c.Cluster.Voters-1)/interval.Seconds() < w.Rate*(1-w.Reads)/10 { // they add less than a tenth
 			return ""
 		}
@@ -243,7 +250,7 @@ var backlog = &kind{
 		return notForwarded
 	},
 	affects: func(c *cell, column string) bool {
-		return column != "change_ms" || c.hasFault("add")
+		return column != "change_ms" || c.hasFault(fault.Add)
 	},
 	sentence: func(g groups) string {
 		return fmt.Sprintf("All servers accept probes in %s, but only the leader does in %s, so a server misses more entries in the former",
@@ -259,8 +266,9 @@ var isolatedLeader = &kind{
 	remedy:  "Write raft.check_quorum = true",
 	peers:   otherSystems,
 	class: func(c *cell) string {
-		cuts := func(f stored.Fault) bool {
-			return slices.Contains([]string{"isolate", "partition", "cut", "flap", "chaos"}, f.Kind) && f.Target != "follower" && f.Target != "observer"
+		cuts := func(f settings.FaultSpec) bool {
+			mayCut := cutsLinks(f) || isKind(f, fault.Flapping, fault.Chaotic)
+			return mayCut && f.Target.Who != fault.Follower && f.Target.Who != fault.Observer
 		}
 		switch {
 		case !slices.ContainsFunc(c.Faults, cuts) || c.Own != nil:
@@ -283,10 +291,12 @@ var sessions = &kind{
 	remedy:  "Write workload.monotonic = false",
 	peers:   otherSystems,
 	class: func(c *cell) string {
-		switch w := &c.Workload; {
-		case w.Reads == 0 || w.ReadMode != "local" || w.Stay || !slices.ContainsFunc(c.Faults, movesClients):
+		w := &c.Workload
+		changesServer := !w.Stay && slices.ContainsFunc(c.Faults, movesClients)
+		switch {
+		case w.Reads == 0 || w.ReadMode != "local" || !changesServer:
 			return ""
-		case w.Monotonic:
+		case settings.IsTrue(w.Monotonic):
 			return "never reads older state"
 		}
 		return "can read older state"
@@ -295,14 +305,14 @@ var sessions = &kind{
 		return "A client that changes its server " + g.String()
 	},
 	remedyFor: func(g groups) string {
-		if g.first().Clients.Library == "stock" {
+		if g.first().Clients.IsStock() {
 			return `The libraries decide this; clients.library = "own" compares the servers`
 		}
 		return ""
 	},
 }
 
-func movesClients(f stored.Fault) bool { return f.Kind != "start" && f.Kind != "add" }
+func movesClients(f settings.FaultSpec) bool { return f.Kind != fault.Start && f.Kind != fault.Add }
 
 var spares = &kind{
 	name:    "unequal-spares",
@@ -325,12 +335,10 @@ var spares = &kind{
 	},
 }
 
-func adds(f stored.Fault) bool { return f.Kind == "add" }
-
 func (c *cell) addsRunningSpare() bool {
 	members, running := c.Cluster.Voters+c.Cluster.Observers, c.Cluster.Spare
 	for _, id := range c.Cluster.Absent {
-		if id > members {
+		if int(id) > members {
 			running--
 		}
 	}
@@ -346,7 +354,7 @@ var following = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch {
-		case duration(c.Probe.Interval) == 0 && c.Workload.Clients == 0: // there is nothing to catch up with
+		case c.Probe.Interval == 0 && c.Workload.Clients == 0: // there is nothing to catch up with
 			return ""
 		case c.isZab():
 			return "after it has caught up"
@@ -392,5 +400,6 @@ var lightServers = &kind{
 // isLight reports whether the live servers of a cell are nodes of raftzab.
 func isLight(c *cell) bool {
 	live := catalog.Of(c.System).Live
-	return c.Own != nil && c.Own.Program != "" || live != nil && live.Runtime == catalog.OwnProgram
+	isRegistered := c.Own != nil && c.Own.Program != ""
+	return isRegistered || live != nil && live.Runtime == catalog.OwnProgram
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -44,7 +45,7 @@ func (c *cell) defaultWindow() int {
 
 // fillsWindow estimates by Little's law whether one message for each write would fill the default window.
 func (c *cell) fillsWindow() bool {
-	wait := c.quorumRoundTrip() + c.meanFsync()*3/2 // half of the previous fsync remains
+	wait := settings.QuorumRoundTrip(c.Settings) + mean(&c.Disk.Fsync)*3/2 // half of the previous fsync remains
 	if c.defaultWindow() == 0 || c.Cluster.Voters < 2 || wait < shortRoundTrip {
 		return false
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -88,9 +88,9 @@ func (f *Finder) WrongColumns(id analysis.ID) (columns []string) {
 
 // Revision returns how many corrections have superseded all trials of a system; see results.Origin.
 func Revision(mode, system string, hasFaults bool) (n int) {
-	c := &cell{Cell: &results.Cell{Mode: mode, System: system}}
+	c := &cell{Cell: &results.Cell{Mode: mode, System: system}, Settings: &settings.Settings{}}
 	if hasFaults {
-		c.Faults = make([]stored.Fault, 1)
+		c.Faults = make([]settings.FaultSpec, 1)
 	}
 	for _, x := range corrections {
 		if x.effect == superseded && x.applies(c) {

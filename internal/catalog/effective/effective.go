@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"raftzab/protocols"
 )
@@ -56,10 +55,3 @@ func (c Config) String() string {
 }
 
 func list(ids []protocols.NodeID) string { return fmt.Sprint(slices.Sorted(slices.Values(ids))) }
-
-// EtcdTimeout returns the range of etcd's election timeout. Let n be the setting divided by the heartbeat
-// interval, rounded down. etcd draws a timeout of n to 2n - 1 intervals.
-func EtcdTimeout(setting, heartbeat time.Duration) (low, high time.Duration) {
-	low = setting.Truncate(heartbeat)
-	return low, 2*low - heartbeat
-}

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -26,9 +26,9 @@ type Rule struct {
 	closedLoop bool // the clients keep all cores busy by themselves
 }
 
-// NewRule returns the rule for a cell with the given keys columns, workload.clients and workload.rate.
-func NewRule(columns []string, clients int, rate float64) Rule {
-	return Rule{untimed: slices.Contains(columns, "writes_lost"), closedLoop: clients > 0 && rate == 0}
+// NewRule returns the rule for a cell with the given settings.
+func NewRule(s *settings.Settings) Rule {
+	return Rule{untimed: slices.Contains(s.Columns, "writes_lost"), closedLoop: settings.HasClosedLoop(s)}
 }
 
 // Reason returns why a trial counts as disturbed, or "" if it does not.
@@ -46,10 +46,7 @@ func (r Rule) Reason(row *results.Trial) string {
 }
 
 // RuleOf returns the rule for a cell of stored results.
-func RuleOf(c *results.Cell) Rule {
-	s := stored.Decode(c.Settings)
-	return NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
-}
+func RuleOf(c *results.Cell) Rule { return NewRule(settings.Of(c.Settings)) }
 
 // MaxStolen is the share of stolen time above which the host counts as the cause of disturbed trials.
 const MaxStolen = 0.03

@@ -22,12 +22,12 @@ type Graph []uint32
 
 // Of returns the graph in which two voters have a link if they share a group. It ignores observers, whose
 // numbers are above the argument voters.
-func Of(groups [][]int, voters int) Graph {
+func Of[ID ~int | ~uint16](groups [][]ID, voters int) Graph {
 	g := make(Graph, voters)
 	for _, group := range groups {
 		for _, a := range group {
 			for _, b := range group {
-				if a != b && min(a, b) >= 1 && max(a, b) <= voters {
+				if a != b && min(a, b) >= 1 && int(max(a, b)) <= voters {
 					g[a-1] |= 1 << (b - 1)
 				}
 			}

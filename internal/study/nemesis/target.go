@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/declared"
+	"raftzab/internal/settings"
 )
 
 // A target is a declared program, with the size and timeouts that its scenario gives it.
@@ -26,10 +27,11 @@ type target struct {
 
 func newTarget(cell *run.Cell, noRestarts bool) *target {
 	s := &cell.Settings
-	t := &target{cell: cell, shortest: time.Duration(s.Raft.ElectionTimeout.Min), longest: time.Duration(s.Raft.ElectionTimeout.Max)}
+	t := &target{cell: cell}
+	t.shortest, t.longest = settings.Timeout(s, "raft")
 	t.startup = 100 * time.Millisecond // until a trial has measured it
 	if s.Declared.Client == declared.ZooKeeper {
-		t.shortest = time.Duration(s.Zab.Tick) * time.Duration(s.Zab.SyncLimit)
+		t.shortest = settings.ZabTimeout(&s.Zab)
 		t.longest = t.shortest + time.Second // an election has fixed waits
 	}
 	if noRestarts {
@@ -122,7 +124,8 @@ func (t *target) declaration(folder string) string {
 	maps.DeleteFunc(system, func(_ string, value any) bool { return value == "" || value == int64(0) })
 	protocol := program.Facts().Protocol
 	timeouts := map[string]any{"election_timeout": fmt.Sprintf("%v-%v", t.shortest, t.longest), "heartbeat": time.Duration(s.Raft.Heartbeat),
-		"prevote": s.Raft.PreVote != nil && *s.Raft.PreVote, "tick": time.Duration(s.Zab.Tick), "init_limit": s.Zab.InitLimit, "sync_limit": s.Zab.SyncLimit}
+		"prevote": settings.IsTrue(s.Raft.PreVote), "tick": time.Duration(s.Zab.Tick),
+		"init_limit": s.Zab.InitLimit, "sync_limit": s.Zab.SyncLimit}
 	maps.DeleteFunc(timeouts, func(key string, _ any) bool { return !program.UsesKey(protocol + "." + key) })
 	sections := map[string]any{"system": []any{system}, protocol: timeouts}
 	if !t.cell.Loopback {

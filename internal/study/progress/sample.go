@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/machine/stopwatch"
+	"raftzab/internal/settings"
 )
 
 // minSample is the shortest time for which a cell is simulated. Shorter samples mostly measure the start of a
@@ -112,6 +113,6 @@ func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (e
 		each = time.Duration(float64(took) / trials)
 	}
 	s := &cell.Settings
-	unknownMemory := s.Probe.Interval > 0 || s.Workload.Clients > 0 && s.Workload.Rate == 0 // otherwise it follows from the settings
+	unknownMemory := s.Probe.Interval > 0 || settings.HasClosedLoop(s) // otherwise it follows from the settings
 	return each, reached.NearsWorkLimit() || unknownMemory && reached.NearsMemoryLimit(), nil
 }

@@ -88,8 +88,7 @@ func (sr *scenarioRun) countDisturbed(c *cellRun, sum *run.Summary) {
 	if sum.Live != nil {
 		c.rows.Disturbed = sum.Live.Kept
 	}
-	s := &c.cell.Settings
-	c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
+	c.rows.CountDisturbed(disturbance.NewRule(&c.cell.Settings))
 }
 
 // startCell opens the data files of a cell and records the trials that are already finished. It returns nil

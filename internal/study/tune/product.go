@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/catalog/effective"
+	"raftzab/internal/settings"
 )
 
 // A product is a value of the flag --for. Its name is also that of the simulated system.
@@ -52,7 +52,8 @@ type setting struct {
 }
 
 func zabSetting(tick time.Duration, syncLimit, initLimit int) setting {
-	return setting{tick * time.Duration(syncLimit), tick / 2, syncLimit, initLimit}
+	s := &settings.Settings{Zab: settings.Zab{Tick: settings.Duration(tick), SyncLimit: syncLimit}}
+	return setting{settings.ZabTimeout(&s.Zab), settings.Heartbeat(s, "zab"), syncLimit, initLimit}
 }
 
 func (s setting) tick() time.Duration { return 2 * s.heartbeat }
@@ -136,7 +137,8 @@ func (p *product) timerRange(s setting) (least, most time.Duration) {
 	case p.isZab():
 		return s.timeout, s.timeout
 	case p.name == "etcd": // the first tick can follow directly after the leader's message
-		least, most = effective.EtcdTimeout(s.timeout, s.heartbeat)
+		timeout := settings.Range{Min: settings.Duration(s.timeout)}
+		least, most = settings.EtcdTimeout(&settings.Raft{ElectionTimeout: timeout, Heartbeat: settings.Duration(s.heartbeat)})
 		return least - s.heartbeat, most
 	}
 	return s.timeout, 2 * s.timeout

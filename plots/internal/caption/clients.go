@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -19,12 +19,12 @@ var dependsOnClients = regexp.MustCompile(`\b(outage_ms|recover_ms|resume_\w+|do
 func (c *draft) addClients() {
 	var own, stock, preloaded []results.Cell
 	for _, cell := range c.cells {
-		settings := stored.ByKey(cell.Settings)
-		if settings["workload.preload"] != "" {
+		s := settings.Of(cell.Settings)
+		if s.Workload.Preload {
 			preloaded = append(preloaded, cell)
 		}
 		switch {
-		case settings["clients.library"] == "stock":
+		case s.Clients.IsStock():
 			stock = append(stock, cell)
 		case cell.Mode == "live" && catalog.Of(cell.System).Library != "":
 			own = append(own, cell)
@@ -53,15 +53,15 @@ func describeLibraries(cells []results.Cell) string {
 	var libraries []string
 	for _, cell := range cells {
 		alike := slices.DeleteFunc(slices.Clone(cells), func(o results.Cell) bool { return o.System != cell.System })
-		var settings []string
+		var shared []string
 		for _, key := range []string{"deadline", "session_timeout", "keepalive", "keepalive_timeout"} {
 			if value := sharedSetting(alike, "clients."+key); value != "" {
-				settings = append(settings, strings.ReplaceAll(key, "_", " ")+" "+value)
+				shared = append(shared, strings.ReplaceAll(key, "_", " ")+" "+value)
 			}
 		}
 		text := catalog.Of(cell.System).Library
-		if settings != nil {
-			text = fmt.Sprintf("%s (%s)", text, strings.Join(settings, ", "))
+		if shared != nil {
+			text = fmt.Sprintf("%s (%s)", text, strings.Join(shared, ", "))
 		}
 		if !slices.Contains(libraries, text) {
 			libraries = append(libraries, text)

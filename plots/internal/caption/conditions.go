@@ -1,11 +1,12 @@
 package caption
 
 import (
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
 
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -46,7 +47,7 @@ func (c *draft) addCluster() {
 		}
 	}
 	server := "server"
-	if slices.ContainsFunc(c.cells, hasSetting("cluster.observers")) {
+	if slices.ContainsFunc(c.cells, func(c results.Cell) bool { return settings.Of(c.Settings).Cluster.Observers > 0 }) {
 		server = "voter"
 	}
 	addCount(server, "cluster.voters")
@@ -57,11 +58,11 @@ func (c *draft) addCluster() {
 	if c.shows(shareOfStale) {
 		addCount("key", "workload.keys")
 	}
-	raft := sharedSetting(c.cells, "raft.election_timeout")
+	raft := sharedValue(c.cells, "raft.election_timeout", raftTimeout)
 	if raft != "" {
 		where = append(where, "election timeout "+raft)
 	}
-	if zab := zabTimeout(c.cells); zab != "" {
+	if zab := sharedValue(c.cells, "zab.tick", figure.ZabTimeout); zab != "" {
 		if raft == "" {
 			zab = "timeout " + zab
 		}
@@ -101,38 +102,31 @@ func delayOf(cells []results.Cell) (delay string) {
 	return delay
 }
 
-// zabTimeout returns how long Zab's servers wait for a silent leader. It returns "" if the cells have
-// different timeouts.
-func zabTimeout(cells []results.Cell) (timeout string) {
-	for i := range cells {
-		if cells[i].Uses("zab.tick") {
-			is := figure.ZabTimeout(cells[i].Settings)
-			if is == "" || timeout != "" && timeout != is {
-				return ""
-			}
-			timeout = is
-		}
+// raftTimeout returns the election timeout of most servers, formatted for readers. It returns "" if the settings do not say.
+func raftTimeout(text json.RawMessage) string {
+	if timeout := settings.UsualTimeout(settings.Of(text)); timeout.Max > 0 {
+		return figure.Plain(timeout.String())
 	}
-	return timeout
+	return ""
 }
 
-// sharedSetting returns the value of key that all cells share, formatted for readers. It returns "" if the
-// values differ or a cell has none. It ignores cells to which the key does not apply.
-func sharedSetting(cells []results.Cell, key string) (value string) {
+// sharedSetting returns the value of a key that all cells share, formatted for readers. See sharedValue.
+func sharedSetting(cells []results.Cell, key string) string {
+	return figure.Plain(sharedValue(cells, key, func(text json.RawMessage) string { return settings.ByKey(text)[key] }))
+}
+
+// sharedValue returns what valueOf says about the settings of all cells to which a key applies. It returns "" if the values
+// differ, or if a cell has none.
+func sharedValue(cells []results.Cell, key string, valueOf func(json.RawMessage) string) (value string) {
 	for i := range cells {
-		v := stored.ByKey(cells[i].Settings)[key]
-		switch {
-		case !cells[i].Uses(key):
+		if !cells[i].Uses(key) {
 			continue
-		case value != "" && v != value || v == "":
+		}
+		v := valueOf(cells[i].Settings)
+		if v == "" || value != "" && v != value {
 			return ""
 		}
 		value = v
 	}
-	return figure.Plain(value)
-}
-
-// hasSetting returns a function that reports whether a cell has a value for the key.
-func hasSetting(key string) func(results.Cell) bool {
-	return func(c results.Cell) bool { return stored.ByKey(c.Settings)[key] != "" }
+	return value
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
 	"raftzab/results"
 )
@@ -89,7 +89,7 @@ func settingsNotes(cells []results.Cell) (all []note) {
 	flat := make([]map[string]string, len(cells))
 	keys := map[string]string{}
 	for i := range cells {
-		flat[i] = stored.ByKey(cells[i].Settings)
+		flat[i] = settings.ByKey(cells[i].Settings)
 		maps.Copy(keys, flat[i])
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {

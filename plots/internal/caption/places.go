@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/scenario/stored"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -36,7 +36,7 @@ func placeNotes(cells []results.Cell) (notes []string) {
 
 // placeOf returns the region and the servers of a cell's readers or writers. Both are empty if it has no such clients.
 func placeOf(c *results.Cell, writers bool) (region, attach string) {
-	s := stored.Decode(c.Settings)
+	s := settings.Of(c.Settings)
 	side, share := s.Readers, s.Workload.Reads
 	if writers {
 		side, share = s.Writers, 1-share
@@ -47,7 +47,7 @@ func placeOf(c *results.Cell, writers bool) (region, attach string) {
 	if writers && !c.Forwards() {
 		side.Attach = "leader"
 	}
-	if side.Delay == "" {
+	if side.Delay == nil {
 		region = cmp.Or(side.Region, s.Clients.Region)
 	}
 	return region, cmp.Or(side.Attach, s.Workload.Attach)

@@ -1,0 +1,68 @@
+package warning
+
+import (
+	"slices"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/settings"
+)
+
+// This file says what the faults of a scenario can do. It judges only by the settings, because check warns before any trial
+// has run. So a target such as "random" counts as the leader.
+
+// hasFault reports whether the cell has a fault of one of the kinds.
+func (c *cell) hasFault(kinds ...fault.Kind) bool {
+	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool { return isKind(f, kinds...) })
+}
+
+func (c *cell) countFaults(match func(settings.FaultSpec) bool) (n int) {
+	for _, f := range c.Faults {
+		if match(f) {
+			n++
+		}
+	}
+	return n
+}
+
+// mayLoseLeader reports whether a fault of the cell can end a leadership.
+func (c *cell) mayLoseLeader() bool { return slices.ContainsFunc(c.Faults, mayDepose) }
+
+// longestFault returns for how long one of the matching faults lasts at most. It leaves out those that are never repaired.
+func (c *cell) longestFault(match func(settings.FaultSpec) bool) (longest time.Duration) {
+	for _, f := range c.Faults {
+		if !match(f) {
+			continue
+		}
+		longest = max(longest, time.Duration(f.For))
+		for _, later := range c.Faults {
+			if f.For == 0 && isRepair(later) {
+				longest = max(longest, mean(&later.At)-mean(&f.At))
+			}
+		}
+	}
+	return longest
+}
+
+// mayHitLeader reports whether a fault can end a leadership, or needs a timeout to be noticed.
+func mayHitLeader(f settings.FaultSpec) bool {
+	isNoticedAtOnce := isKind(f, fault.Crash, fault.Stop, fault.Remove)
+	return !isRepair(f) && !(isNoticedAtOnce && sparesLeader(f))
+}
+
+// sparesLeader reports whether a fault hits only other servers than the leader. The target of a transfer is the next leader,
+// so a transfer never spares the present one.
+func sparesLeader(f settings.FaultSpec) bool {
+	others := []fault.Who{fault.Follower, fault.Observer, fault.Spare, fault.Down}
+	return f.Kind != fault.Transfer && slices.Contains(others, f.Target.Who)
+}
+
+// isRepair reports whether a fault helps the cluster. A new member does so too, because it can replace a failed server.
+func isRepair(f settings.FaultSpec) bool { return f.Kind.Has(fault.Repairs) || adds(f) }
+
+func mayDepose(f settings.FaultSpec) bool { return !isRepair(f) && !sparesLeader(f) }
+func cutsLinks(f settings.FaultSpec) bool { return f.Kind.Has(fault.Cuts) }
+func adds(f settings.FaultSpec) bool      { return f.Kind == fault.Add }
+func addsLoss(f settings.FaultSpec) bool  { return f.Loss != nil && *f.Loss > 0 }
+
+func isKind(f settings.FaultSpec, kinds ...fault.Kind) bool { return slices.Contains(kinds, f.Kind) }

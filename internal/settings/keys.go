@@ -1,0 +1,83 @@
+package settings
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// ByKey returns the settings of a cell in a manifest as texts, by the keys of a scenario file. It omits zero and empty values.
+// It reads the JSON itself, so it also has the parameters of registered systems, and the keys of later versions.
+func ByKey(text json.RawMessage) map[string]string {
+	var tree any
+	json.Unmarshal(text, &tree) // a cell without settings has no keys
+	flat := map[string]string{}
+	flatten(flat, "", tree, reflect.TypeFor[Settings]())
+	return flat
+}
+
+var zeroTexts = []string{"", "0", "false", "constant(0s)", "0s", "0s-0s"}
+
+// flatten adds the JSON value v, which has the Go type t. That type is nil if it is unknown.
+func flatten(flat map[string]string, path string, v any, t reflect.Type) {
+	switch v := v.(type) {
+	case map[string]any:
+		for name, x := range v {
+			if f := fieldOf(t, name); keyOf(f) != "-" {
+				flatten(flat, join(path, keyOf(f)), x, f.Type)
+			}
+		}
+	case []any:
+		if len(v) > 0 {
+			if _, section := v[0].(map[string]any); !section {
+				flat[path] = fmt.Sprint(v)
+				return
+			}
+		}
+		for i, x := range v {
+			flatten(flat, fmt.Sprintf("%s[%d]", path, i), x, t)
+		}
+	case nil:
+	default:
+		if text := fmt.Sprint(v); !slices.Contains(zeroTexts, text) {
+			flat[path] = text
+		}
+	}
+}
+
+// fieldOf returns a field of a section, or of the sections in a list. An unknown field has only its name.
+func fieldOf(t reflect.Type, name string) reflect.StructField {
+	if t != nil && (t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice) {
+		t = t.Elem()
+	}
+	if t != nil && t.Kind() == reflect.Struct {
+		if f, ok := t.FieldByName(name); ok {
+			return f
+		}
+	}
+	return reflect.StructField{Name: name}
+}
+
+// keyOf returns the key of a field. The tag toml would let scenarios set the field, so the other fields have the tag key.
+// Without a tag, a name such as MaxDelay becomes max_delay.
+func keyOf(f reflect.StructField) string {
+	if key := cmp.Or(f.Tag.Get("toml"), f.Tag.Get("key")); key != "" {
+		return key
+	}
+	isLower := func(i int) bool { return i < len(f.Name) && unicode.IsLower(rune(f.Name[i])) }
+	var b strings.Builder
+	for i, r := range f.Name {
+		beginsWord := i > 0 && unicode.IsUpper(r) && (isLower(i-1) || isLower(i+1))
+		if beginsWord {
+			b.WriteByte('_')
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	return b.String()
+}
+
+func join(path, key string) string { return strings.TrimPrefix(path+"."+key, ".") }
