@@ -60,7 +60,7 @@ func Run(t testing.TB, args ...string) (code int, out, errs string) {
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
-		t.Fatal(err)
+		t.Fatalf("raftzab cannot start: %v", err)
 	}
 	return cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()
 }
