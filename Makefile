@@ -113,7 +113,7 @@ test-all test-claims test-race race compat golden controls generated coverage bu
 	export RAFTZAB_TEST_SLOW = 1
 
 # The slowest packages come first, because one of them would otherwise run alone at the end.
-PACKAGES := ./cmd/cli ./bench/run ./internal/tests ./plots/lab ./bench/swarm ./plots/marks ./...
+PACKAGES := ./cmd/cli ./bench/run ./internal/tests ./internal/tests/released ./plots/lab ./bench/swarm ./plots/marks ./...
 
 test: setup ## test each package, with real servers and a browser; go test ./... runs the same tests
 	@$(TEST) $(PACKAGES)

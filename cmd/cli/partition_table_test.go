@@ -54,21 +54,3 @@ sweep = {"fault[0].groups" = "all"}
 		t.Errorf("the worst trial elects a leader: %s", trace[len(trace)-200:])
 	}
 }
-
-func TestMapSaysThatItLacksObservers(t *testing.T) {
-	t.Chdir(t.TempDir())
-	writeFile(t, "observer.toml", `title = "t"
-question = "q"
-seed = 1
-observe = "1s"
-cluster = {voters = 3, observers = 1}
-probe.interval = "100ms"
-run = [{mode = "sim", systems = ["raft"], trials = 1}]
-fault = [{at = "2s", kind = "partition", target = "leader"}]
-sweep = {"fault[0].groups" = [[[1, 4], [2, 3]], [[1], [2, 3, 4]]]}
-`)
-	mustRun(t, "run", "observer.toml")
-	if svg := read(t, filepath.Join("results", "observer", "figures", "partitions.svg")); !strings.Contains(string(svg), "observers") {
-		t.Error("the map does not mention the observers")
-	}
-}

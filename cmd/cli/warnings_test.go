@@ -3,7 +3,6 @@ package cli
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -105,22 +104,5 @@ figure = [{name = "f", mark = "table", y = "mean(join_ms)"}]`)
 		if !strings.Contains(text, sentence) {
 			t.Errorf("%s lacks the warning: %.1000s", name, text)
 		}
-	}
-}
-
-func TestAFormulaIsDrawnOnlyWhereItHolds(t *testing.T) {
-	t.Parallel()
-	file, out := filepath.Join(t.TempDir(), "x.toml"), t.TempDir()
-	writeFile(t, file, `run = [{mode = "sim", systems = ["raft"], trials = 1}]
-cluster.voters = 5
-fault = [{at = "uniform(2s, 3s)", kind = "crash", target = "leader"}]
-sweep."network.delay" = ["5ms", "30ms"]
-figure = [{name = "f", mark = "line", y = "mean(elect_ms)", expected = "failover_time()"}]`)
-	if text := printedBy(t, "run", file, "--out", out); !strings.Contains(text, "lacks failover_time() for Raft, delay 30 ms: the formula needs") {
-		t.Errorf("the output does not say why the formula is missing: %s", text)
-	}
-	numbers := read(t, filepath.Join(out, "x", "figures", "f.csv"))
-	if !regexp.MustCompile(`,expected\n.*,168\.7\n.*,\n`).Match(numbers) {
-		t.Errorf("only the first row should have the formula's value, 168.7:\n%s", numbers)
 	}
 }
