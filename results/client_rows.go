@@ -24,7 +24,7 @@ type Reads struct {
 	P50          Number    `csv:"read_p50_ms" unit:"ms" doc:"median latency, as in the trials file"`
 	P99          Number    `csv:"read_p99_ms" unit:"ms" doc:"99th percentile; empty below 1000 reads"`
 	Stale        int       `csv:"stale" doc:"stale reads: a newer version had been acknowledged to its client before the read began"`
-	VersionsP99  Number    `csv:"k_p99" doc:"99th percentile of the number of versions behind, to 1 %; empty below 1000 reads"`
+	VersionsP99  Number    `csv:"k_p99" family:"staleness" doc:"99th percentile of the number of versions behind, to 1 %; empty below 1000 reads"`
 	VersionsMost Number    `csv:"k_max" doc:"the greatest number of versions behind"`
 	TimeP99      Number    `csv:"t_p99_ms" unit:"ms" doc:"99th percentile of the age of the values read, as in the trials file; to 1 %"`
 	TimeMost     Number    `csv:"t_max_ms" unit:"ms" doc:"age of the stalest read"`
@@ -33,8 +33,8 @@ type Reads struct {
 	Clipped      int       `csv:"clipped" doc:"stale reads whose number of versions or age is too small here, because older versions are no longer known"`
 	Visible      Number    `csv:"visible" doc:"simulated: acknowledged writes that a server in this role applied by the end of the trial, counted once per server; the role at the acknowledgement counts"`
 	Invisible    Number    `csv:"invisible" doc:"the same, not applied by the end"`
-	VisibleP50   Number    `csv:"visible_p50_ms" unit:"ms" doc:"median time from the acknowledgement of a write until such a server applies it, 0 if the server was first (Kaplan-Meier: writes that were not applied count for as long as they were observed); empty if it was not reached"`
-	VisibleP99   Number    `csv:"visible_p99_ms" unit:"ms" doc:"99th percentile of the same"`
+	VisibleP50   Number    `csv:"visible_p50_ms" unit:"ms" family:"visibility" doc:"median time from the acknowledgement of a write until such a server applies it, 0 if the server was first (Kaplan-Meier: writes that were not applied count for as long as they were observed); empty if it was not reached"`
+	VisibleP99   Number    `csv:"visible_p99_ms" unit:"ms" family:"visibility" doc:"99th percentile of the same"`
 }
 
 // A Region is one row of a regions file. It describes the reads of one trial at the servers of one region.

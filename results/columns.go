@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftzab/internal/column"
 )
 
 // A Column describes one column of the trials files. It is built from the tags of a field of Trial.
@@ -27,6 +29,8 @@ type Column struct {
 	Observed bool // the column describes no single election, so it suits trials that the key "observe" gives a fixed length
 	Window   bool // the column describes the whole time of a trial, so another limit or observe gives another value
 	Added    bool // results of earlier versions can lack the column
+
+	column.Facts // its kind, range and family, and what a trial needs to measure it
 }
 
 // Columns lists the columns of trials files in file order, without the swept keys and the counters.
@@ -43,6 +47,7 @@ var Columns = func() (all []Column) {
 			Observed: slices.Contains(is, "observed") || group == "observe" || group == "workload",
 			Window:   slices.Contains(is, "window") || group == "observe" || group == "workload" || group == "live",
 			Added:    slices.Contains(is, "added") || group == "added",
+			Facts:    column.Describe(f.Tag),
 		}
 		c.Summary, _ = strconv.Atoi(f.Tag.Get("summary"))
 		if c.Name != "*" {
@@ -65,6 +70,18 @@ func ColumnOf(name string) Column {
 // ColumnsIn returns the names of the columns of a group.
 func ColumnsIn(group string) []string {
 	return columnNames(func(c Column) bool { return c.Group == group })
+}
+
+// ColumnsOfFamily returns the names of a family's columns, with those that only reads files or expressions have.
+func ColumnsOfFamily(family string) (names []string) {
+	for _, row := range []reflect.Type{reflect.TypeFor[Trial](), reflect.TypeFor[Reads](), reflect.TypeFor[request]()} {
+		for f := range row.Fields() {
+			if f.Tag.Get("family") == family {
+				names = append(names, f.Tag.Get("csv"))
+			}
+		}
+	}
+	return names
 }
 
 var (

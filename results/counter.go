@@ -46,10 +46,10 @@ func describeCounter(name string) Column {
 }
 
 // counterColumns returns a column for each counter among the names, without duplicates.
-func counterColumns(row *Trial, names []string) (columns []column) {
+func counterColumns(row *Trial, names []string) (columns []fileColumn) {
 	for i, name := range names {
 		if familyOf(name) != nil && !slices.Contains(names[:i], name) {
-			columns = append(columns, column{name: name, field: row})
+			columns = append(columns, fileColumn{name: name, field: row})
 		}
 	}
 	return columns

@@ -28,8 +28,8 @@ type Writer[T any] struct {
 	file    *os.File
 	buffer  *bufio.Writer
 	hash    hash.Hash
-	row     T        // the row being encoded
-	columns []column // columns that point to the fields of the field row
+	row     T            // the row being encoded
+	columns []fileColumn // columns that point to the fields of the field row
 	swept   []string
 	header  []string
 	decoder *decoder[T]         // decoder for Parse; nil until first use
@@ -201,7 +201,7 @@ func (d *decoder[T]) decodeAll(name string, r *csv.Reader, rows *[]T) error {
 // A decoder decodes CSV records, one at a time. It stores each record in the field named row.
 type decoder[T any] struct {
 	row      T
-	columns  []column // columns that point to the fields of the field row
+	columns  []fileColumn // columns that point to the fields of the field row
 	swept    []string
 	counters *[]Counter        // the counters of the field row; nil if its type has none
 	interned map[string]string // one copy of each string, because rows repeat the same few strings
@@ -219,7 +219,7 @@ func (d *decoder[T]) bind(header []string) error {
 	for _, c := range schema {
 		if _, ok := c.field.(*[]Setting); ok {
 			n := slices.IndexFunc(rest, func(name string) bool {
-				return slices.ContainsFunc(schema, func(c column) bool { return c.name == name })
+				return slices.ContainsFunc(schema, func(c fileColumn) bool { return c.name == name })
 			})
 			if n < 0 {
 				n = len(rest)

@@ -27,6 +27,7 @@ type Manifest struct {
 	Interrupted bool              `json:"interrupted,omitempty"`   // some cells have fewer rows than they should
 	Fingerprint string            `json:"fingerprint,omitempty"`   // in reference results, a hash of the first trials of each reproducible cell
 	Added       []string          `json:"added_columns,omitempty"` // columns of the variable Added that the trials files have
+	Unmeasured  []string          `json:"unmeasured,omitempty"`    // requested columns that some cells cannot measure
 	Cells       []Cell            `json:"cells"`
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`

@@ -1,13 +1,20 @@
 package results
 
-import "raftzab/internal/column/states"
+import (
+	"raftzab/internal/column"
+	"raftzab/internal/column/states"
+)
 
 // A column such as messages_by_type is a sum. Each of its parts is a counter for one type of message.
 
 // typeFamily returns the family of the parts of the column prefix+"by_type".
 func typeFamily(prefix, unit, label string, ofWrites bool) Column {
-	return Column{Name: prefix, Unit: unit, Label: label, Group: "types", Numeric: true, Observed: ofWrites, Window: ofWrites,
+	c := Column{Name: prefix, Unit: unit, Label: label, Group: "types", Numeric: true, Observed: ofWrites, Window: ofWrites,
 		PartOf: prefix + "by_type"}
+	if unit != "" || ofWrites {
+		c.Kind = column.Amount
+	}
+	return c
 }
 
 // sumOf returns the column of which a counter is a part, or "".

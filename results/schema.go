@@ -8,12 +8,13 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/column"
 	"raftzab/internal/text/escape"
 )
 
-// A column is one column of a file. It points to a field of the row that a Writer or a decoder reuses. The
+// A fileColumn is one column of a file. It points to a field of the row that a Writer or a decoder reuses. The
 // struct tags are therefore read only once, and rows need no reflection.
-type column struct {
+type fileColumn struct {
 	name, unit, doc string
 	group           string // group of an optional column; empty if all files have the column
 	field           any    // *string, *Outcome, *int, *uint64, *bool, *Number, *[]Setting, or the *Trial of a counter
@@ -21,7 +22,7 @@ type column struct {
 
 // mayBeEmpty reports whether the column can have empty values. A new column must allow empty values, or files
 // of earlier versions would become unreadable.
-func (c *column) mayBeEmpty() bool {
+func (c *fileColumn) mayBeEmpty() bool {
 	switch c.field.(type) {
 	case *Number, *string:
 		return true
@@ -31,12 +32,12 @@ func (c *column) mayBeEmpty() bool {
 
 // columnsOf returns the columns of a row in field order. It includes an optional column only if the argument
 // requested contains the column's name or "*". A counter must be requested by its name.
-func columnsOf[T any](row *T, requested ...string) []column {
+func columnsOf[T any](row *T, requested ...string) []fileColumn {
 	v := reflect.ValueOf(row).Elem()
-	var columns []column
+	var columns []fileColumn
 	for i := range v.NumField() {
 		tag := v.Type().Field(i).Tag
-		c := column{tag.Get("csv"), tag.Get("unit"), tag.Get("doc"), tag.Get("asked"), v.Field(i).Addr().Interface()}
+		c := fileColumn{tag.Get("csv"), tag.Get("unit"), tag.Get("doc"), tag.Get("asked"), v.Field(i).Addr().Interface()}
 		if _, ok := c.field.(*[]Counter); ok {
 			columns = append(columns, counterColumns(any(row).(*Trial), requested)...)
 		} else if c.group == "" || slices.Contains(requested, c.name) || slices.Contains(requested, "*") {
@@ -76,12 +77,28 @@ func Dictionary() string {
 		"| `count_NAME` |  | sum of the counter NAME over all servers, in the whole simulated trial |\n" +
 		"\nSome columns describe the whole time of a trial, so another `limit` or `observe` gives other values. " +
 		"These are the columns of `observe`, of `[workload]` and of live runs, and `" + strings.Join(window, "`, `") + "`.\n" +
+		describeNeeds() +
 		"\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
 		"\nColumns of `regions-…` files:\n\n" + dictionary[Region]() +
 		"\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
 		"\nColumns of `timeline-…` files:\n\n" + dictionary[Moment]() + "\nColumns of `histograms-…` files:\n\n" + dictionary[Visibility]() +
 		"\nColumns of `summary.csv.gz`:\n\n" + dictionary[Summary]() + "\nColumns of `latencies-…` files:\n\n" + dictionary[Latencies]() +
 		"\nColumns of single requests, which figures and verdicts compute from those histograms:\n\n" + dictionary[request]()
+}
+
+// describeNeeds lists the states of the columns that a cell cannot measure.
+func describeNeeds() string {
+	text := "\nIf a scenario names a column that a system or the settings cannot measure, its state says why. " +
+		"It is `needs_other_system`, `needs_insight` for a declared program, or one of these:\n\n" +
+		"| state | meaning | columns |\n|---|---|---|\n"
+	for _, n := range column.Needs {
+		meaning, _, _ := strings.Cut(n.Text, ";")
+		names := columnNames(func(c Column) bool { return c.Group == "columns" && c.Has(n.Name) && !c.Requires(n.Name) })
+		if names != nil {
+			text += fmt.Sprintf("| `%s` | %s | `%s` |\n", n.Reason(), meaning, strings.Join(names, "`, `"))
+		}
+	}
+	return text
 }
 
 // optionalGroups says when a file has each group of optional columns. The dictionary lists the groups in this
@@ -115,7 +132,7 @@ func dictionary[T any]() string {
 	}
 	list("")
 	for _, o := range optionalGroups {
-		if slices.ContainsFunc(all, func(c column) bool { return c.group == o.group }) {
+		if slices.ContainsFunc(all, func(c fileColumn) bool { return c.group == o.group }) {
 			fmt.Fprintf(&b, "| **%s:** | | |\n", o.when)
 			list(o.group)
 		}
@@ -176,7 +193,7 @@ func fieldIndexes[T any]() map[string]int {
 }
 
 // append appends the encoded value of the column to row.
-func (c *column) append(row []byte) []byte {
+func (c *fileColumn) append(row []byte) []byte {
 	switch p := c.field.(type) {
 	case *string:
 		return escape.AppendField(row, *p)
@@ -204,7 +221,7 @@ func (c *column) append(row []byte) []byte {
 	panic(fmt.Sprintf("results: no encoding for column %s", c.name))
 }
 
-func (c *column) appendNumber(row []byte, x Number) []byte {
+func (c *fileColumn) appendNumber(row []byte, x Number) []byte {
 	if math.IsInf(float64(x), 0) {
 		panic(fmt.Sprintf("results: %s is infinite; what was not reached is None", c.name))
 	}
@@ -215,7 +232,7 @@ func (c *column) appendNumber(row []byte, x Number) []byte {
 }
 
 // parse decodes s into the column's field. It does not handle the swept keys.
-func (c *column) parse(s string) (err error) {
+func (c *fileColumn) parse(s string) (err error) {
 	switch p := c.field.(type) {
 	case *string:
 		*p = s
@@ -270,6 +287,6 @@ func parseNumber(s string) (Number, error) {
 
 // A request has the columns that exist only in expressions.
 type request struct {
-	WriteMS Number `csv:"write_latency_ms" unit:"ms" doc:"latency of each write of [workload], for cdf, box, median, mean and quantile. A failed write counts as longer than all others."`
-	ReadMS  Number `csv:"read_latency_ms" unit:"ms" doc:"latency of each read of [workload], used like write_latency_ms"`
+	WriteMS Number `csv:"write_latency_ms" unit:"ms" family:"write_latency" doc:"latency of each write of [workload], for cdf, box, median, mean and quantile. A failed write counts as longer than all others."`
+	ReadMS  Number `csv:"read_latency_ms" unit:"ms" family:"read_latency" doc:"latency of each read of [workload], used like write_latency_ms"`
 }

@@ -2,8 +2,8 @@ package results
 
 import (
 	"math"
-	"slices"
 
+	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 )
 
@@ -29,11 +29,12 @@ func (t *Trial) State(column string) State {
 	}
 	switch least, reason := states.Find(list, column); {
 	case !math.IsNaN(least):
-		return State{least, inf, reason}
+		_, high := ColumnOf(column).Range()
+		return State{least, high, reason}
 	case reason == states.FailedRequests:
 		return State{inf, inf, reason}
 	case reason == states.Unfinished, reason == states.FewRequests:
-		low, high := possibleValues(column)
+		low, high := ColumnOf(column).Range()
 		return State{low, high, reason}
 	case reason != "":
 		return State{nan, nan, reason}
@@ -48,7 +49,7 @@ func (t *Trial) State(column string) State {
 			return State{Low: nan, High: nan}
 		}
 	}
-	if _, reason := states.Find(list, states.Election); reason != "" && slices.Contains(states.ElectionColumns, column) {
+	if _, reason := states.Find(list, states.Election); reason != "" && isOfElection(column) {
 		return State{nan, nan, reason}
 	}
 	return State{nan, nan, states.NotMeasured}
@@ -64,18 +65,9 @@ func (t *Trial) stateList() string {
 	if t.States != "" {
 		return t.States
 	}
-	return deriveStates(t, &unknownCell)
+	return deriveStates(t, &unknownCell).String()
 }
 
-// possibleValues returns the range of a column.
-func possibleValues(column string) (low, high float64) {
-	switch column {
-	case "best_leader", "leader_stayed", "minority_kept", "up", "own_write_missed":
-		return 0, 1
-	case "overlap_ms":
-		return math.Inf(-1), math.Inf(1)
-	}
-	return 0, math.Inf(1)
-}
+func isOfElection(name string) bool { return ColumnOf(name).Family == column.Election }
 
 func (n Number) isNone() bool { return math.IsNaN(float64(n)) }

@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/catalog"
+	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 )
@@ -34,24 +34,23 @@ type oldCell struct {
 // unknownCell is for a row without its settings. Its unfinished times count as longer than all others.
 var unknownCell = oldCell{has: func(*Column) bool { return true }, endsLeader: true, afterFault: math.Inf(1), afterRepair: math.Inf(1)}
 
-// deriveStates returns the column "states" for a row that lacks it.
-func deriveStates(t *Trial, cell *oldCell) string {
-	list := states.Complete
+// deriveStates returns the states of a row that lacks the column "states".
+func deriveStates(t *Trial, cell *oldCell) (list states.List) {
 	switch {
 	case t.Outcome == Failed:
 		return list
 	case t.Outcome == Censored && t.Leader == 0:
-		states.AddReason(&list, states.NoLeader, states.Trial)
+		list.AddReason(states.NoLeader, states.Trial)
 		return list
 	case t.LacksFault():
-		states.AddReason(&list, states.NoFault, states.Trial)
+		list.AddReason(states.NoFault, states.Trial)
 		return list
 	case t.LeaderStayed == 1:
-		states.AddReason(&list, states.LeaderStayed, states.Election)
+		list.AddReason(states.LeaderStayed, states.Election)
 	}
 	deriveQuantiles(&list, t)
 	if t.DownMS > 0 && t.endsWithoutService() {
-		states.AddBound(&list, "down_ms", float64(t.DownMS))
+		list.AddBound("down_ms", float64(t.DownMS))
 	}
 	if t.Outcome != Censored && t.Terms.isNone() { // the trial has ended with its last measurement
 		return list
@@ -62,9 +61,9 @@ func deriveStates(t *Trial, cell *oldCell) string {
 			continue
 		}
 		if least := cell.boundOf(t, c.Name); least > 0 {
-			states.AddBound(&list, c.Name, least)
+			list.AddBound(c.Name, least)
 		} else {
-			states.AddReason(&list, states.Unfinished, c.Name)
+			list.AddReason(states.Unfinished, c.Name)
 		}
 	}
 	return list
@@ -82,7 +81,7 @@ func (t *Trial) endsWithoutService() bool {
 }
 
 // deriveQuantiles adds the states of the empty quantiles of a workload.
-func deriveQuantiles(list *string, t *Trial) {
+func deriveQuantiles(list *states.List, t *Trial) {
 	const leastForP99 = 1000
 	reads, writes := t.Reads+t.ReadsFailed, t.Writes+t.WritesFailed
 	for _, q := range [...]struct {
@@ -98,11 +97,11 @@ func deriveQuantiles(list *string, t *Trial) {
 		switch {
 		case !q.value.isNone():
 		case q.requests >= q.needed:
-			states.AddReason(list, states.FailedRequests, q.column)
+			list.AddReason(states.FailedRequests, q.column)
 		case q.requests > 0:
-			states.AddReason(list, states.FewRequests, q.column)
+			list.AddReason(states.FewRequests, q.column)
 			if q.lower > 0 {
-				states.AddBound(list, q.column, float64(q.lower))
+				list.AddBound(q.column, float64(q.lower))
 			}
 		}
 	}
@@ -121,7 +120,7 @@ func (cell *oldCell) isUnfinished(t *Trial, c *Column) bool {
 		open = cell.tellsStayed
 	case c.Name == "paper_ms" && t.ElectMS >= 0:
 		open = true
-	case slices.Contains(states.ElectionColumns, c.Name):
+	case c.Family == column.Election:
 		open = cell.hasOpenElection(t) || (c.Lasting && t.ElectMS >= 0 && t.Outcome == Censored)
 	case c.Lasting:
 		open = t.Outcome == Censored || (cell.tellsStayed && c.Name != "change_ms")
@@ -198,7 +197,7 @@ func (m *Manifest) deriveMissingStates(rows []Trial) {
 			cell = m.describeOldCell(cells[cellID(t.Mode, t.System, t.Case, t.Swept)])
 		}
 		last = t
-		t.States = deriveStates(t, cell)
+		t.States = deriveStates(t, cell).String()
 	}
 }
 
@@ -214,7 +213,7 @@ func (m *Manifest) describeOldCell(c *Cell) *oldCell {
 	cell.mayDesignate = c.Protocol() == "zab" && slices.ContainsFunc(s.Faults, removes)
 	cell.has = func(column *Column) bool {
 		switch {
-		case catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(column.Name):
+		case !column.ExistsIn(c.System):
 			return false
 		case column.Added && !slices.Contains(m.Added, column.Name):
 			return false

@@ -6,7 +6,7 @@ func TestAnOldRowWhoseLeaderCameAfterTheWindowHasAnOpenElection(t *testing.T) {
 	row := NewTrial()
 	row.Outcome = OK
 	row.Terms, row.LeaderChanges, row.LeaderStayed = 0, 0, 0
-	row.States = deriveStates(&row, &oldCell{has: unknownCell.has, tellsStayed: true, afterFault: 176})
+	row.States = deriveStates(&row, &oldCell{has: unknownCell.has, tellsStayed: true, afterFault: 176}).String()
 	if s := row.State("elect_ms"); s.Low != 0 || s.High <= s.Low {
 		t.Errorf("elect_ms is %v, want it open, without a bound", s)
 	}

@@ -124,6 +124,8 @@ func rowOf(s *registry.System) catalog.System {
 	}
 	row := catalog.System{Name: s.Name, Title: s.Description.Title, Protocol: base.Protocol, Defaults: base.Defaults, Forwards: s.Description.Forwards,
 		Sim: &catalog.Simulated{Reads: s.Reads, Faults: faults(catalog.SimulatedFaults)}, Lacks: lacksOf(s, base)}
+	row.ShowsTimers = s.Variant && s.Protocol == "raft"
+	row.OtherProtocol = s.Protocol == registry.Other
 	if s.Parse != nil {
 		row.Live = &catalog.Live{Reads: s.Reads, Faults: faults(catalog.WithoutChanges(base.Live.Faults))}
 	}

@@ -299,8 +299,12 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	if err := w.inject(h.schedule.State.Repairs()); err != nil {
 		return row, err
 	}
-	row = h.resultRow()
-	reportSessions(&w.cell.Settings, &row, sessions)
+	measured := h.resultRow()
+	reportSessions(&w.cell.Settings, measured, sessions)
+	if p := w.cell.Settings.Declared; p != nil {
+		hideUnknown(p, measured)
+	}
+	row = measured.Encode()
 	machine.report(&row)
 	if stats := w.cell.stats; trial >= 0 {
 		stats.update(func() {

@@ -137,12 +137,6 @@ func whyLeaderIsNeeded(s *Settings) string {
 	return ""
 }
 
-func (w *declaredWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
-	hideUnknown(w.program, &row)
-	return row, checksum, violation, err
-}
-
 func (w *declaredWorker) clientRows(row *results.Trial) TrialResult {
 	rows := w.liveWorker.clientRows(row)
 	if !countsVersions(w.program) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/stock"
-	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 
@@ -56,12 +56,12 @@ func (w *liveWorker) closeLibrary() (*stock.Sessions, error) {
 }
 
 // reportSessions fills the column sessions_expired.
-func reportSessions(s *Settings, row *results.Trial, sessions *stock.Sessions) {
+func reportSessions(s *Settings, row *meter.Row, sessions *stock.Sessions) {
 	if sessions == nil {
 		return
 	}
 	row.SessionsExpired = results.Number(sessions.Expired)
 	if sessions.Unknown > 0 && hasColumn(s, "sessions_expired") {
-		states.AddBound(&row.States, "sessions_expired", float64(sessions.Expired))
+		row.States.AddBound("sessions_expired", float64(sessions.Expired))
 	}
 }

@@ -4,15 +4,16 @@ import (
 	"math"
 	"testing"
 
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/stock"
 )
 
 func TestExpiredSessionsAreABoundWhileAClientHasNoServer(t *testing.T) {
 	cell := Cell{Settings: Settings{Columns: []string{"sessions_expired"}}}
 	for unknown, high := range []float64{2, math.Inf(1)} {
-		row := cell.newRow(0, false)
+		row := meter.NewRow()
 		reportSessions(&cell.Settings, &row, &stock.Sessions{Expired: 2, Unknown: unknown})
-		if got := row.State("sessions_expired"); got.Low != 2 || got.High != high {
+		if got := new(row.Encode()).State("sessions_expired"); got.Low != 2 || got.High != high {
 			t.Errorf("with %d clients without a server the state is %+v, want 2 to %v", unknown, got, high)
 		}
 	}

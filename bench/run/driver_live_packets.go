@@ -3,16 +3,19 @@
 package run
 
 import (
+	"slices"
+
 	"raftzab/bench/internal/traffic"
 	"raftzab/bench/live/lan"
-	"raftzab/internal/catalog"
+	"raftzab/results"
 )
 
 // recordPackets gives the meters the packets between the servers, if a column needs them. The returned function ends this.
 func (w *liveWorker) recordPackets() (stop func()) {
 	cfg := &w.handler.config
 	cfg.Packets = nil
-	if !hasColumn(&w.cell.Settings, catalog.WireColumns...) {
+	needsSwitch := func(name string) bool { return results.ColumnOf(name).Has("switch") }
+	if !slices.ContainsFunc(w.cell.Settings.Columns, needsSwitch) {
 		return func() {}
 	}
 	log, now := new(traffic.Log), w.servers.Now

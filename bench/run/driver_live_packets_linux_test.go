@@ -1,19 +1,24 @@
 package run
 
 import (
+	"slices"
 	"testing"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/catalog"
 	"raftzab/internal/tests/need"
+	"raftzab/results"
 )
+
+var wireColumns = slices.DeleteFunc(results.ColumnsIn("columns"), func(name string) bool {
+	return !results.ColumnOf(name).Has("switch")
+})
 
 // Each value goes to two followers. The packets of the client would add a third copy.
 func TestTheSwitchCountsTheBytesOfAWriteBetweenServers(t *testing.T) {
 	need.Slow(t)
 	const size = 4000
 	c := liveCell("zab", 2000*ms)
-	c.Settings.Columns, c.Settings.Observe = catalog.WireColumns, 500*ms
+	c.Settings.Columns, c.Settings.Observe = wireColumns, 500*ms
 	c.Settings.Workload = Workload{Clients: 1, Attach: "leader", ValueSize: size}
 	_, w := bootWorker(t, c)
 	row, _ := runUnwarmed(t, w)
@@ -25,7 +30,7 @@ func TestTheSwitchCountsTheBytesOfAWriteBetweenServers(t *testing.T) {
 func TestTheSwitchTellsTheVotesOfZooKeeperApart(t *testing.T) {
 	need.Slow(t)
 	c := liveCell("zookeeper", 2000*ms)
-	c.Settings.Columns = catalog.WireColumns
+	c.Settings.Columns = wireColumns
 	c.Settings.Faults = []FaultSpec{{At: at(200 * ms), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}}}
 	_, w := bootWorker(t, c)
 	r, _ := runUnwarmed(t, w)

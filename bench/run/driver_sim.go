@@ -162,22 +162,18 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	if err != nil || w.guard.ctx.Err() != nil { // the row of a stopped trial is not used
 		return row, 0, nil, err
 	}
-	row = h.resultRow()
+	measured := h.resultRow()
 	if v := w.checks.Violation(); v != nil { // a later panic is only a consequence
 		what = v.Error()
 	} else if what == "" {
 		what = h.meters.Load.Violation()
 	}
 	if what != "" {
-		row.Outcome = results.Violated
+		measured.Outcome = results.Violated
 		violation = &Violation{h.cell, trial, probed, what}
 	}
-	if w.counters.Columns != nil {
-		counted := row // only this copy moves to the heap
-		w.counters.Report(&counted, what != "" || !h.isDone())
-		row = counted
-	}
-	return row, w.checksum(), violation, nil
+	w.counters.Report(measured, what != "" || !h.isDone())
+	return measured.Encode(), w.checksum(), violation, nil
 }
 
 // simulate runs a trial, and describes the panic of a replica. If the checks have forgotten a record too early, the

@@ -6,7 +6,6 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -94,7 +93,7 @@ func TestTheCatalogListsEachColumnThatASimulatedSystemFills(t *testing.T) {
 		rows, _ := measure(t, cell, 1)
 		for _, column := range results.Columns {
 			value, isNumber := rows[0].Value(column.Name).(results.Number)
-			if isNumber && !math.IsNaN(float64(value)) && !catalog.Of(system).Measures(column.Name) {
+			if isNumber && !math.IsNaN(float64(value)) && !column.ExistsIn(system) {
 				t.Errorf("%s has %s = %v, but the catalog does not list the column", system, column.Name, value)
 			}
 		}

@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/meter"
 	"raftzab/internal/catalog"
 	"raftzab/internal/catalog/declared"
-	"raftzab/internal/column/states"
+	"raftzab/internal/column"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -105,19 +106,17 @@ func hasTarget(f *FaultSpec, rules ...fault.Who) bool {
 	return slices.Contains(rules, f.Target.Who) || slices.Contains(rules, f.From.Who) || slices.Contains(rules, f.To.Who)
 }
 
-// Ineffective returns the settings outside the protocol's section that have no effect on a product's server,
+// Ineffective returns the settings outside the protocol's section that have no effect on a declared program,
 // each with the reason. Call it before Complete.
 func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 	p := s.declared
+	if p == nil {
+		return nil
+	}
 	addIf := func(is bool, key, why string) {
 		if is {
 			all = append(all, Unsupported{key, why})
 		}
-	}
-	if live := s.facts().Live; p == nil {
-		addIf(live != nil && live.Runtime == catalog.GoProgram && hasColumn(x, "join_ms"), "columns",
-			"it does not report what it applies, so join_ms stays empty")
-		return all
 	}
 	isMaelstrom, t := p.Client == declared.Maelstrom, x.Raft.ElectionTimeout
 	addIf(x.Timeouts != "given" && p.HasOwnTimeouts(), "timeouts", "no placeholder passes a timeout to the program")
@@ -125,9 +124,6 @@ func (s *System) Ineffective(x *Settings) (all []Unsupported) {
 	addIf(p.UsesKey("raft.election_timeout") && !p.Uses("election_max_ms") && t.Max != 2*t.Min, "raft.election_timeout", "only its minimum is passed to the program")
 	addIf(isMaelstrom && x.Workload.ValueSize > 0, "workload.value_size", "its values are small numbers")
 	addIf(isMaelstrom && x.Workload.ReadMode != "", "workload.read_mode", "Maelstrom has one kind of read; the mode only chooses the servers that get it")
-	for _, name := range x.Columns {
-		addIf(!results.SeenFromOutside(name), "columns", name+" cannot be seen from outside, and stays empty")
-	}
 	return all
 }
 
@@ -153,11 +149,9 @@ func timeoutPlaceholders(x *Settings) map[string]string {
 
 // hideUnknown empties the columns of a declared program that cannot be seen from outside. The meters have
 // filled some of them from a leader that was noticed late.
-func hideUnknown(p *declared.Program, row *results.Trial) {
+func hideUnknown(p *declared.Program, row *meter.Row) {
 	row.Declared = 1
-	states.Remove(&row.States, func(column string) bool {
-		return slices.Contains(states.ElectionColumns, column) || column == "terms"
-	})
+	row.States.Remove(func(name string) bool { return results.ColumnOf(name).Family == column.Election || name == "terms" })
 	row.ElectMS, row.DetectMS, row.VoteMS, row.ActivateMS, row.OverlapMS, row.FollowMS = results.None, results.None, results.None, results.None, results.None, results.None
 	row.Rounds, row.SplitRounds, row.SplitVotes, row.RefusedRounds, row.Terms = results.None, results.None, results.None, results.None, results.None
 	row.BestLeader, row.WinnerVotes, row.Refused, row.ConnectRetries, row.VotesUnheard = results.None, results.None, results.None, results.None, results.None
@@ -173,7 +167,7 @@ func hideUnknown(p *declared.Program, row *results.Trial) {
 	}
 	if !countsVersions(p) {
 		row.VersionsMost = results.None
-		states.Remove(&row.States, func(column string) bool { return column == "k_max" })
+		row.States.Remove(func(name string) bool { return name == "k_max" })
 	}
 }
 

@@ -172,7 +172,7 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 		}
 		err = nil
 	}
-	row, violation = h.resultRow(), h.newReadViolation(trial, probed)
+	row, violation = h.resultRow().Encode(), h.newReadViolation(trial, probed)
 	if errors.Is(err, hashicorp.ErrPanic) {
 		violation, err = &Violation{h.cell, trial, probed, err.Error()}, nil
 	}

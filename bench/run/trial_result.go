@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftzab/bench/internal/meter"
 	"raftzab/internal/column/states"
 	"raftzab/internal/safety"
 	"raftzab/protocols"
@@ -80,11 +81,11 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 	return row
 }
 
-// resultRow returns the row of the finished trial.
-func (h *trialHandler) resultRow() results.Trial {
+// resultRow returns the row of the finished trial, to which its driver can add. It is valid until the next trial.
+func (h *trialHandler) resultRow() *meter.Row {
 	row := h.meters.FailoverRow()
 	h.gate.report(row, &h.cell.Settings)
-	h.cell.identify(row, h.trial, h.probed)
+	h.cell.identify(&row.Trial, h.trial, h.probed)
 	h.meters.Report(row)
 	if !h.isDone() {
 		row.Outcome = results.Censored
@@ -95,11 +96,11 @@ func (h *trialHandler) resultRow() results.Trial {
 	if h.meters.Load.Violation() != "" {
 		row.Outcome = results.Violated
 	}
-	return *row
+	return row
 }
 
 // reportWaitingFault marks a trial that has reached its limit before its fault or its clients.
-func (h *trialHandler) reportWaitingFault(row *results.Trial) {
+func (h *trialHandler) reportWaitingFault(row *meter.Row) {
 	next := h.schedule.Next()
 	var reason string
 	switch {
@@ -121,13 +122,12 @@ func (h *trialHandler) reportWaitingFault(row *results.Trial) {
 
 // lacksMainFault reports whether an observed window has ended without a fault that was due, and with its first leader. If
 // the leader was lost, the trial counts: the fault may wait because the cluster has not recovered.
-func (h *trialHandler) lacksMainFault(row *results.Trial) bool {
+func (h *trialHandler) lacksMainFault(row *meter.Row) bool {
 	return row.LeaderStayed == 1 && h.schedule.IsOverdue(h.now-h.base) && !h.meters.HasOtherResult()
 }
 
-func leaveOut(row *results.Trial, reason string) {
-	row.States = ""
-	states.AddReason(&row.States, reason, states.Trial)
+func leaveOut(row *meter.Row, reason string) {
+	row.States = states.List{{Column: states.Trial, Reason: reason}}
 }
 
 // clientRows returns the trial's rows on reads, latencies, time series and visibility. The given row identifies the

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/startup"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -142,9 +143,9 @@ func (h *trialHandler) limit() Time {
 }
 
 // report fills the gate's columns in a row that has only those of the failover.
-func (g *startGate) report(row *results.Trial, s *Settings) {
+func (g *startGate) report(row *meter.Row, s *Settings) {
 	if g.placer.want != protocols.None && len(s.Faults) == 0 { // the first election was arranged, so its times mean nothing
-		*row = results.NewTrial()
+		*row = meter.NewRow()
 		row.Leader = results.Number(g.leader)
 	}
 	if g.closed {

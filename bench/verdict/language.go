@@ -120,10 +120,7 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 		system := subMap(env, systemIdentifier(title))
 		for _, name := range header {
 			col := results.ColumnOf(name)
-			if col.Key {
-				continue
-			}
-			if catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(name) { // other systems may have any column
+			if col.Key || !col.ExistsIn(c.System) {
 				continue
 			}
 			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name, probed: col.Probes}, name, trial)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/results"
 )
 
 // An Operand is one statistic in a measure, or the column of a measure without statistics.
@@ -18,6 +19,10 @@ type Operand struct {
 	Fixed map[string]string
 
 	LeastTrials int // how many trials a quantile needs
+
+	// IsShare is true if the value 1 means 100 %: for share(...), and for a statistic of shares or of a ratio of
+	// columns, unless it adds or counts their values.
+	IsShare bool
 }
 
 // Operands returns the operands in the order of the formula.
@@ -55,7 +60,15 @@ func (e *evaluation) recordOperand(r rowSelector, format func(column string) str
 	if !r.bare {
 		o.Statistic = strings.ReplaceAll(o.Statistic, strings.ReplaceAll(o.Fixed["system"], " ", "_")+".", "")
 	}
+	function, _, _ := strings.Cut(format(""), "(")
+	keepsUnit := function != "sum" && function != "n"
+	o.IsShare = function == "share" || (keepsUnit && (strings.Contains(r.text, " / ") || r.hasOnlyShares()))
 	e.operands = append(e.operands, o)
+}
+
+// hasOnlyShares reports whether all columns of r are shares. The reads file counts what the trials file has as a share.
+func (r *rowSelector) hasOnlyShares() bool {
+	return !r.reads && !slices.ContainsFunc(r.columns, func(name string) bool { return !results.ColumnOf(name).IsShare() })
 }
 
 // fixedKeys returns the keys of cells for which the conditions of r allow one value.

@@ -9,11 +9,9 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis/confidence"
+	"raftzab/internal/column"
 	"raftzab/results"
 )
-
-// burstColumns are 0 in most trials of a healthy cluster, and can have any size in the others.
-var burstColumns = []string{"down_ms", "t_max_ms", "reads_failed", "writes_failed", "writes_lost"}
 
 // InferMean returns the mean of a column, or of arithmetic on several columns.
 func (s Sample) InferMean(columns ...string) Inference {
@@ -28,7 +26,7 @@ func (s Sample) InferMean(columns ...string) Inference {
 	case name == "stale_time_ms": // with many keys, a stale read is rare and counts for a long time
 		x.Interval.High = math.Inf(1)
 		x.Needs = cmp.Or(x.Needs, "a stale read")
-	case slices.Contains(burstColumns, name) && s.N() < enough:
+	case results.ColumnOf(name).Bursts && s.N() < enough:
 		x.Interval.High = math.Inf(1)
 		x.Needs = cmp.Or(x.Needs, fmt.Sprint(enough, " trials"))
 	}
@@ -51,23 +49,24 @@ func (s Sample) domainOf(columns ...string) confidence.Domain {
 		d.Step = 1
 	}
 	name := strings.Join(columns, " ")
-	switch name {
-	case "stale", "own_write_missed", "up", "cpu_pressure", "best_leader", "leader_stayed", "minority_kept", "warmup_short":
+	c := results.ColumnOf(name) // arithmetic on several columns has no facts
+	switch {
+	case c.IsShare():
 		d.Most = 1
-		d.TailBelow = name == "up"
-	case "rounds":
-		d.Least = min(1, least)
-	case "votes", "messages", "bytes", "messages_by_type", "bytes_by_type": // a further round repeats them
+		d.TailBelow = c.Good // in most trials it is near 1, and a rare trial is far below
+	case c.Repeats:
 		d.Step = max(1, least)
+	case name == "rounds": // only a leader that its predecessor has named needs none
+		d.Least = min(1, least)
 	}
-	if len(columns) != 1 || name == "overlap_ms" || least < 0 {
+	if len(columns) != 1 || c.Kind == column.Difference || least < 0 {
 		d.Least = math.Inf(-1)
 	}
 	return d
 }
 
-// isContinuous reports whether a column has a unit, or is a mean of many requests, as write_messages is.
-func isContinuous(column string) bool {
-	return results.ColumnOf(column).Unit != "" || strings.HasSuffix(column, "_ms") ||
-		strings.HasPrefix(column, "read_") || strings.HasPrefix(column, "write_")
+// isContinuous reports whether a column is no count, even if a sample has only whole numbers. The times of the reads
+// file are known only by their names.
+func isContinuous(name string) bool {
+	return results.ColumnOf(name).Kind == column.Amount || strings.HasSuffix(name, "_ms")
 }

@@ -45,8 +45,10 @@ type System struct {
 	Defaults  Timeouts  // values for timeouts = "defaults"
 	Heartbeat Heartbeat // how a Raft system gets its heartbeat interval
 	Forwards  bool      // any server accepts a write and forwards it to the leader
-	Columns   []string  // columns that this system measures and some others do not
 	Look      Look
+
+	ShowsTimers   bool // it has the messages of our Raft, from which a meter knows when its election timers start
+	OtherProtocol bool // it has the settings of Raft, but its own protocol, so its rounds and votes are not counted
 
 	// Library is the usual Go library of the product's clients. Only a system with one has stock clients and a preloaded state.
 	Library string
@@ -89,9 +91,7 @@ type Live struct {
 	Reads      []protocols.ReadMode
 	Faults     []fault.Kind // process faults; all live systems also have the network faults
 	Runtime    Runtime
-	Hides      []string // columns that other live products have, and this one lacks
-	Simulation string   // simulated counterpart, if the results have no simulated cell of the same system
-
+	Simulation string // simulated counterpart, if the results have no simulated cell of the same system
 }
 
 // A Runtime is the kind of program that runs a live server.
@@ -190,11 +190,15 @@ func rank(name string) int {
 	}
 }
 
-// Measures reports whether the system can have values in a column. If no system lists the column in its field
-// Columns, all systems measure that column.
-func (s *System) Measures(column string) bool {
-	lists := func(o *System) bool { return slices.Contains(o.Columns, column) }
-	return lists(s) || !slices.ContainsFunc(systems, lists)
+// ZooKeeperElectionPort is the port on which live ZooKeeper servers exchange their votes.
+const ZooKeeperElectionPort = 3888
+
+// ElectionPort returns the port that carries only the votes of live servers, or 0.
+func (s *System) ElectionPort() uint16 {
+	if s.Live != nil && s.Live.Runtime == JVM {
+		return ZooKeeperElectionPort
+	}
+	return 0
 }
 
 // IsModel reports whether the cells of a system in a mode are a model of a product. Such cells must never

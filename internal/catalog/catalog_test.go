@@ -29,9 +29,3 @@ func TestLegendsGroupSystemsByProtocol(t *testing.T) {
 		t.Errorf("the order is not %v", want)
 	}
 }
-
-func TestOnlySystemsThatListAColumnMeasureIt(t *testing.T) {
-	if !Of("zab").Measures("finalize_restarts") || Of("raft").Measures("finalize_restarts") || !Of("raft").Measures("elect_ms") {
-		t.Error("finalize_restarts must be a column of zab only, and elect_ms one of all systems")
-	}
-}

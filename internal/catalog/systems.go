@@ -12,12 +12,11 @@ import (
 // systems is the table of all systems. Each row needs a file bench/run/system_NAME.go.
 var systems = []*System{
 	{
-		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true, Lacks: raftLacks,
+		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true, Lacks: raftLacks, ShowsTimers: true,
 		About:    "our Raft",
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(SimulatedFaults)},
 		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer, fault.Disk, fault.Clock))},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
-		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms", "timer_refusal_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
@@ -26,15 +25,13 @@ var systems = []*System{
 		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: withChanges(machineFaults)},
 		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Disk, fault.Clock))},
 		Defaults: zooSampleCfg, Forwards: true,
-		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
-		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
+		Look: Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
 	},
 	{
 		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd, Lacks: etcdLacks,
 		About:    "the library etcd/raft",
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex}, Faults: withChanges(SimulatedFaults)},
 		Defaults: etcdFlags,
-		Columns:  []string{"paper_ms", "votes_refused", "winner_votes"},
 		Look:     Look{SkyBlue, 1.2, []float64{3, 2}, "triangle down"},
 	},
 	{
@@ -48,8 +45,7 @@ var systems = []*System{
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer))},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true,
-		Columns: []string{"paper_ms", "votes_refused", "winner_votes"},
-		Look:    Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+		Look: Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
 		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd, Lacks: etcdServerLacks,
@@ -60,9 +56,8 @@ var systems = []*System{
 	},
 	{
 		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"}, Lacks: consulServerLacks,
-		About: "the server Consul",
-		Live: &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram,
-			Hides: []string{"votes", "minority_kept"}},
+		About:     "the server Consul",
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true, SparseVersions: true,
 		Look: Look{Indigo, 1.2, []float64{2, 1, 5, 1}, "bow tie"},
@@ -72,8 +67,7 @@ var systems = []*System{
 		About:    "ZooKeeper servers and our Zab in one ensemble",
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
-		Columns: []string{"connect_retries", "votes_unheard"},
-		Look:    Look{Black, 1.2, []float64{6, 2}, "triangle up"},
+		Look: Look{Black, 1.2, []float64{6, 2}, "triangle up"},
 	},
 	{
 		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper, Lacks: zookeeperLacks,
@@ -82,8 +76,7 @@ var systems = []*System{
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withChanges(withProcessFaults(fault.Stop)), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true, Library: "go-zookeeper/zk",
-		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"}, // only the model has the first
-		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
+		Look: Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
 	},
 }
 

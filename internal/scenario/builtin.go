@@ -28,5 +28,6 @@ func UserWarnings(s *Scenario, o Options) Problems {
 	if err != nil {
 		return s.warnings
 	}
-	return slices.DeleteFunc(slices.Clone(s.warnings), func(p Problem) bool { return slices.Contains(plain[0].warnings, p) })
+	known := slices.Concat(plain[0].warnings, plain[0].advice)
+	return slices.DeleteFunc(slices.Clone(s.warnings), func(p Problem) bool { return slices.Contains(known, p) })
 }

@@ -62,7 +62,7 @@ func TestMistakesInADeclarationHaveTheirLine(t *testing.T) {
 		{last, last + "\n[raft]\nheartbeat = \"10ms\"", "warning: my.toml:21: raft.heartbeat: has no effect on mine"},
 		{last, "\"{{heartbeat_ms}}\"]\n[raft]\nheartbeat = \"1.5ms\"", ":21: raft.heartbeat: not supported by mine: {{heartbeat_ms}} is a whole number"},
 		{`seed = 1`, "seed = 1\ntimeouts = \"matched\"", "warning: my.toml:4: timeouts: does not apply to mine"},
-		{`seed = 1`, "seed = 1\ncolumns = [\"votes_refused\"]", "warning: my.toml:4: columns: does not apply to mine: votes_refused cannot be seen from outside"},
+		{`seed = 1`, "seed = 1\ncolumns = [\"votes_refused\"]", "warning: my.toml:4: columns: votes_refused stays empty for live mine"},
 	} {
 		s, err := LoadText("my.toml", []byte(strings.Replace(declaring, c.old, c.new, 1)), Options{})
 		got := fmt.Sprint(err)

@@ -31,6 +31,7 @@ type expansion struct {
 	runOf    map[string]int  // index of the [[run]] that defines each cell
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	allCells []verdict.Cell  // all cells, including those that flags exclude
+	requests []columnRequest
 
 	programs map[string]*declared.Program // the valid [[system]] sections, by name
 	declared map[string]*run.System       // their systems; nil for an invalid section
@@ -119,6 +120,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	if len(x.doc.Runs) > 0 {
 		x.checkConversationsOnly()
 		x.warnUnused()
+		x.warnOfUnmeasured()
 	}
 	if !ran { // no cell was decoded, so check the required settings here
 		d := &decoder{r: f.r, source: f, regions: regionsOf(x.base)}

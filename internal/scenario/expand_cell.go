@@ -150,6 +150,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 		v.warnIgnored(u.Key, "does not apply to "+s.Name+": "+u.Reason)
 	}
 	cell.Ignored, cell.AwaitsLeader = v.ignoredKeys, cell.Mode == run.Sim && !v.isSet("warmup")
+	requested := cell.Settings.Columns
 	s.Complete(&cell.Settings)
 	if e.Loopback {
 		cell.Settings.Network, cell.Settings.Links = run.Network{}, nil
@@ -163,6 +164,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 		c.Quota = 0
 	}
 	if len(unsupported) == 0 {
+		x.noteRequests(cell, requested, v.originOf("columns"))
 		x.f.scenario.Cells = append(x.f.scenario.Cells, *cell)
 		return
 	}

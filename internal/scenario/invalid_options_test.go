@@ -356,7 +356,7 @@ name = "a"
 columns = ["join_ms"]
 `,
 		`x.toml:16: case[0].columns: join_ms needs a fault that starts a server; add a fault of kind start, add "for" to a crash or power-off, or remove the column
-x.toml:16: case[0].columns: join_ms needs clients that write; write interval = "2ms" in [probe], or remove the column`},
+x.toml:16: case[0].columns: join_ms needs probing clients; write interval = "20ms" in [probe], or remove the column`},
 	{`an overlap within a stated time`, `[[fault]]
 at = "2s"
 kind = "isolate"

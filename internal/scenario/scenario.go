@@ -38,6 +38,10 @@ type Scenario struct {
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
+	// Unmeasured lists the requested columns that some cells cannot measure, and whose states say why. It is shorter only
+	// when an old run is repeated, whose files must keep their bytes.
+	Unmeasured []string
+
 	WithoutRegions   bool   // an old run is repeated that had no regions file
 	WithoutLatencies bool   // the same for the latencies file
 	AllPartitions    string // swept key that has all partitions as its values, or ""

@@ -32,7 +32,7 @@ func TestCheckNamesWhatARunCannotMeasure(t *testing.T) {
 		{"sim", crash + "columns = ['wire_bytes']\n" + figure("mean(wire_bytes)", all), "only live trials"},
 		{"live", crash + "columns = ['wire_vote_bytes']\n" + figure("mean(wire_vote_bytes)", all), "only ZooKeeper has a port"},
 		{"live", crash + "columns = ['bytes_by_type']\n" + figure("mean(bytes_pre_vote)", all), "lacks bytes_pre_vote for live hashicorp"},
-		{"sim", crash + "columns = ['write_bytes']", "write_bytes stays empty without writes"},
+		{"sim", crash + "columns = ['write_bytes']", "write_bytes stays empty for sim raft, sim hashicorp: it needs a"},
 		{"live", "probe.interval = '50ms'", "they measure nothing"},
 		{"sim", "probe.interval = '50ms'", ""},
 		{"sim", request, "the answers of hashicorp appear nowhere"},

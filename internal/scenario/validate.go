@@ -129,6 +129,9 @@ func (v *validator) check() {
 	v.checkWorkload()
 	v.checkLibrary()
 	v.checkColumns()
+	if valid("probe") && s.Probe.Timeline > 0 && s.Probe.Interval == 0 {
+		v.fail("probe.timeline", "needs probing clients; write interval = \"20ms\" in the same section, or remove it")
+	}
 	if z := s.Zab; valid("zab") && z.MaxNotification < z.MinNotification {
 		v.fail("zab.max_notification_interval", "%v is less than min_notification_interval (%v); write a longer time", z.MaxNotification, z.MinNotification)
 	} else if valid("zab") && z.FinalizeWait > 0 && z.MaxNotification <= z.FinalizeWait {
@@ -189,60 +192,6 @@ func (v *validator) checkObserve() {
 			v.fail(element("request", i)+".at", "%v is after the end of the trial by observe (%v); write less, or increase observe", at, s.Observe)
 		}
 	}
-}
-
-// checkColumns checks that the cell can measure the optional columns that it requests.
-func (v *validator) checkColumns() {
-	s := v.s
-	if !v.d.isValid("columns") {
-		return
-	}
-	for i, name := range s.Columns {
-		if slices.Contains(s.Columns[:i], name) {
-			v.fail("columns", "%q is listed twice; remove one", name)
-		}
-	}
-	if slices.Contains(s.Columns, "join_ms") {
-		if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, startsServer) {
-			v.fail("columns", "join_ms needs a fault that starts a server; add a fault of kind start, add \"for\" to a crash or power-off, or remove the column")
-		}
-		if v.d.isValid("probe") && s.Probe.Interval == 0 {
-			v.fail("columns", "join_ms needs clients that write; write interval = \"2ms\" in [probe], or remove the column")
-		}
-	}
-	if slices.Contains(s.Columns, "level") && s.Observe <= run.Duration(time.Second) && v.d.isValid("observe") {
-		v.fail("columns", "level needs observe; write observe = \"10s\", or remove the column")
-	}
-	if slices.Contains(s.Columns, "roles") && v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, drawsRoles) {
-		v.fail("columns", "roles needs a partition with a target; add one, or remove the column")
-	}
-	if w := &s.Workload; slices.Contains(s.Columns, "stale_time_ms") && v.d.isValid("workload") && (w.Rate == 0 || w.Arrivals == "constant") {
-		v.fail("columns", "stale_time_ms needs reads at random times; write a rate and arrivals = \"poisson\" in [workload], or remove the column")
-	}
-	v.checkTraffic()
-	if slices.Contains(s.Columns, "own_write_missed") && v.d.isValid("workload") && s.Workload.Clients == 0 {
-		v.fail("columns", "own_write_missed needs clients that read and write; write clients = 10 and reads = 0.5 in [workload], or remove the column")
-	}
-	v.checkRecovery()
-	if !slices.Contains(s.Columns, "overlap_ms") {
-		return
-	}
-	if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return p.Kind.Has(fault.Deposes) }) {
-		v.fail("columns", "overlap_ms needs an old leader that keeps running; add a fault of kind isolate, partition, cut or pause, or remove the column")
-	}
-	if s.Observe > 0 && v.d.isValid("observe") {
-		v.fail("columns", "overlap_ms cannot be combined with observe, because both decide when a trial ends; remove one of them")
-	}
-}
-
-// startsServer reports whether a fault starts a server, either at once or when the fault ends.
-func startsServer(p run.FaultSpec) bool {
-	return p.Kind == fault.Add || p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && p.Kind.Has(fault.Stops)
-}
-
-// drawsRoles reports whether the numbers in a fault's groups stand for random servers.
-func drawsRoles(p run.FaultSpec) bool {
-	return p.Kind == fault.Partition && p.Target.Who != fault.Nobody
 }
 
 // mayBeFirst reports whether fault i can occur before all other faults.

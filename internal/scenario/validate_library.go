@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"slices"
-	"strings"
 
 	"raftzab/bench/run"
 )
@@ -53,9 +52,4 @@ func (v *validator) checkLibrary() {
 	if w.Timeout > 0 {
 		v.fail("workload.timeout", conflict+"whose requests have a deadline; write clients.deadline instead")
 	}
-}
-
-// isOfSplitBrain reports whether a column needs clients on both sides of a partition.
-func isOfSplitBrain(column string) bool {
-	return strings.Contains(column, "ority_") || column == "level_ms"
 }

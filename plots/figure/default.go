@@ -111,8 +111,7 @@ func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 		!slices.Equal(dimensions, []string{"system", "mode"}) {
 		f.Mark, f.Y = Dots, "median("+column+")"
 	}
-	needMean := []string{"up", "stale", "own_write_missed", "leader_changes", "writes_failed", "reads_failed"} // The median is mostly 0 or 1.
-	if f.Mark != CDF && slices.Contains(needMean, column) {
+	if f.Mark != CDF && results.ColumnOf(column).Unit == "" { // The median of a share or a count is mostly 0 or 1.
 		f.Y = "mean(" + column + ")"
 	}
 	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.

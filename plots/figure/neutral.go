@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/text/number"
+	"raftzab/results"
 )
 
 // neutralOf returns the value that a measure has whenever the compared systems or settings are equal. It returns nil if
@@ -78,7 +79,7 @@ func (s *Source) winnersOf(f *Figure, m *verdict.Measure) (winners [2]string) {
 	case column == nil:
 	case strings.HasSuffix(column[1], "_ms"):
 		better, worse = "faster", "slower"
-	case column[1] == "throughput_ops_s", column[1] == "up":
+	case results.ColumnOf(column[1]).Good:
 		better, worse, good, bad = worse, better, bad, good
 	}
 	keys := s.compare(o).keys

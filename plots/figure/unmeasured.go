@@ -9,7 +9,6 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
-	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -64,7 +63,7 @@ func (s *Source) unmeasured(operands []verdict.Operand, cells []*verdict.Cell) (
 		for _, name := range columnsIn(o.Statistic) {
 			var all gaps
 			for _, c := range cells {
-				if why := s.whyUnmeasured(c, name); why != "" && reads(o, c) {
+				if why := s.whyUnmeasured(c, name); why != "" && reads(o, c) && !s.isNamedAtColumns(c, name) {
 					all.add(name, c.Mode+" "+c.System, errors.New(why))
 				}
 			}
@@ -113,17 +112,13 @@ func (s *Source) whyUnmeasured(c *verdict.Cell, column string) string {
 			return "only simulated trials have counters"
 		}
 	}
-	column = cmp.Or(results.ColumnOf(column).PartOf, column)
-	if !catalog.BuiltIn(c.System) && needsInsight(column) && settings.Of(s.cells[c].Settings).Declared != nil {
-		return "a declared program is seen only from outside"
-	}
-	return catalog.Of(c.System).WhyUnmeasured(column, c.Mode == "live")
+	whole := results.ColumnOf(cmp.Or(results.ColumnOf(column).PartOf, column))
+	isDeclared := !catalog.BuiltIn(c.System) && settings.Of(s.cells[c].Settings).Declared != nil
+	return whole.WhyNotIn(c.System, c.Mode == "live", isDeclared)
 }
 
-// needsInsight reports whether a column needs events from inside the servers.
-func needsInsight(column string) bool {
-	if results.ColumnOf(column).Group == "columns" {
-		return !results.SeenFromOutside(column)
-	}
-	return column == "terms" || (column != "leader" && slices.Contains(states.ElectionColumns, column))
+// isNamedAtColumns reports whether the scenario already has a warning at its key columns, if a cell lacks a column.
+func (s *Source) isNamedAtColumns(c *verdict.Cell, column string) bool {
+	x := settings.Of(s.cells[c].Settings)
+	return slices.Contains(x.Columns, column) || (x.Declared != nil && results.ColumnOf(column).Group == "columns")
 }

@@ -230,7 +230,7 @@ func (m *availabilityMeter) usualLatency() Time {
 }
 
 // report fills the meter's columns. In a trial without probes it omits the columns that depend on probes.
-func (m *availabilityMeter) report(row *results.Trial) {
+func (m *availabilityMeter) report(row *Row) {
 	if !m.ended {
 		m.reportBounds(row)
 		lacks(row, states.Unfinished, "outside", "level", "settled")
@@ -258,7 +258,7 @@ func (m *availabilityMeter) report(row *results.Trial) {
 	}
 }
 
-func (m *availabilityMeter) reportSums(row *results.Trial) {
+func (m *availabilityMeter) reportSums(row *Row) {
 	row.Terms = results.Number(m.terms)
 	row.LeaderChanges = results.Number(m.changes)
 	if m.interval == 0 {
@@ -275,7 +275,7 @@ func (m *availabilityMeter) reportSums(row *results.Trial) {
 }
 
 // reportBounds records the sums of a trial that has ended too early.
-func (m *availabilityMeter) reportBounds(row *results.Trial) {
+func (m *availabilityMeter) reportBounds(row *Row) {
 	atLeast(row, "terms", m.terms)
 	atLeast(row, "leader_changes", m.changes)
 	if m.interval > 0 {

@@ -36,10 +36,10 @@ func (w *availabilityMeter) acknowledgeWrites(from, to Time) {
 	}
 }
 
-func (w *availabilityMeter) row() (r results.Trial) {
-	r = results.NewTrial()
+func (w *availabilityMeter) row() results.Trial {
+	r := NewRow()
 	w.report(&r)
-	return r
+	return r.Encode()
 }
 
 func TestDowntimeIsTheSumOfGapsLongerThanTwoIntervals(t *testing.T) {

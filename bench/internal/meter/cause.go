@@ -10,7 +10,6 @@ import (
 	"raftzab/internal/machine/reuse"
 	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // A causeTracker decides from which fault a failover is measured. The rule is the function countsInstead.
@@ -37,7 +36,7 @@ type causeTracker struct {
 
 	// These fields hold the failover that a background fault has caused. The trial reports it if no other fault
 	// causes one.
-	backgroundRow    results.Trial
+	backgroundRow    Row
 	hasBackgroundRow bool
 	backgroundSince  Time // when that suspect began
 
@@ -226,7 +225,9 @@ func (c *causeTracker) closeSuspect() {
 		return
 	}
 	if c.failover.winner != 0 {
-		c.backgroundRow, c.hasBackgroundRow, c.backgroundSince = results.NewTrial(), true, c.suspect.since
+		c.backgroundRow = NewRow()
+		c.hasBackgroundRow = true
+		c.backgroundSince = c.suspect.since
 		c.reportFailover(&c.backgroundRow)
 	}
 	c.open = false

@@ -9,7 +9,7 @@ import (
 )
 
 // reportFailover fills the columns of the running measurement.
-func (c *causeTracker) reportFailover(row *results.Trial) {
+func (c *causeTracker) reportFailover(row *Row) {
 	c.failover.report(row, c.cfg.showsMessages())
 	c.failover.reportTypes(row, c.cfg)
 	if c.cfg.Probed && c.outage.ended {
@@ -21,12 +21,12 @@ func (c *causeTracker) reportFailover(row *results.Trial) {
 }
 
 // report overwrites a row with the columns of the failover that counts.
-func (c *causeTracker) report(row *results.Trial) {
+func (c *causeTracker) report(row *Row) {
 	c.reportCause(row)
 	switch {
 	case row.LeaderStayed == 1:
 	case c.outlook.causeMayChange:
-		states.Remove(&row.States, func(name string) bool { return name == states.Election })
+		forget(row, states.Election)
 		reopen(row, c.columns()...)
 	case c.outlook.leaderMaySurvive:
 		if c.failover.detectedAt == 0 { // a bound would describe an election that may never begin
@@ -52,7 +52,7 @@ func (c *causeTracker) columns() []string {
 
 // reportEitherOutage bounds the outage while it is unknown whether the leader stays. If it does, the longest outage counts
 // instead of the one after the suspect.
-func (c *causeTracker) reportEitherOutage(row *results.Trial) {
+func (c *causeTracker) reportEitherOutage(row *Row) {
 	own, hits := c.now-c.outage.t0, c.hits()
 	if c.outage.ended {
 		own = c.outage.length
@@ -63,7 +63,7 @@ func (c *causeTracker) reportEitherOutage(row *results.Trial) {
 }
 
 // reportCause is like report, but assumes that no other fault will count.
-func (c *causeTracker) reportCause(row *results.Trial) {
+func (c *causeTracker) reportCause(row *Row) {
 	if c.hasBackgroundRow && !c.failover.begun {
 		*row = c.backgroundRow
 		row.LeaderStayed = 0
@@ -72,7 +72,7 @@ func (c *causeTracker) reportCause(row *results.Trial) {
 		}
 		return
 	}
-	*row = results.NewTrial()
+	*row = NewRow()
 	switch {
 	case c.firstEpoch == 0:
 	case c.epoch > c.firstEpoch:
@@ -99,7 +99,7 @@ func (c *causeTracker) reportCause(row *results.Trial) {
 }
 
 // reportUnfinished records the states of those parts of the running measurement that have not ended.
-func (c *causeTracker) reportUnfinished(row *results.Trial) {
+func (c *causeTracker) reportUnfinished(row *Row) {
 	m := c.failover
 	if m.winner == 0 {
 		m.reportBounds(row, c.now, c.roundsMayFall())

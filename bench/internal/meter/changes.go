@@ -40,7 +40,7 @@ func (m *Changes) OnRefusal(reason string) {
 
 func (m *Changes) isDone(bool) bool { return !m.faults.IsChanging() && !m.faults.HasChangeLeft() }
 
-func (m *Changes) report(row *results.Trial) {
+func (m *Changes) report(row *Row) {
 	row.ChangesRefused = results.Number(m.refused)
 	row.Members = results.Number(len(m.members().Voters))
 	row.Refusals = strings.Join(m.reasons, "; ")

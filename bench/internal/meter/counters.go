@@ -1,6 +1,9 @@
 package meter
 
-import "raftzab/results"
+import (
+	"raftzab/internal/column/states"
+	"raftzab/results"
+)
 
 // Counters holds the counters of a registered system. Its replicas add to the sums, which therefore survive restarts.
 type Counters struct {
@@ -9,10 +12,10 @@ type Counters struct {
 }
 
 // Report fills the columns. If the trial has ended early, the sums are only lower bounds.
-func (c *Counters) Report(row *results.Trial, endedEarly bool) {
+func (c *Counters) Report(row *Row, endedEarly bool) {
 	for i, column := range c.Columns {
 		switch sum := results.Number(c.Sums[i]); {
-		case row.LeftOut() != "":
+		case row.States.Has(states.Trial): // the trial is left out
 		case endedEarly:
 			atLeast(row, column, sum)
 		default:

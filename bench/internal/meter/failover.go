@@ -271,7 +271,7 @@ func (m *failoverMeter) findOrAddRound(number uint64) *round {
 // countRounds fills the columns that count election rounds. The argument last is the round that the new
 // leader won. In Zab a round counts only if a quorum voted in it. Rounds with fewer votes come from servers
 // that have just started.
-func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
+func (m *failoverMeter) countRounds(row *Row, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
 	quorum := cmp.Or(m.quorum, m.faults.Quorums.ElectionSize(m.members))
 	for i := range m.rounds {
@@ -293,7 +293,7 @@ func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 
 // report fills the meter's columns. It omits phases that did not end. If seesMessages is false, it also omits
 // the counts of messages and internal waits.
-func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
+func (m *failoverMeter) report(row *Row, seesMessages bool) {
 	if m.detectedAt != 0 {
 		row.DetectMS = Milliseconds(m.detectedAt - m.t0)
 	}

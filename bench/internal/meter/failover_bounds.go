@@ -2,6 +2,7 @@ package meter
 
 import (
 	"slices"
+	"strings"
 
 	"raftzab/internal/column/states"
 	"raftzab/results"
@@ -10,18 +11,27 @@ import (
 // This file says what is certain about a failover when its trial ends too early. A count is a bound only if no later
 // event can lower it.
 
-// columns returns the columns that reportBounds describes.
+// reopenedOrder is the order in which the states of an election stand in the files if they are all unknown. It is fixed,
+// because stored results must stay reproducible byte for byte. A column that is missing here comes first.
+var reopenedOrder = strings.Fields(`detect_ms vote_ms activate_ms elect_ms rounds split_rounds split_votes refused_rounds
+	votes votes_refused winner_votes messages bytes leader best_leader finalize_restarts connect_retries votes_unheard
+	messages_by_type bytes_by_type wire_packets wire_bytes wire_vote_packets wire_vote_bytes`)
+
+// columns returns the columns that an election of this system has. reportBounds gives a state to exactly these, apart
+// from a detection that has happened.
 func (m *failoverMeter) columns() []string {
-	var row results.Trial
+	var row Row
 	m.reportBounds(&row, m.t0, true)
-	return slices.DeleteFunc(slices.Clone(states.ElectionColumns), func(name string) bool {
-		_, reason := states.Find(row.States, name)
-		return reason == "" && name != "detect_ms"
-	})
+	names := []string{"detect_ms"}
+	for _, x := range row.States {
+		names = append(names, x.Column)
+	}
+	slices.SortStableFunc(names, func(a, b string) int { return slices.Index(reopenedOrder, a) - slices.Index(reopenedOrder, b) })
+	return slices.Compact(names)
 }
 
 // reportBounds records the states of an election that has no winner at the given time.
-func (m *failoverMeter) reportBounds(row *results.Trial, now Time, roundsMayFall bool) {
+func (m *failoverMeter) reportBounds(row *Row, now Time, roundsMayFall bool) {
 	atLeast(row, "elect_ms", Milliseconds(now-m.t0))
 	if m.detectedAt == 0 {
 		atLeast(row, "detect_ms", Milliseconds(now-m.t0))
@@ -92,14 +102,14 @@ func (m *failoverMeter) firstOpenRound() uint64 {
 }
 
 // reportLeastRounds records the rounds that are over.
-func (m *failoverMeter) reportLeastRounds(row *results.Trial, roundsMayFall bool) {
+func (m *failoverMeter) reportLeastRounds(row *Row, roundsMayFall bool) {
 	mayBeDesignated := m.system.Protocol == "zab" && m.votes == 0 && m.oldLeader != 0 && !m.members.IsVoter(m.oldLeader)
 	if roundsMayFall || mayBeDesignated {
 		lacks(row, states.Unfinished, "rounds", "split_rounds", "split_votes", "refused_rounds")
 		return
 	}
 	first := m.firstOpenRound()
-	var over results.Trial
+	var over Row
 	m.countRounds(&over, first)
 	if m.system.Protocol == "raft" && !m.termsDiffer && first > m.oldEpoch {
 		over.Rounds = results.Number(first - m.oldEpoch)

@@ -39,7 +39,7 @@ func TestRoundsAreCountedAcrossAllVoters(t *testing.T) {
 			e.observe(Time(i+2), s.node, &protocols.Event{Kind: s.kind, Epoch: s.round}, view)
 		}
 		e.observe(100, 4, &protocols.Event{Kind: protocols.Activated, Epoch: 2}, view)
-		row := results.NewTrial()
+		row := NewRow()
 		e.report(&row, true)
 		if row.Rounds != c.rounds || row.SplitRounds != c.split || row.Leader != 4 {
 			t.Errorf("%s: %v rounds, %v of them split, leader %v", c.name, row.Rounds, row.SplitRounds, row.Leader)

@@ -6,7 +6,6 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/internal/column/states"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // A joinMeter measures the time from the first fault that starts or adds servers until these servers have caught up. A server
@@ -73,7 +72,7 @@ func (m *joinMeter) wasRefused() bool {
 	return m.added && isFinal && len(m.pending) > 0 && !m.members().IsMember(m.pending[0])
 }
 
-func (m *joinMeter) report(row *results.Trial) {
+func (m *joinMeter) report(row *Row) {
 	switch {
 	case !m.begun:
 		m.lacksStart(row, "join_ms")

@@ -5,7 +5,6 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // A server has not joined yet if it applies an entry from the epoch of a replaced leader.
@@ -39,7 +38,7 @@ func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 	if !took(40, 3, protocols.Applied, 4) || j.took != 30 {
 		t.Errorf("over after %d", j.took)
 	}
-	row := results.NewTrial()
+	row := NewRow()
 	j.report(&row)
 	if row.JoinMS != 30e-6 {
 		t.Errorf("join_ms %v", row.JoinMS)

@@ -262,7 +262,7 @@ func (m *Load) onFault(now Time, f *faultReport) {
 }
 
 // report fills the meter's columns at the end of a trial.
-func (m *Load) report(row *results.Trial) {
+func (m *Load) report(row *Row) {
 	if m.visible != nil {
 		m.visible.End(m.now)
 	}
@@ -293,7 +293,7 @@ func (m *Load) report(row *results.Trial) {
 
 // reportFollowerLags fills the columns on how soon followers apply a write. A write that was still waiting at the end
 // takes longer than all that were applied.
-func (m *Load) reportFollowerLags(row *results.Trial) {
+func (m *Load) reportFollowerLags(row *Row) {
 	lags := m.followerLags()
 	if seen, waiting := lags.Count(); seen+waiting == 0 {
 		return
@@ -339,7 +339,7 @@ func (m *Load) followerLags() *check.Lags {
 }
 
 // reportReads fills the columns on the number, latency and staleness of reads.
-func reportReads(row *results.Trial, r *operationStats, all *check.Reads) {
+func reportReads(row *Row, r *operationStats, all *check.Reads) {
 	row.Reads, row.ReadsFailed = results.Number(r.answered()), results.Number(r.failed())
 	row.ReadP50 = r.report(row, "read_p50_ms", 0.5)
 	row.ReadP99 = r.report(row, "read_p99_ms", 0.99)
@@ -356,7 +356,7 @@ func reportReads(row *results.Trial, r *operationStats, all *check.Reads) {
 }
 
 // reportPaths fills the mean number of hops and of messages per read and per write.
-func (m *Load) reportPaths(row *results.Trial) {
+func (m *Load) reportPaths(row *Row) {
 	s, ok := m.view.(messageCounter)
 	if !ok || row.Probed { // the counts would include the messages that probes cause
 		return

@@ -34,7 +34,7 @@ func (t messageTally) sum(of func(traffic.Amount) int, n int) results.Number {
 }
 
 // split is like sum, and also adds a column for each type to the row. It returns None if the scenario has not asked for them.
-func (t messageTally) split(row *results.Trial, c *Config, prefix string, of func(traffic.Amount) int, n int) results.Number {
+func (t messageTally) split(row *Row, c *Config, prefix string, of func(traffic.Amount) int, n int) results.Number {
 	if !c.hasColumn(prefix + "by_type") {
 		return results.None
 	}
@@ -54,7 +54,7 @@ func (t messageTally) split(row *results.Trial, c *Config, prefix string, of fun
 }
 
 // reportTypes fills the columns on the types of messages in an election that has ended.
-func (m *failoverMeter) reportTypes(row *results.Trial, c *Config) {
+func (m *failoverMeter) reportTypes(row *Row, c *Config) {
 	if m.winner != 0 && c.MessageTypes != nil {
 		row.MessagesByType = m.byType.split(row, c, "messages_", countOf, 1)
 		row.BytesByType = m.byType.split(row, c, "bytes_", bytesOf, 1)
@@ -65,7 +65,7 @@ func (m *failoverMeter) reportTypes(row *results.Trial, c *Config) {
 func (m *Load) OnWriteMessage(kind uint8, size int) { m.ofWrites.add(kind, size) }
 
 // reportWriteTraffic fills the columns on the messages of a write.
-func (m *Load) reportWriteTraffic(row *results.Trial) {
+func (m *Load) reportWriteTraffic(row *Row) {
 	switch {
 	case !m.trial.ShowsWriteMessages || row.Probed || m.byKind[writing].answered() == 0:
 	case m.sharesMessages():

@@ -5,14 +5,10 @@
 package meter
 
 import (
-	"slices"
-
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/schedule"
-	"raftzab/internal/column/states"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 type (
@@ -51,7 +47,7 @@ type meter interface {
 	isDone(noMoreFaults bool) bool // false prolongs a trial that has no fixed length
 
 	// report fills the columns. If a value is not exact, it calls atLeast or lacks.
-	report(row *results.Trial)
+	report(row *Row)
 }
 
 // A cluster is what a meter can look at. No meter changes it.
@@ -86,47 +82,4 @@ func (*baseMeter) onFault(Time, *faultReport)             {}
 func (*baseMeter) onReply(Time, *bench.Reply)             {}
 func (*baseMeter) wake(Time) Time                         { return 0 }
 func (*baseMeter) isDone(bool) bool                       { return true }
-func (*baseMeter) report(*results.Trial)                  {}
-
-// Milliseconds converts a duration to the unit of the columns.
-func Milliseconds(t Time) results.Number { return results.Number(t) / 1e6 }
-
-// atLeast records the lower bound of a column whose measurement has not ended.
-func atLeast[N int | uint64 | results.Number](row *results.Trial, column string, least N) {
-	states.AddBound(&row.States, column, float64(least))
-}
-
-// lacks records why some columns have no exact value.
-func lacks(row *results.Trial, reason string, columns ...string) {
-	states.AddReason(&row.States, reason, columns...)
-}
-
-// reopen records that nothing is certain about some columns. Their fields stay as they are.
-func reopen(row *results.Trial, columns ...string) {
-	states.Remove(&row.States, func(name string) bool { return slices.Contains(columns, name) })
-	lacks(row, states.Unfinished, columns...)
-}
-
-// lowerTo replaces the state of a column with a lower bound. Its field stays as it is.
-func lowerTo(row *results.Trial, column string, least results.Number) {
-	states.Remove(&row.States, func(name string) bool { return name == column })
-	atLeast(row, column, least)
-}
-
-// lacksStart records that the fault has not come from which some columns count.
-func (c *cluster) lacksStart(row *results.Trial, columns ...string) {
-	if c.faults.Next() != 0 {
-		lacks(row, states.Unfinished, columns...)
-	} else {
-		lacks(row, states.NotBegun, columns...)
-	}
-}
-
-// reportTime fills a column with the time between two instants. If the end is still 0, it records a lower bound instead.
-func (c *cluster) reportTime(row *results.Trial, column string, field *results.Number, begin, end Time) {
-	if end == 0 {
-		atLeast(row, column, Milliseconds(max(0, c.now-begin)))
-	} else {
-		*field = Milliseconds(end - begin)
-	}
-}
+func (*baseMeter) report(*Row)                            {}

@@ -56,5 +56,5 @@ func rowAfter(c Config, events []timedEvent) *results.Trial {
 	s.Finish()
 	row := s.FailoverRow()
 	s.Report(row)
-	return row
+	return new(row.Encode())
 }

@@ -79,7 +79,7 @@ func (s *operationStats) quantile(p float64) results.Number {
 }
 
 // report returns a quantile for a column. If there is none, it records why.
-func (s *operationStats) report(row *results.Trial, column string, p float64) results.Number {
+func (s *operationStats) report(row *Row, column string, p float64) results.Number {
 	x := s.quantile(p)
 	switch all := s.answered() + s.failed(); {
 	case all == 0 || !math.IsNaN(float64(x)):

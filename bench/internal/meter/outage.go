@@ -66,7 +66,7 @@ func (l *longestOutage) least(now Time) Time {
 }
 
 // report fills the column outage_ms of a trial whose leader has stayed.
-func (l *longestOutage) report(row *results.Trial, now Time) {
+func (l *longestOutage) report(row *Row, now Time) {
 	row.OutageMS = l.longest(now)
 	if len(l.open) > 0 {
 		atLeast(row, "outage_ms", Milliseconds(l.least(now)))

@@ -72,7 +72,7 @@ func (m *ownWriteMeter) recordRead(o *workload.Operation, writes ownWrites) {
 	}
 }
 
-func (m *ownWriteMeter) report(row *results.Trial) {
+func (m *ownWriteMeter) report(row *Row) {
 	switch {
 	case m == nil:
 	case m.reads == 0:

@@ -103,7 +103,7 @@ func (m *recoveryMeter) hasRecovered() bool {
 }
 
 // report fills the meter's columns.
-func (m *recoveryMeter) report(row *results.Trial) {
+func (m *recoveryMeter) report(row *Row) {
 	if m.t0 == 0 {
 		m.lacksStart(row, "follow_ms")
 		if m.cfg.Probed {

@@ -55,10 +55,10 @@ func (m *Load) RegionRows(trial *results.Trial) (rows []results.Region) {
 		return nil
 	}
 	for _, r := range m.regions.all {
-		reads := *trial
+		reads := Row{Trial: *trial}
 		reportReads(&reads, &r.latency, &r.staleness)
 		if reads.Reads+reads.ReadsFailed > 0 {
-			rows = append(rows, results.NewRegion(&reads, r.name))
+			rows = append(rows, results.NewRegion(&reads.Trial, r.name))
 		}
 	}
 	return rows

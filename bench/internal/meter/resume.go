@@ -25,7 +25,8 @@ type resumeMeter struct {
 	mayRestart bool // whether the times could count from a later fault, if the workload continued
 }
 
-func isResumeColumn(name string) bool { return name == "resume_p50_ms" || name == "resume_max_ms" }
+// resumeColumns are the columns that a resumeMeter fills.
+var resumeColumns = []string{"resume_p50_ms", "resume_max_ms"}
 
 type resumingClient struct {
 	failedAt Time // start of its last failed request
@@ -95,12 +96,12 @@ func (m *resumeMeter) record(o *workload.Operation) {
 }
 
 // report fills the median and the maximum over the clients, which have sent requests until the given time.
-func (m *resumeMeter) report(row *results.Trial, end Time) {
+func (m *resumeMeter) report(row *Row, end Time) {
 	if m.mayRestart {
-		defer reopen(row, "resume_p50_ms", "resume_max_ms")
+		defer reopen(row, resumeColumns...)
 	}
 	if m.t0 == 0 {
-		lacks(row, states.NotBegun, "resume_p50_ms", "resume_max_ms")
+		lacks(row, states.NotBegun, resumeColumns...)
 		return
 	}
 	var seen, least, most []float64

@@ -15,9 +15,9 @@ func resumeRow(clients int, operations []workload.Operation) *results.Trial {
 	for i := range operations {
 		m.record(&operations[i])
 	}
-	row := results.NewTrial()
+	row := NewRow()
 	m.report(&row, 9*second)
-	return &row
+	return new(row.Encode())
 }
 
 func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {

@@ -67,7 +67,7 @@ func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
 }
 
 // report fills the retry columns if the counts are known.
-func (r *electionRetries) report(row *results.Trial, winner NodeID, seesMessages bool) {
+func (r *electionRetries) report(row *Row, winner NodeID, seesMessages bool) {
 	if seesMessages || r.fromLogs {
 		row.ConnectRetries, row.VotesUnheard = results.Number(r.refused), results.Number(r.unheard[winner])
 	}

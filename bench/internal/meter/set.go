@@ -39,7 +39,7 @@ type Set struct {
 	// The meters get pointers to these fields, because local variables would move to the heap.
 	reply bench.Reply
 	event protocols.Event
-	row   results.Trial
+	row   Row
 }
 
 // Reset prepares the meters for a trial that starts at the given time. The caller resets the Probes first.

@@ -1,10 +1,7 @@
 package meter
 
 import (
-	"cmp"
-
 	"raftzab/bench/trace"
-	"raftzab/internal/column/states"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -69,13 +66,13 @@ func (e Election) Marks() (marks []trace.Mark) {
 }
 
 // FailoverRow returns a row with the columns of the failover, and no others. It is valid until the next call.
-func (s *Set) FailoverRow() *results.Trial {
+func (s *Set) FailoverRow() *Row {
 	s.cause.report(&s.row)
 	return &s.row
 }
 
 // Report fills the columns of the faults and of the optional meters.
-func (s *Set) Report(row *results.Trial) {
+func (s *Set) Report(row *Row) {
 	faults := s.cluster.faults
 	row.IdleFaults = faults.IdleFaults()
 	if s.cfg.hasColumn("roles") {
@@ -87,11 +84,11 @@ func (s *Set) Report(row *results.Trial) {
 	if faults.IsRolling() {
 		row.Outcome = results.Censored
 	}
-	row.States = cmp.Or(row.States, states.Complete)
 	if s.workloadEndedAt != 0 && s.workloadEndedAt < s.cluster.now {
 		s.restoreWindowEnd(row)
 	}
-	states.Remove(&row.States, func(name string) bool {
+	// Some meters always run, but a file must not have the state of a column that the scenario has not asked for.
+	row.States.Remove(func(name string) bool {
 		return results.ColumnOf(name).Group == "columns" && !s.cfg.hasColumn(name)
 	})
 }

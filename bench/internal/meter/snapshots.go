@@ -24,4 +24,4 @@ func (m *snapshotMeter) observe(_ Time, _ NodeID, e *protocols.Event) {
 	}
 }
 
-func (m *snapshotMeter) report(row *results.Trial) { row.Installed = results.Number(m.installed) }
+func (m *snapshotMeter) report(row *Row) { row.Installed = results.Number(m.installed) }

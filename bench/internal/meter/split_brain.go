@@ -148,7 +148,7 @@ func (m *SplitBrain) isDone(noMoreFaults bool) bool {
 }
 
 // report fills the meter's columns.
-func (m *SplitBrain) report(row *results.Trial) {
+func (m *SplitBrain) report(row *Row) {
 	if m.splitAt == 0 {
 		m.lacksStart(row, splitBrainColumns...)
 		return

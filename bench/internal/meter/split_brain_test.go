@@ -36,7 +36,7 @@ func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
 		r.onFault(200, &faultReport{Fault: fault.Fault{Kind: fault.Heal}, leader: 2, hitsLeader: true})
 		r.onReply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
 		read(300, 3, ValueOf(r.majority.id), 5+through)
-		row := results.NewTrial()
+		row := NewRow()
 		r.report(&row)
 		if row.MinorityKept != results.Number(through) || row.LevelMS != Milliseconds(100) || row.MinorityWrite != results.Unanswered {
 			t.Errorf("kept %v of %d, level after %v ms, %q", row.MinorityKept, through, row.LevelMS, row.MinorityWrite)

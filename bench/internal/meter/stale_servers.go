@@ -4,7 +4,6 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/workload"
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // A staleServerMeter finds the servers whose reads still become older when the measured period ends. The age of such reads
@@ -117,7 +116,7 @@ func (m *Load) onRead(o *workload.Operation, lag check.ReadLag) {
 }
 
 // reportStaleTimes fills the stale time, and marks the columns that were still growing as lower bounds.
-func (m *Load) reportStaleTimes(row *results.Trial) {
+func (m *Load) reportStaleTimes(row *Row) {
 	server, follower := m.behind.fallingBehind(m.from, m.to)
 	isDisrupted := follower || m.behind.sawOld && m.trial.HasFaults
 	row.StaleTime = m.staleTime.mean(m.to-m.from, isDisrupted)

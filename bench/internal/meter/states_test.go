@@ -72,7 +72,7 @@ func rowAtLimit(c Config, specs []schedule.Spec, events []timedEvent) *results.T
 	s.Finish()
 	row := s.FailoverRow()
 	s.Report(row)
-	return row
+	return new(row.Encode())
 }
 
 func TestStatesAtTheLimit(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"raftzab/protocols"
-	"raftzab/results"
 )
 
 // Timers measures the election timeouts of Raft from outside the replicas. A timeout lasts from the
@@ -71,7 +70,7 @@ func (m *Timers) observe(now Time, node NodeID, e *protocols.Event) {
 	}
 }
 
-func (m *Timers) report(row *results.Trial) {
+func (m *Timers) report(row *Row) {
 	if m.longest >= 0 {
 		row.TimerLeast, row.TimerMost = Milliseconds(m.shortest), Milliseconds(m.longest)
 	}

@@ -39,7 +39,7 @@ func TestWhichEventsResetATimer(t *testing.T) {
 		c.at100(&x)
 		x.observe(300*ms, 1, &stands)
 		x.observe(450*ms, 1, &stands) // its own candidacy also resets the timer
-		row := results.NewTrial()
+		row := NewRow()
 		x.report(&row)
 		if row.TimerMost != c.waits || row.TimerLeast != 150 {
 			t.Errorf("%s: waits from %v to %v ms, want 150 and %v", c.name, row.TimerLeast, row.TimerMost, c.waits)

@@ -10,7 +10,7 @@ import (
 // This file counts the packets between live servers. The driver records them in System.Packets.
 
 // reportWire fills the columns on the packets of an election that has ended.
-func (m *failoverMeter) reportWire(row *results.Trial) {
+func (m *failoverMeter) reportWire(row *Row) {
 	if m.system.Packets == nil {
 		return
 	}
@@ -23,7 +23,7 @@ func (m *failoverMeter) reportWire(row *results.Trial) {
 }
 
 // reportLeastWire records the packets of an election that has no winner at the given time.
-func (m *failoverMeter) reportLeastWire(row *results.Trial, now Time) {
+func (m *failoverMeter) reportLeastWire(row *Row, now Time) {
 	if m.system.Packets == nil {
 		return
 	}
@@ -38,7 +38,7 @@ func (m *failoverMeter) reportLeastWire(row *results.Trial, now Time) {
 }
 
 // reportWire fills the columns on the packets of a write. The switch cannot tell which request has caused a packet.
-func (m *Load) reportWire(row *results.Trial) {
+func (m *Load) reportWire(row *Row) {
 	readsMaySend := m.ended[reading] > 0 && m.cfg.Mode != protocols.ReadLocal
 	switch {
 	case m.trial.Packets == nil || m.ackedWrites == 0:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/column"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
@@ -30,7 +31,8 @@ func hasStaleRead(c runner.Cell) bool {
 func (s *summary) printZeroShareNote(out io.Writer, expressions []string) {
 	isZero := func(v *verdict.Value) bool { return v != nil && v.X == 0 && v.Interval != nil && v.Interval.High > 0 }
 	for k, c := range s.columns {
-		isOfReads := c.Name == staleShare || c.Name == "mean(own_write_missed)"
+		of := results.ColumnOf(measure{expression: c.Name}.column())
+		isOfReads := of.IsShare() && of.Family == column.Staleness && c.Name == "mean("+of.Name+")"
 		if isOfReads && slices.Contains(expressions, c.Name) && slices.ContainsFunc(s.values[k], isZero) {
 			terminal.PrintWrapped(out, "a share of 0: its interval counts trials, because one rare event can make many reads stale. "+
 				"More trials narrow the interval, but more reads do not")

@@ -11,7 +11,6 @@ import (
 var (
 	percentLabel   = regexp.MustCompile(`(?i)[(\[](in )?(%|per ?cent)( of [^)\]]*)?[)\]]|(,| in) (%|per ?cent)$|^(%|per ?cent|percentage)( |$)`)
 	constantFactor = regexp.MustCompile(`\d \*|[*/] -?\d|\d /`)
-	shareOperand   = regexp.MustCompile(`^share\(|^((median|mean|min|max|quantile|where)\()*(\w+\.)*(stale|own_write_missed|up|cpu_pressure)\b| / `)
 )
 
 // SaysPercent reports whether the unit of a label is per cent, as in "split votes (%)".
@@ -26,6 +25,6 @@ func IsShare(m *verdict.Measure) bool {
 	if len(m.Operands()) == 0 || constantFactor.MatchString(formula) {
 		return false
 	}
-	isOther := func(o verdict.Operand) bool { return !shareOperand.MatchString(o.Statistic) }
+	isOther := func(o verdict.Operand) bool { return !o.IsShare }
 	return strings.Contains(formula, "/") || !slices.ContainsFunc(m.Operands(), isOther)
 }

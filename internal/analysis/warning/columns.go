@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/column/states"
+	"raftzab/internal/column"
 	"raftzab/results"
 )
 
@@ -16,22 +16,20 @@ type columnSet []string
 
 var (
 	allColumns   = columnSet(measuredColumns())
-	failover     = columnSet(slices.Concat(states.ElectionColumns, strings.Fields("outage_ms resume_p50_ms resume_max_ms")))
-	stability    = columnSet(strings.Fields("terms leader_changes down_ms up settled outside"))
-	recovery     = columnSet(strings.Fields("join_ms follow_ms recover_ms level_ms"))
-	throughput   = columnSet(strings.Fields("throughput_ops_s reads writes"))
-	writeLatency = columnSet(strings.Fields("commit_p50_ms commit_p99_ms write_latency_ms"))
-	readLatency  = columnSet(strings.Fields("read_p50_ms read_p99_ms read_latency_ms"))
-	staleness    = columnSet(strings.Fields("stale own_write_missed stale_time_ms k_max k_p99 t_max_ms t_p99_ms"))
-	visibility   = columnSet(strings.Fields(
-		"apply_lag_p5_ms apply_lag_p50_ms apply_lag_p95_ms apply_lag_max_ms apply_lag_mean_ms visible_p50_ms visible_p99_ms"))
-
-	writeTraffic = columnSet(strings.Fields(
-		"write_bytes write_messages_by_type write_bytes_by_type write_wire_packets write_wire_bytes"))
-
-	speed  = throughput.and(writeLatency, readLatency)
-	resume = named("resume_p50_ms", "resume_max_ms")
+	failover     = family(column.Election).and(family(column.Outage), resume)
+	resume       = family(column.Resumption)
+	stability    = family(column.Stability)
+	recovery     = family(column.Recovery)
+	throughput   = family(column.Throughput)
+	writeLatency = family(column.WriteLatency)
+	readLatency  = family(column.ReadLatency)
+	staleness    = family(column.Staleness)
+	visibility   = family(column.Visibility)
+	writeTraffic = family(column.WriteTraffic)
+	speed        = throughput.and(writeLatency, readLatency)
 )
+
+func family(name string) columnSet { return results.ColumnsOfFamily(name) }
 
 func named(names ...string) columnSet { return names }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/catalog"
 	"raftzab/internal/model/tcp"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -166,7 +165,7 @@ var messageSizes = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch {
-		case !c.isSimulated() && catalog.Of(c.System).WhyUnmeasured("bytes", true) != "":
+		case results.ColumnOf("bytes").WhyNotIn(c.System, !c.isSimulated(), false) != "":
 			return ""
 		case c.System == "etcd" || c.System == "hashicorp":
 			return "fixed header"

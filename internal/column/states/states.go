@@ -1,10 +1,10 @@
-// Package states writes and reads the column "states" of a trial. The column says what is known of the values that are
-// not exact. It is a list of items, separated by spaces:
+// Package states says what is known of the values of a trial that are not exact. Meters collect this in a [List]. When
+// the trial ends, the list becomes the text of the column "states", whose items are separated by spaces:
 //
 //	elect_ms>=4000     the measurement has not ended, and its value is at least 4000
 //	leader:unfinished  the column is empty for this reason
 //
-// docs/data.md lists the reasons.
+// No other package knows this syntax. docs/data.md lists the reasons.
 package states
 
 import (
@@ -21,10 +21,10 @@ const Complete = "complete"
 // These names stand for several columns.
 const (
 	Trial    = "trial"    // all columns; statistics leave the trial out
-	Election = "election" // the ElectionColumns
+	Election = "election" // the columns of the family of that name
 )
 
-// The reasons why a value is not exact.
+// The reasons why a value is not exact. A column that cannot be measured has the reason of a column.Need instead.
 const (
 	// The trial has a value, but it is unknown.
 	Unfinished     = "unfinished"
@@ -43,53 +43,70 @@ const (
 	NoFault  = "no_fault"  // a fault never found its target
 )
 
-// ElectionColumns are the columns that describe one election.
-var ElectionColumns = []string{
-	"detect_ms", "vote_ms", "activate_ms", "elect_ms", "paper_ms", "overlap_ms",
-	"rounds", "split_rounds", "split_votes", "refused_rounds", "votes", "votes_refused", "winner_votes", "messages", "bytes",
-	"leader", "best_leader", "finalize_restarts", "connect_retries", "votes_unheard",
-	"messages_by_type", "bytes_by_type", "wire_packets", "wire_bytes", "wire_vote_packets", "wire_vote_bytes",
+// An Item is one fact about a column: a reason, or else a lower bound. A column can have an item of each kind.
+type Item struct {
+	Column string
+	Reason string
+	Least  float64
 }
 
-// AddBound adds the lower bound of a column to a list.
-func AddBound(list *string, column string, least float64) {
-	add(list, column+">="+strconv.FormatFloat(least, 'f', -1, 64))
-}
-
-// AddReason adds the same reason for some columns to a list.
-func AddReason(list *string, reason string, columns ...string) {
-	for _, column := range columns {
-		add(list, column+":"+reason)
+func (x Item) String() string {
+	if x.Reason != "" {
+		return x.Column + ":" + x.Reason
 	}
+	return x.Column + ">=" + strconv.FormatFloat(x.Least, 'f', -1, 64)
 }
 
-func add(list *string, item string) {
-	if *list == "" || *list == Complete {
-		*list = item
-	} else {
-		*list += " " + item
+// A List has the items of a trial. It keeps their order, because the same seed must give the same file.
+type List []Item
+
+// AddBound adds the lower bound of a column.
+func (l *List) AddBound(column string, least float64) {
+	*l = append(*l, Item{Column: column, Least: least})
+}
+
+// AddReason adds the same reason for some columns.
+func (l *List) AddReason(reason string, columns ...string) {
+	for _, column := range columns {
+		*l = append(*l, Item{Column: column, Reason: reason})
 	}
 }
 
 // Remove removes the items of the columns that a function selects.
-func Remove(list *string, selects func(column string) bool) {
-	if *list == "" || *list == Complete {
-		return
-	}
-	items := slices.DeleteFunc(strings.Fields(*list), func(item string) bool {
-		end := strings.IndexAny(item, ">:")
-		return end >= 0 && selects(item[:end])
-	})
-	*list = cmp.Or(strings.Join(items, " "), Complete)
+func (l *List) Remove(selects func(column string) bool) {
+	*l = slices.DeleteFunc(*l, func(x Item) bool { return selects(x.Column) })
 }
 
-// Find returns what a list says of a column. The bound is NaN if there is none.
-func Find(list, column string) (least float64, reason string) {
+// Has reports whether a column has an item.
+func (l List) Has(column string) bool {
+	return slices.ContainsFunc(l, func(x Item) bool { return x.Column == column })
+}
+
+// String returns the text of the column "states".
+func (l List) String() string {
+	text := Complete
+	for _, x := range l {
+		text = With(text, x)
+	}
+	return text
+}
+
+// With returns the text of the column "states" with a further item.
+func With(text string, x Item) string {
+	if text == Complete {
+		return x.String()
+	}
+	return text + " " + x.String()
+}
+
+// Find returns what the text of the column "states" says of a column. The bound is NaN if there is none. Statistics call
+// Find for each value of a million rows, so it builds no List.
+func Find(text, column string) (least float64, reason string) {
 	least = math.NaN()
-	if list == Complete {
+	if text == Complete {
 		return least, ""
 	}
-	for item := range strings.FieldsSeq(list) {
+	for item := range strings.FieldsSeq(text) {
 		switch rest, ok := strings.CutPrefix(item, column); {
 		case !ok:
 		case strings.HasPrefix(rest, ":"):

@@ -8,8 +8,10 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/column/states"
 	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/safety"
+	"raftzab/internal/scenario"
 	"raftzab/results"
 )
 
@@ -23,6 +25,8 @@ type cellRun struct {
 	outputs  *outputs
 	base     int // position of the cell's first trial in the data files
 	total    int // number of the cell's trials in this process's shard
+
+	unmeasured states.List // why the cell cannot measure some columns
 
 	final, provisional int  // numbers of recorded trials that need no further attempt, and that need one
 	saturated          bool // see run.TrialResult.Saturated
@@ -104,6 +108,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 	}
 	c := &cellRun{cell: cell, index: index, system: system, rows: &analysis.Cell{ID: IDOf(cell)}, finished: &finishedTrials{}}
 	c.total = sr.trialsOf(cell)
+	c.unmeasured = scenario.ReasonsIn(sr.s, cell)
 	file := results.TrialsName(string(cell.Mode), cell.System)
 	if why := sr.skipReason(cell); why != "" {
 		return nil, sr.skipCell(cell, system, why)
@@ -140,6 +145,8 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 // recordTrial adds the result of a trial to the rows in memory and to the data files. The argument i is the
 // trial's index among the cell's trials in this process.
 func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (err error) {
+	c.explain(result.Rows)
+	c.explain(result.Replaced)
 	for i := range result.Rows {
 		c.rows.Add(&result.Rows[i])
 	}
@@ -160,6 +167,21 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 		err = errors.Join(err, f.put(c.base+i, result))
 	}
 	return err
+}
+
+// explain adds the states of the columns that the cell cannot measure. The meters do not write them, because they are no
+// measurement: the trials that a run keeps get them too, and a fingerprint does not depend on them.
+func (c *cellRun) explain(rows []results.Trial) {
+	for i := range rows {
+		t := &rows[i]
+		for _, x := range c.unmeasured {
+			_, reason := states.Find(t.States, x.Column)
+			counts := t.Outcome != results.Failed && t.LeftOut() == ""
+			if counts && reason == "" && t.State(x.Column).Reason != "" {
+				t.States = states.With(t.States, x)
+			}
+		}
+	}
 }
 
 // skipCell records that the system of a cell cannot run here.

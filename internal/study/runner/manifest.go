@@ -39,6 +39,7 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 		return slices.ContainsFunc(m.Files, func(f results.File) bool { return strings.HasPrefix(f.Name, prefix) })
 	}
 	s.Added = m.Added
+	s.Unmeasured = m.Unmeasured
 	s.WithoutRegions = has("reads-") && !has("regions-")
 	s.WithoutLatencies = has("trials-") && !has("latencies-")
 	stored := map[string]bool{}

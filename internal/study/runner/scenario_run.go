@@ -57,6 +57,7 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 	source := stamp.Source()
 	sr := &scenarioRun{job: j, s: s, skipReason: UnavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
+	sr.manifest.Unmeasured = s.Unmeasured
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.runInfo.Corrections = warning.Corrections()
 	sr.runInfo.Omitted = scenario.OmittedLive(s)

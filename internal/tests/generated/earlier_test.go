@@ -114,7 +114,7 @@ func allows(early, late results.State) bool {
 // exception returns why the two rows of a trial may disagree on a column, or "".
 func (c *comparison) exception(short, long *results.Trial, column string) string {
 	column = cmp.Or(results.ColumnOf(column).PartOf, column)
-	ofElection := slices.Contains(states.ElectionColumns, column) || column == "cause" || column == "outage_ms"
+	ofElection := results.ColumnOf(column).Family == states.Election || column == "cause" || column == "outage_ms"
 	faults := c.cell.Settings.Faults
 	hitsOnce := len(faults) == 1 && !faults[0].Kind.Has(fault.Repeats) && faults[0].Spread == 0
 	switch early, late := short.State(column), long.State(column); {

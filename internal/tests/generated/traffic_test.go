@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -13,7 +12,8 @@ var checkedTypes = []string{"messages_request_vote", "bytes_notification", "writ
 
 // checkTraffic checks that the types of messages add up, and that a simulated trial has no packets.
 func (o *columnOracle) checkTraffic() (err error) {
-	for _, name := range catalog.WireColumns {
+	isOther := func(name string) bool { return !results.ColumnOf(name).Has("switch") }
+	for _, name := range slices.DeleteFunc(results.ColumnsIn("columns"), isOther) {
 		err = firstError(err, o.expect(name, empty))
 	}
 	sums := map[string]float64{}
