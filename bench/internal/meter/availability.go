@@ -31,8 +31,8 @@ type availabilityMeter struct {
 	countLevel  bool   // whether the scenario asks for the column "level"
 	targetKnown bool   // whether the field target has been set
 
-	// The field target is the newest entry that any server had committed catchUpTime before the window's end.
-	// It may be zero.
+	// target is the newest entry that any server had committed catchUpTime before the window's end. A later entry would
+	// still be on its way to a healthy server. It may be zero.
 	target protocols.EntryID
 
 	latencies [recentWrites]Time // ring buffer with the latencies of the last acknowledged writes
@@ -116,7 +116,7 @@ func (m *availabilityMeter) nextStop(t Time) Time {
 
 // poll samples the status of the servers. It also closes the window if the window's end has been reached.
 func (m *availabilityMeter) poll(now Time, servers int, v fault.View) {
-	if m.countLevel && m.begun && !m.targetKnown && now >= m.end-catchUpTime {
+	if lacksTarget := m.countLevel && !m.targetKnown; lacksTarget && m.begun && now >= m.end-catchUpTime {
 		for id := NodeID(1); int(id) <= servers; id++ {
 			if s, ok := v.Status(id); ok {
 				m.targetKnown = true
@@ -165,8 +165,8 @@ func (m *availabilityMeter) inLastThird(now Time) bool { return now > m.lastThir
 func (m *availabilityMeter) observe(now Time, node NodeID, e *protocols.Event) {
 	watched := m.begun && !m.ended
 	switch {
-	case e.Kind == protocols.RoundBegan && e.Epoch > m.round && m.members().IsVoter(node): // count a round once, even with several candidates
-		m.round = e.Epoch
+	case e.Kind == protocols.RoundBegan && e.Epoch > m.round && m.members().IsVoter(node):
+		m.round = e.Epoch // a round counts once, even with several candidates
 		if watched && m.inLastThird(now) {
 			m.lateRounds++
 		}
@@ -187,7 +187,7 @@ func (m *availabilityMeter) onReply(now Time, r *bench.Reply) {
 	}
 }
 
-// onWrite records the reply to a probe. The argument due is the time of the write, or -1 if it is unknown.
+// onWrite records the reply to a probe. due is the time of the write, or -1 if it is unknown.
 func (m *availabilityMeter) onWrite(now Time, r *bench.Reply, due Time) {
 	if m.ended || r.Outcome != bench.OK {
 		return

@@ -12,7 +12,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A causeTracker decides from which fault a failover is measured. The rule is the function countsInstead.
+// A causeTracker decides from which fault a failover is measured. cause_rule.go has the rule, and an example.
 //
 // When a fault begins, it is unknown whether the leader will survive it. So the fault becomes the suspect,
 // and the failoverMeter starts. Then one of three things happens:
@@ -45,8 +45,8 @@ type causeTracker struct {
 	// These fields measure the outages after the faults that hit the leader, in case the leader stays.
 	foregroundHits, backgroundHits longestOutage
 
-	// The field leads is true if there was no suspect at the last poll, and a leader reached a majority. Some
-	// systems are closed before the trial's row is made, so they cannot be asked then.
+	// leads is true if there was no suspect at the last poll, and a leader reached a majority. It is stored because some
+	// systems are closed before the trial's row is made, and cannot be asked then.
 	leads bool
 
 	lacksQuorum bool // whether no majority of the voters has run yet
@@ -97,9 +97,12 @@ func (c *causeTracker) beforeFault(owner int) situation {
 // onFault handles a fault or repair, just before it is injected.
 func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, before situation) {
 	chosen := c.faults.Chosen()
-	firstQuorum := c.lacksQuorum && c.faults.State.Quorums.CanStart(c.failover.members, func(id NodeID) bool { return !c.faults.State.IsDown(id) })
+	runs := func(id NodeID) bool { return !c.faults.State.IsDown(id) }
+	firstQuorum := c.lacksQuorum && c.faults.State.Quorums.CanStart(c.failover.members, runs)
 	c.lacksQuorum = c.lacksQuorum && !firstQuorum
-	if before.leader == protocols.None && !firstQuorum || chosen >= 0 && chosen != e.Owner {
+	canCauseElection := before.leader != protocols.None || firstQuorum
+	isRuledOut := chosen >= 0 && chosen != e.Owner // another fault has measure = true
+	if !canCauseElection || isRuledOut {
 		return
 	}
 	s := suspect{owner: e.Owner, kind: e.Kind, isRepair: e.IsRepair(), effect: effect, since: now, quietSince: now,
@@ -174,13 +177,16 @@ func (c *causeTracker) faultsBeside(owner int) faultstate.Filter {
 // effectOf judges an event that the fault state has just recorded.
 func (c *causeTracker) effectOf(e *faultstate.Event, before situation) effect {
 	leader := before.leader
-	hit, onlySlows := slices.Contains(e.Nodes, leader), e.Kind == fault.Clock || e.Kind == fault.Disk && !e.Fail
+	hit := slices.Contains(e.Nodes, leader)
+	onlySlows := e.Kind == fault.Clock || (e.Kind == fault.Disk && !e.Fail)
+	// If the leader lacked a majority before, an earlier fault has disabled it, unless this one would have done so too.
+	mayDisable := before.reachesQuorum || (hit && !onlySlows)
 	switch {
 	case leader == protocols.None, e.IsRepair():
 		return spares
-	case e.Kind == fault.Transfer:
+	case e.Kind == fault.Transfer: // its server is the successor, so a transfer to the leader does nothing
 		hit = !hit
-	case (before.reachesQuorum || hit && !onlySlows) && !c.faults.State.ReachesQuorum(leader, c.faultsBeside(e.Owner)):
+	case mayDisable && !c.faults.State.ReachesQuorum(leader, c.faultsBeside(e.Owner)):
 		return disables
 	case e.Kind == fault.Partition:
 		hit = !keepsQuorum(e.Fault, leader, c.failover.members, c.faults.State.Quorums)
@@ -244,7 +250,8 @@ func (c *causeTracker) poll(now Time) {
 	c.leads = !c.failover.begun && c.leaderHasQuorum()
 }
 
-// pollSuspect closes the suspect if the leader has survived it.
+// pollSuspect closes the suspect if the leader has survived it. A healthy leader is no proof of that, because a
+// follower's timer can still expire after the fault. So the suspect stays open for two quiet timeouts.
 func (c *causeTracker) pollSuspect(now Time) {
 	s := &c.suspect
 	if !c.open || c.failover.winner != 0 {
@@ -254,7 +261,8 @@ func (c *causeTracker) pollSuspect(now Time) {
 	if inForce {
 		s.quietSince = now
 	}
-	ofFollower := s.effect == spares && (s.kind.Has(fault.Stops) || s.kind == fault.Restart) // it is harmless as soon as all servers follow
+	// The stop or restart of a follower needs no such wait: it is harmless as soon as all servers follow.
+	ofFollower := s.effect == spares && (s.kind.Has(fault.Stops) || s.kind == fault.Restart)
 	settled := (ofFollower || now-s.quietSince >= 2*c.cfg.Timeout) && c.allFollowOldLeader()
 	hasWaited := settled
 	if c.atLimit { // a lasting fault needs some time to show its effect
@@ -271,25 +279,35 @@ func (c *causeTracker) isDone() bool {
 	m := c.failover
 	switch {
 	case m.begun:
-		measured := m.winner != 0 && (!c.cfg.ShowsAnnouncements || m.allHeard) &&
-			(!c.cfg.Probed || c.outage.ended) && (!c.cfg.hasColumn("overlap_ms") || m.steppedDownAt != 0)
-		return measured && !c.awaitsForeground()
+		return m.winner != 0 && !c.outlastsElection() && !c.awaitsForeground()
 	case c.cfg.Probed && c.awaitsWrite():
 		return false
 	case c.atLimit:
-		return c.hasBackgroundRow || !c.faults.WaitsForReady() && c.leads
+		return c.hasBackgroundRow || (!c.faults.WaitsForReady() && c.leads)
 	case c.hasBackgroundRow:
 		return !c.faults.HasForegroundLeft()
 	}
 	return c.faults.Next() == 0 && c.leads
 }
 
+// outlastsElection reports whether a measurement is still running that can end after the new leader is active.
+func (c *causeTracker) outlastsElection() bool {
+	lacksAnnouncement := c.cfg.ShowsAnnouncements && !c.failover.allHeard
+	lacksWrite := c.cfg.Probed && !c.outage.ended
+	hasTwoLeaders := c.cfg.hasColumn("overlap_ms") && c.failover.steppedDownAt == 0
+	return lacksAnnouncement || lacksWrite || hasTwoLeaders
+}
+
 // leaderHasSurvived reports whether the faults that could end the leadership are over, and have not ended it.
 func (c *causeTracker) leaderHasSurvived() bool {
-	if c.faults.HasForegroundLeft() || c.cfg.Probed && c.awaitsWrite() {
+	switch {
+	case c.faults.HasForegroundLeft(), c.cfg.Probed && c.awaitsWrite():
 		return false
+	case c.leads:
+		return true
 	}
-	return c.leads || c.failover.inProgress() && !c.suspectInForce() && c.leaderIsHealthy() && !c.mayStillTimeOut()
+	suspectIsOver := c.failover.inProgress() && !c.suspectInForce()
+	return suspectIsOver && c.leaderIsHealthy() && !c.mayStillTimeOut()
 }
 
 // mayStillTimeOut reports whether the suspect has cut the leader's links for so long that TCP's back-off can prolong the
@@ -302,7 +320,8 @@ func (c *causeTracker) mayStillTimeOut() bool {
 
 // awaitsForeground reports whether a later fault may replace the failover that was measured.
 func (c *causeTracker) awaitsForeground() bool {
-	return c.open && c.suspect.background && !c.atLimit && c.faults.HasForegroundLeft()
+	isReplaceable := c.open && c.suspect.background
+	return isReplaceable && !c.atLimit && c.faults.HasForegroundLeft()
 }
 
 // leaderlessUntil returns when the cluster had a leader again after the fault at hitAt. It returns 0 if it has none yet.

@@ -59,7 +59,9 @@ func (c *causeTracker) followsOldLeader(s *protocols.Status) bool {
 // late can still depose the leader.
 func (c *causeTracker) allFollowOldLeader() bool {
 	for _, id := range c.failover.members.Voters {
-		if s, ok := c.view.Status(id); !(ok && c.followsOldLeader(&s)) && c.faults.State.Connected(c.failover.oldLeader, id, nil) {
+		s, answers := c.view.Status(id)
+		follows := answers && c.followsOldLeader(&s)
+		if !follows && c.faults.State.Connected(c.failover.oldLeader, id, nil) {
 			return false
 		}
 	}
@@ -74,5 +76,6 @@ func (c *causeTracker) leaderHasQuorum() bool {
 
 // hasSurvivedRestart reports whether the suspect is a restart, and all voters follow the same leader again.
 func (c *causeTracker) hasSurvivedRestart() bool {
-	return c.open && c.failover.winner == 0 && c.suspect.kind == fault.Restart && c.leaderIsHealthy() && c.allFollowOldLeader()
+	suspectsRestart := c.open && c.failover.winner == 0 && c.suspect.kind == fault.Restart
+	return suspectsRestart && c.leaderIsHealthy() && c.allFollowOldLeader()
 }

@@ -6,8 +6,9 @@ import (
 	"raftzab/protocols"
 )
 
-// An outlook says what could still change if a trial continued after its limit or its observed window. It is zero for a trial
-// that ends with its measurements.
+// An outlook says what could still change if a trial continued after its limit or its observed window. A row may report a
+// lower bound only if every longer trial would keep it, and that fails if the leader survives or another fault becomes the
+// cause. The outlook is zero for a trial that ends with its measurements.
 type outlook struct {
 	leaderMaySurvive bool // the running measurement can end without a new leader
 	causeMayChange   bool // the failover can count from another fault, so its values are not even bounds

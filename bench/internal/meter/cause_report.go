@@ -50,8 +50,8 @@ func (c *causeTracker) columns() []string {
 	return names
 }
 
-// reportEitherOutage bounds the outage while it is unknown whether the leader stays. If it does, the longest outage counts
-// instead of the one after the suspect.
+// reportEitherOutage bounds the outage while it is unknown whether the leader survives. If it survives, the row reports the
+// longest outage. Otherwise it reports the outage after the suspect. The smaller of the two is a safe bound.
 func (c *causeTracker) reportEitherOutage(row *Row) {
 	own, hits := c.now-c.outage.t0, c.hits()
 	if c.outage.ended {

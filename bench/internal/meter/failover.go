@@ -21,7 +21,7 @@ type failoverMeter struct {
 	faults  *faultstate.State
 	begun   bool
 
-	// The field termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
+	// termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
 	// term minus 1. It is also true if servers have campaigned without a running majority.
 	termsDiffer bool
 
@@ -109,7 +109,8 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
 	for _, id := range m.members.Voters {
 		s, ok := v.Status(id)
 		m.nodes[id].status, m.nodes[id].known = s, ok
-		if ok && s.Role == protocols.Leader && s.Active && (m.oldLeader == 0 || s.Epoch > m.oldEpoch) {
+		leads := ok && s.Role == protocols.Leader && s.Active
+		if leads && (m.oldLeader == 0 || s.Epoch > m.oldEpoch) { // a deposed leader may not know it yet
 			m.oldLeader, m.oldEpoch = id, s.Epoch
 		}
 		if ok && s.Role == protocols.Candidate {
@@ -140,8 +141,9 @@ func (m *failoverMeter) inProgress() bool { return m.begun && m.winner == 0 }
 // onFault handles a repair that happens before a new leader is active. The repaired servers then count as
 // participants in the election.
 func (m *failoverMeter) onFault(f *fault.Fault) {
+	wakesServers := f.Kind == fault.Restart || f.Kind == fault.Resume
 	for id := range m.nodes {
-		back := f.Kind == fault.Heal || (f.Kind == fault.Restart || f.Kind == fault.Resume) && slices.Contains(f.Nodes, NodeID(id))
+		back := f.Kind == fault.Heal || (wakesServers && slices.Contains(f.Nodes, NodeID(id)))
 		if back && m.winner == 0 {
 			m.nodes[id].separated = false
 		}
@@ -160,8 +162,10 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 	}
 	switch ev.Kind {
 	case protocols.RoleChanged:
-		observes := m.system.Protocol == "zab" && !m.members.IsVoter(node) // it looks for a leader too, but a learner of Raft does not
-		if ev.Role == protocols.Candidate && node != m.oldLeader && !observes && m.detectedAt == 0 {
+		// An observer of Zab looks for a leader too, but it cannot start an election. A learner of Raft never looks.
+		observes := m.system.Protocol == "zab" && !m.members.IsVoter(node)
+		detects := ev.Role == protocols.Candidate && node != m.oldLeader && !observes
+		if detects && m.detectedAt == 0 {
 			m.detectedAt = now
 		}
 	case protocols.RoundBegan:
@@ -187,7 +191,8 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 	case protocols.WaitRestarted:
 		m.waitRestarts++
 	case protocols.Activated:
-		if m.oldLeader == 0 && !m.termsDiffer || ev.Epoch > m.oldEpoch {
+		anyEpochCounts := m.oldLeader == 0 && !m.termsDiffer
+		if anyEpochCounts || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
 			m.best = m.bestWon()
 			m.quorum = m.faults.Quorums.ElectionSize(m.members)
@@ -222,7 +227,12 @@ func (m *failoverMeter) onStepDown(now Time) {
 
 // onLeaderMessage records that a node received a message from the leader of an epoch.
 func (m *failoverMeter) onLeaderMessage(now Time, node, leader NodeID, epoch uint64) {
-	if !m.begun || m.allHeard || !m.members.IsVoter(node) || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
+	if !m.begun || m.allHeard {
+		return
+	}
+	isAwaited := m.members.IsVoter(node) && node != m.oldLeader
+	isNews := epoch > m.oldEpoch && epoch > m.nodes[node].heardEpoch
+	if !isAwaited || !isNews {
 		return
 	}
 	m.nodes[node].heardEpoch = epoch
@@ -242,20 +252,26 @@ func (m *failoverMeter) checkAllHeard() {
 	if leader == protocols.None || m.allHeard {
 		return
 	}
-	m.allHeard = !slices.ContainsFunc(m.members.Voters, func(id NodeID) bool {
-		return id != leader && id != m.oldLeader && m.nodes[id].heardEpoch < epoch && m.faults.Connected(leader, id, nil)
-	}) && m.faults.ReachesQuorum(leader, nil)
+	hasYetToHear := func(id NodeID) bool {
+		isFollower := id != leader && id != m.oldLeader
+		return isFollower && m.nodes[id].heardEpoch < epoch && m.faults.Connected(leader, id, nil)
+	}
+	m.allHeard = !slices.ContainsFunc(m.members.Voters, hasYetToHear) && m.faults.ReachesQuorum(leader, nil)
 }
 
 // onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
 // down, onSent also ignores messages to it. A real server would have no connection for these messages.
 func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int) {
-	if m.inProgress() && m.system.IsElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && m.faults.IsDown(to)) {
-		m.messages++
-		m.bytes += size
-		if m.system.MessageTypes != nil {
-			m.byType.add(kind, size)
-		}
+	if !m.inProgress() || !m.system.IsElectionMessage(kind) {
+		return
+	}
+	if from == m.oldLeader || (to == m.oldLeader && m.faults.IsDown(to)) {
+		return
+	}
+	m.messages++
+	m.bytes += size
+	if m.system.MessageTypes != nil {
+		m.byType.add(kind, size)
 	}
 }
 
@@ -268,15 +284,15 @@ func (m *failoverMeter) findOrAddRound(number uint64) *round {
 	return &m.rounds[i]
 }
 
-// countRounds fills the columns that count election rounds. The argument last is the round that the new
-// leader won. In Zab a round counts only if a quorum voted in it. Rounds with fewer votes come from servers
-// that have just started.
+// countRounds fills the columns that count election rounds. last is the round that the new leader won.
 func (m *failoverMeter) countRounds(row *Row, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
 	quorum := cmp.Or(m.quorum, m.faults.Quorums.ElectionSize(m.members))
 	for i := range m.rounds {
 		r := &m.rounds[i]
-		if r.number >= last || !r.hadCandidate || m.system.Protocol == "zab" && bits.OnesCount32(r.voters) < quorum {
+		// A server of Zab counts its rounds from 1 after each start, so a round with few votes is not one of this election.
+		isStray := m.system.Protocol == "zab" && bits.OnesCount32(r.voters) < quorum
+		if r.number >= last || !r.hadCandidate || isStray {
 			continue
 		}
 		row.Rounds++
@@ -332,8 +348,8 @@ func (m *failoverMeter) report(row *Row, seesMessages bool) {
 		if w.electedAt != 0 {
 			m.countRounds(row, w.wonRound)
 		}
-		if m.votes == 0 && m.oldLeader != protocols.None && !m.members.IsVoter(m.oldLeader) {
-			row.Rounds = 0 // the removed leader has designated the new one
+		if m.mayDesignate() {
+			row.Rounds = 0
 		}
 		if seesMessages {
 			row.WaitRestarts = results.Number(m.waitRestarts)
@@ -342,9 +358,15 @@ func (m *failoverMeter) report(row *Row, seesMessages bool) {
 	}
 }
 
+// mayDesignate reports whether a removed leader of Zab can have named its successor, which needs no round.
+func (m *failoverMeter) mayDesignate() bool {
+	wasRemoved := m.oldLeader != protocols.None && !m.members.IsVoter(m.oldLeader)
+	return m.system.Protocol == "zab" && wasRemoved && m.votes == 0
+}
+
 // bestWon returns 1 if the winner was the most up-to-date of the remaining voters, and 0 otherwise. It
 // returns None if the winner's status is unknown. For each server it uses the status from when the server
-// last campaigned or voted.
+// last campaigned or voted, because the winner's log is copied to the others afterwards.
 func (m *failoverMeter) bestWon() results.Number {
 	w := &m.nodes[m.winner]
 	if !w.known {
@@ -352,7 +374,8 @@ func (m *failoverMeter) bestWon() results.Number {
 	}
 	for _, id := range m.members.Voters {
 		s := &m.nodes[id]
-		if id != m.winner && id != m.oldLeader && !s.separated && s.known && m.better(s.status, id, w.status) {
+		isRival := id != m.winner && id != m.oldLeader && !s.separated
+		if isRival && s.known && m.better(s.status, id, w.status) {
 			return 0
 		}
 	}

@@ -103,8 +103,7 @@ func (m *failoverMeter) firstOpenRound() uint64 {
 
 // reportLeastRounds records the rounds that are over.
 func (m *failoverMeter) reportLeastRounds(row *Row, roundsMayFall bool) {
-	mayBeDesignated := m.system.Protocol == "zab" && m.votes == 0 && m.oldLeader != 0 && !m.members.IsVoter(m.oldLeader)
-	if roundsMayFall || mayBeDesignated {
+	if roundsMayFall || m.mayDesignate() {
 		lacks(row, states.Unfinished, "rounds", "split_rounds", "split_votes", "refused_rounds")
 		return
 	}

@@ -170,7 +170,7 @@ func (m *Load) Violation() string {
 // Record counts a finished operation.
 func (m *Load) Record(o *workload.Operation) {
 	m.staleTime.recordRole(o)
-	if o.Op == kv.Put || o.Due >= m.from {
+	if o.Op == kv.Put || o.Due >= m.from { // a later read can miss a write of the warm-up
 		m.stale.Record(o)
 		if o.Op == kv.Get && o.Outcome == bench.OK {
 			m.onRead(o, m.stale.LastRead())

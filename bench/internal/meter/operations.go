@@ -15,8 +15,7 @@ import (
 type operationStats struct {
 	refused, unknown int
 
-	// The field counted is the number of answered operations that have a hop count. The field hops is the sum
-	// of their hop counts.
+	// counted is the number of answered operations that have a hop count, and hops is the sum of their hop counts.
 	hops, counted int
 
 	latency *hdrhistogram.Histogram // in ns, with three significant digits

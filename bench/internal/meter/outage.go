@@ -25,7 +25,9 @@ func (m *outageMeter) begin(now Time, p *Probes) {
 }
 
 func (m *outageMeter) onReply(now Time, r *bench.Reply) {
-	if m.begun && !m.ended && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
+	// A write from before the fault can be acknowledged after it, but does not show that the service is back.
+	isRunning := m.begun && !m.ended
+	if isRunning && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
 		m.ended, m.length = true, now-m.t0
 	}
 }

@@ -12,7 +12,7 @@ type Probes struct {
 	next     Time // when the next write is due
 	sent     int  // number of writes in this trial
 
-	// The field seq holds the last sequence number of each probe. A probe's index and session both equal the
+	// seq holds the last sequence number of each probe. A probe's index and session both equal the
 	// ID of its server.
 	seq []uint32
 

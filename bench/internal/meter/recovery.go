@@ -66,7 +66,8 @@ func (m *recoveryMeter) wake(now Time) Time {
 		if i == 0 {
 			leader = s.Leader
 		}
-		if !ok || !s.Active || s.Leader == protocols.None || s.Leader != leader {
+		serves := ok && s.Active && s.Leader != protocols.None
+		if !serves || s.Leader != leader {
 			return now + recoveryPoll
 		}
 	}
@@ -75,7 +76,10 @@ func (m *recoveryMeter) wake(now Time) Time {
 }
 
 func (m *recoveryMeter) onReply(now Time, r *bench.Reply) {
-	if m.probes.owns(r.ID) && m.t0 != 0 && m.servedAt == 0 && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
+	if awaitsWrite := m.t0 != 0 && m.servedAt == 0; !awaitsWrite || !m.probes.owns(r.ID) {
+		return
+	}
+	if r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
 		m.servedAt = now
 	}
 }

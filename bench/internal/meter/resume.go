@@ -31,11 +31,11 @@ var resumeColumns = []string{"resume_p50_ms", "resume_max_ms"}
 type resumingClient struct {
 	failedAt Time // start of its last failed request
 
-	// The field successes has the requests that still count, in the order of their ends. The first one counts. The others are
+	// successes has the requests that still count, in the order of their ends. The first one counts. The others are
 	// kept because a request that times out ends after later ones.
 	successes []span
 
-	// The field doubtedAt is the end of the first success, if a request that could cancel it has outlasted the workload.
+	// doubtedAt is the end of the first success, if a request that could cancel it has outlasted the workload.
 	doubtedAt Time
 }
 
@@ -76,7 +76,8 @@ func (m *resumeMeter) record(o *workload.Operation) {
 	c := &m.clients[o.Client-1]
 	n := len(c.successes)
 	request := span{o.Start, o.End, o.Op == kv.Get}
-	if m.ended && n > 0 && c.successes[0].isCancelledBy(o.Start) && m.isLeaderless(o.Start) {
+	couldCancel := n > 0 && c.successes[0].isCancelledBy(o.Start) && m.isLeaderless(o.Start)
+	if m.ended && couldCancel {
 		c.doubtedAt = cmp.Or(c.doubtedAt, c.successes[0].end)
 	}
 	switch {

@@ -51,7 +51,10 @@ func (r *electionRetries) finish(v fault.View) {
 // retries. The first kind refuses a connection. The second kind is an answer to a vote, sent by a server that
 // still follows the old leader.
 func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
-	if m.system.Protocol != "zab" || !m.inProgress() || from == m.oldLeader || !m.members.IsVoter(from) || !m.members.IsVoter(to) {
+	if m.system.Protocol != "zab" || !m.inProgress() {
+		return
+	}
+	if betweenVoters := m.members.IsVoter(from) && m.members.IsVoter(to); !betweenVoters || from == m.oldLeader {
 		return
 	}
 	switch zab.MessageType(kind) {

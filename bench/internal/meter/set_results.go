@@ -17,6 +17,7 @@ func (s *Set) IsDone() bool {
 			return false
 		}
 	}
+	// A trial that measures a recovery ends with it, and does not wait two timeouts to see that the leader stays.
 	if r := &s.recovery; r.enabled && (r.t0 != 0 || !noMoreFaults) {
 		return r.hasRecovered() && (s.cause.isDone() || s.cause.leaderHasSurvived())
 	}

@@ -23,21 +23,19 @@ type SplitBrain struct {
 	voters   int
 	interval Time
 
-	// The field caughtUp records for each server whether its last read after the heal returned the majority's
-	// write.
+	// caughtUp records for each server whether its last read after the heal returned the majority's write.
 	caughtUp []bool
 
 	splitAt, healedAt Time
 
-	// The fields firstSeq and lastSeq hold each probe's range of sequence numbers between the split and the
+	// firstSeq and lastSeq hold each probe's range of sequence numbers between the split and the
 	// heal. For a server on the majority's side, firstSeq is 0.
 	firstSeq, lastSeq []uint32
 
 	outcomes           [bench.Unknown + 1]int
 	minority, majority CompetingWrite
 
-	// The field version is the highest version that any read returned. The field versionBefore is the same
-	// for the reads before the split.
+	// version is the highest version that any read returned. versionBefore is the same for the reads before the split.
 	versionBefore, version uint64
 
 	caughtUpAt Time // when all servers had returned the majority's write
@@ -96,9 +94,10 @@ func (w *CompetingWrite) OnSent(now Time, id protocols.RequestID) {
 
 // onFault records the first split and the heal that ends it.
 func (m *SplitBrain) onFault(now Time, f *faultReport) {
+	splitsOffLeader := f.hitsLeader && (f.Kind == fault.Partition || f.Kind == fault.Isolate)
 	switch p := m.probes; {
 	case f.incidental:
-	case m.splitAt == 0 && f.hitsLeader && (f.Kind == fault.Partition || f.Kind == fault.Isolate):
+	case m.splitAt == 0 && splitsOffLeader:
 		m.splitAt, m.minority.Server = now, f.leader
 		for _, id := range leaderSide(f.Fault, f.leader) {
 			if int(id) <= m.voters { // observers have no probe
@@ -114,7 +113,9 @@ func (m *SplitBrain) onFault(now Time, f *faultReport) {
 // onReply handles the reply to a competing write or to a probe.
 func (m *SplitBrain) onReply(now Time, a *bench.Reply) {
 	if s, seq := a.ID.Session, a.ID.Seq; int(s) <= m.voters {
-		if m.firstSeq[s] != 0 && seq >= m.firstSeq[s] && (m.healedAt == 0 || seq <= m.lastSeq[s]) {
+		isOfMinority := m.firstSeq[s] != 0
+		sentDuringSplit := seq >= m.firstSeq[s] && (m.healedAt == 0 || seq <= m.lastSeq[s])
+		if isOfMinority && sentDuringSplit {
 			m.outcomes[a.Outcome]++
 		}
 		return

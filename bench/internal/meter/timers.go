@@ -52,7 +52,9 @@ func (m *Timers) observe(now Time, node NodeID, e *protocols.Event) {
 	switch {
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Leader:
 		m.running[node] = false
-	case e.Kind == protocols.RoleChanged && e.Role == protocols.Follower && !m.running[node], e.Kind == protocols.VoteCast && e.Peer != node:
+	case e.Kind == protocols.RoleChanged && e.Role == protocols.Follower && !m.running[node]: // a leader steps down
+		m.Start(now, node)
+	case e.Kind == protocols.VoteCast && e.Peer != node:
 		m.Start(now, node)
 	case e.Kind == protocols.VoteRefused:
 		m.refusedAt[node] = now
