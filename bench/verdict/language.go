@@ -421,7 +421,8 @@ func (r *rowSelector) condition(x any) (Condition, error) {
 		truth := func(t row) analysis.Range { return falseIfAbsent(x.value(t)) }
 		return Condition{text: x.text, truth: truth, perTrial: true, columns: x.columns}, nil
 	}
-	return Condition{}, fmt.Errorf("where takes conditions, for instance rounds > 1, and not a %T", x)
+	given := describeType(fmt.Sprintf("%T", x))
+	return Condition{}, fmt.Errorf("where takes conditions, for instance rounds > 1, and not %s", given)
 }
 
 func conditions(all []Condition) string {

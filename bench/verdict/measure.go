@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -102,10 +103,10 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 		e.recordOperand(column.rowSelector, func(column string) string { return column }, 1)
 	}
 	if _, ok := errors.AsType[*missingError](err); ok {
-		return nil, absentError(explainError(err, text, s))
+		return nil, absentError(explainError(err, text, s, env))
 	}
 	if err != nil {
-		return nil, errors.New(explainError(err, text, s))
+		return nil, errors.New(explainError(err, text, s, env))
 	}
 	return &Measure{text: text, scope: s.usedBy(text), program: program, kind: kind, operands: e.operands}, nil
 }
@@ -132,8 +133,14 @@ func (m *Measure) Fits(column bool) error {
 		if column {
 			return fmt.Errorf("%s is a number, not a column; write for instance elect_ms", m.text)
 		}
-	default:
+	case Field, Condition:
+		return errors.New(cmp.Or(explainBareNames(m.text, m.dryEnvironment()), m.text+" only selects trials; use it in where"))
+	case Words:
+		return fmt.Errorf(`%s is a column of texts; write for instance share(%[1]s != "")`, m.text)
+	case Truth:
 		return fmt.Errorf("%s is neither a column nor a number; write for instance share(%s)", m.text, m.text)
+	default:
+		return fmt.Errorf("%s is neither a column nor a number; write for instance median(elect_ms)", m.text)
 	}
 	return nil
 }
@@ -143,15 +150,21 @@ func (m *Measure) FitsRegions() error {
 	if !m.scope.Regions {
 		return errors.New("a split by region needs cluster.regions, and reads in [workload]")
 	}
-	series := &Series{System: m.scope.Cells[0].System, Settings: []results.Setting{{Key: "region"}}}
-	got, err := expr.Run(m.program, newEnvironment(m.scope, &evaluation{scope: m.scope, dry: true, series: series}))
+	env := m.dryEnvironment(results.Setting{Key: "region"})
+	got, err := expr.Run(m.program, env)
 	if err != nil {
-		return errors.New(explainError(err, m.text, m.scope))
+		return errors.New(explainError(err, m.text, m.scope, env))
 	}
 	if column, ok := got.(Column); ok {
 		return column.checkRegions()
 	}
 	return nil
+}
+
+// dryEnvironment returns the names of the measure, for a series without data.
+func (m *Measure) dryEnvironment(settings ...results.Setting) map[string]any {
+	series := &Series{System: m.scope.Cells[0].System, Settings: settings}
+	return newEnvironment(m.scope, &evaluation{scope: m.scope, dry: true, series: series})
 }
 
 // runProgram evaluates the expression for a series.
@@ -332,14 +345,13 @@ func CompileFilter(text string, s Scope) (Filter, error) {
 	if err == nil {
 		got, err = expr.Run(program, env)
 	}
+	const advice = `chooses cells, by system, mode, case or a swept key; write for instance case == "crash"`
 	if err != nil {
-		return nil, errors.New(explainError(err, text, s))
+		return nil, errors.New(cmp.Or(explainUnlessOfTypes(err, text, s, env), advice))
 	}
 	c, ok := got.(Condition)
 	if !ok || c.perTrial {
-		return nil, fmt.Errorf(
-			`chooses cells, by system, mode, case or a swept key; write for instance case == "crash"`,
-		)
+		return nil, errors.New(advice)
 	}
 	return func(cell *Cell) bool { return c.test(cell.keyRow()) }, nil
 }

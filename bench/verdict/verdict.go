@@ -82,12 +82,13 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 		if p.text == "" {
 			continue
 		}
-		program, err := expr.Compile(p.text, append(languageOptions(newEnvironment(s, &evaluation{})), expr.AsBool())...)
+		env := newEnvironment(s, &evaluation{})
+		program, err := expr.Compile(p.text, append(languageOptions(env), expr.AsBool())...)
 		if err == nil {
 			_, err = r.evaluate(program, &evaluation{scope: s, dry: true})
 		}
 		if err != nil {
-			problems = append(problems, Problem{p.key, explainError(err, p.text, s)})
+			problems = append(problems, Problem{p.key, explainError(err, p.text, s, env)})
 		}
 		*p.to = program
 	}
