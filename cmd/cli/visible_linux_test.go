@@ -215,7 +215,8 @@ func (h *history) check(before *results.Data, flags string, succeeded bool, out 
 			"the output must say that the old results stay")
 		return
 	}
-	must(!strings.Contains(out, " stay"), "the output must not say that replaced results stay")
+	aboutResults := strings.ReplaceAll(out, "writes_lost stays empty", "")
+	must(!strings.Contains(aboutResults, " stay"), "the output must not say that replaced results stay")
 	if upgraded && len(trialsByCell(before, "live")) > 0 { // simulated results can be copies of the new ones, which are dropped
 		must(slices.ContainsFunc(foldersIn(filepath.Join(h.dir, "earlier")), func(dir string) bool {
 			d := load(h.t, dir)

@@ -24,7 +24,8 @@ func UserWarnings(s *Scenario, o Options) Problems {
 	if len(o.Set) == 0 {
 		return nil
 	}
-	plain, err := Load([]string{s.Path}, Options{})
+	o.Set = nil // the other flags stay, because a warning can name the systems that they select
+	plain, err := Load([]string{s.Path}, o)
 	if err != nil {
 		return s.warnings
 	}

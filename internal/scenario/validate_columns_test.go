@@ -37,6 +37,19 @@ func TestEachColumnThatStaysEmptyIsNamedOnce(t *testing.T) {
 	}
 }
 
+func TestARunOfABuiltInScenarioNamesOnlyTheColumnsOfFlags(t *testing.T) {
+	for set, want := range map[string]int{"network.loss=0.01": 0, `columns=["wire_bytes"]`: 1} {
+		o := Options{Mode: "sim", Set: []string{set}}
+		all, err := Load([]string{"live-power-off"}, o) // it asks Raft for a column of Zab
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := UserWarnings(all[0], o); len(got) != want {
+			t.Errorf("with --set %s the warnings are %v, want %d", set, got, want)
+		}
+	}
+}
+
 // The tags of a column make a prediction, and the meters are the truth.
 func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 	const (
