@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"raftzab/internal/column"
 	"raftzab/internal/text/escape"
@@ -35,15 +36,30 @@ func (c *fileColumn) mayBeEmpty() bool {
 func columnsOf[T any](row *T, requested ...string) []fileColumn {
 	v := reflect.ValueOf(row).Elem()
 	var columns []fileColumn
-	for i := range v.NumField() {
-		tag := v.Type().Field(i).Tag
-		c := fileColumn{tag.Get("csv"), tag.Get("unit"), tag.Get("doc"), tag.Get("asked"), v.Field(i).Addr().Interface()}
+	for i, c := range tagsOf(v.Type()) {
+		c.field = v.Field(i).Addr().Interface()
 		if _, ok := c.field.(*[]Counter); ok {
 			columns = append(columns, counterColumns(any(row).(*Trial), requested)...)
 		} else if c.group == "" || slices.Contains(requested, c.name) || slices.Contains(requested, "*") {
 			columns = append(columns, c)
 		}
 	}
+	return columns
+}
+
+// parsedTags has the results of tagsOf by type. Each rule and each measure of a figure needs a header, and the tags are long.
+var parsedTags sync.Map
+
+// tagsOf returns a column for each field of a type of rows. The columns point to no field yet.
+func tagsOf(row reflect.Type) []fileColumn {
+	if columns, ok := parsedTags.Load(row); ok {
+		return columns.([]fileColumn)
+	}
+	var columns []fileColumn
+	for f := range row.Fields() {
+		columns = append(columns, fileColumn{name: f.Tag.Get("csv"), unit: f.Tag.Get("unit"), doc: f.Tag.Get("doc"), group: f.Tag.Get("asked")})
+	}
+	parsedTags.Store(row, columns)
 	return columns
 }
 
