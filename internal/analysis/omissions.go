@@ -24,3 +24,7 @@ func Omissions(numbers []results.Evidence) string {
 	}
 	return strings.Join(parts, "; ")
 }
+
+// WasStopped reports whether a run has ended before its last cell. A run that has deferred trials at its budget is
+// interrupted too, but it has all its simulated trials, and counts as a result.
+func WasStopped(d *results.Data) bool { return d.Manifest.Interrupted && d.Run.Deferred == 0 }

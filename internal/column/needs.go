@@ -175,11 +175,7 @@ func (c *Cell) canLoseWrites() bool {
 // mayReadAtFollowers reports whether another server than the leader can answer a read. After a fault, the clients of the
 // leader can be at a follower.
 func (c *Cell) mayReadAtFollowers() bool {
-	attach := c.Workload.Attach
-	if c.Readers.Attach != "" {
-		attach = c.Readers.Attach
-	}
-	return c.Cluster.Servers() > 1 && (attach != "leader" || len(c.Faults) > 0)
+	return c.Cluster.Servers() > 1 && (settings.ReadersAttach(c.Settings) != "leader" || len(c.Faults) > 0)
 }
 
 func hasFault(matches func(settings.FaultSpec) bool) func(*Cell) bool {

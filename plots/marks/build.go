@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
@@ -124,7 +125,7 @@ func (b *builder) explainAbsence() {
 	}
 	why := "no trial has data for it"
 	switch {
-	case b.source.Data.Manifest.Interrupted && b.source.Data.Run.Deferred == 0 && foreseen == nil:
+	case analysis.WasStopped(b.source.Data) && foreseen == nil:
 		why, flags = "the run was interrupted before it had data", nil
 	case b.missing != nil:
 		why = strings.Join(b.missing, "; ")

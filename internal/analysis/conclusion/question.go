@@ -26,8 +26,7 @@ type Question struct {
 // interrupted, or if they lack the numbers.
 func QuestionOf(d *results.Data) *Question {
 	name := d.Manifest.Scenario
-	wasStopped := d.Manifest.Interrupted && d.Run.Deferred == 0
-	if wasStopped || !headline.Is(name) && !headline.IsOnLoopback(name) {
+	if analysis.WasStopped(d) || !headline.Is(name) && !headline.IsOnLoopback(name) {
 		return nil
 	}
 	file, err := figure.Read(d.Manifest.Text)

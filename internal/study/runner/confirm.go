@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/stamp"
@@ -97,7 +98,7 @@ func (j *job) prepareConfirm(dir string) (*Confirmed, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case wasStopped(d):
+	case analysis.WasStopped(d):
 		fmt.Fprintf(j.Log, "%s: skipped, because the run was interrupted\n", dir)
 		return nil, nil
 	case len(rules) == 0:

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/store"
@@ -24,7 +25,7 @@ func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 	switch {
 	case store.HasJournal(dir, id) && endedAtBudget(dir, id):
 		return "adding the trials that did not fit"
-	case store.HasJournal(dir, id), old != nil && wasStopped(old.Data):
+	case store.HasJournal(dir, id), old != nil && analysis.WasStopped(old.Data):
 		return "interrupted"
 	case old == nil:
 		return noResults

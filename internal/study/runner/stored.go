@@ -75,10 +75,6 @@ func readStored(dir string) *storedResults {
 	return o
 }
 
-// wasStopped reports whether a run has ended before its last cell. Unlike such a run, one with deferred trials has all its
-// simulated trials.
-func wasStopped(d *results.Data) bool { return d.Manifest.Interrupted && d.Run.Deferred == 0 }
-
 // endedAtBudget reports whether the run with this identity, which has a journal in dir, last ended at its budget.
 func endedAtBudget(dir string, id identity) bool {
 	last := cmp.Or(readStored(filepath.Join(dir, store.Unfinished)), readStored(dir))

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/progress"
@@ -108,7 +109,7 @@ func (v *verifier) inspect(dir string) (*verifyTarget, error) {
 		return nil, err
 	}
 	m := &d.Manifest
-	if wasStopped(d) {
+	if analysis.WasStopped(d) {
 		fmt.Fprintf(v.Log, "%s: skipped, because the run was interrupted\n", dir)
 		return nil, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
 	"raftzab/internal/study/stamp"
 	"raftzab/internal/study/store"
 )
@@ -44,7 +45,7 @@ func (sr *scenarioRun) whyOldResultsStay(old *storedResults, dest *store.Run, en
 	case old == nil:
 	case losesTrials(old, staged):
 		return "they have trials that this run lacks"
-	case !wasStopped(old.Data) && !losesTrials(staged, old):
+	case !analysis.WasStopped(old.Data) && !losesTrials(staged, old):
 		return "this run has no further trials"
 	case end == undrawn:
 		return "this run has no figures"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -13,7 +14,7 @@ var fewTrials = fmt.Sprintf("some values have fewer than %d trials", results.Lea
 func (c *draft) addGaps() {
 	run, gaps := &c.Data.Run, c.Remarks.Gaps
 	switch {
-	case c.Data.Manifest.Interrupted && run.Deferred == 0:
+	case analysis.WasStopped(c.Data):
 		c.add("The run was interrupted, so values can be missing")
 	case run.Deferred > 0 && len(c.live) > 0:
 		c.add("The run had a time budget, so trials of real processes can be missing")
