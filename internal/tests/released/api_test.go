@@ -56,13 +56,16 @@ const apidiff = "golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 var modelledSizeReport = regexp.MustCompile(`(?m)^- \./(protocols\.(Command|Entry)|bench/network\.(Request|Reply))Size: value changed from .*\n`)
 
 // withoutAliases removes apidiff's reports about types that became aliases, because programs still compile.
-// TestAliasesKeepTheirFieldsAndMethods in package experiments checks the members of the moved types.
+// TestAliasesKeepTheirFieldsAndMethods in package experiments and moved_types_test.go in internal/tests check the
+// members of the moved types.
 func withoutAliases(report string) (rest string) {
 	aliases := strings.NewReplacer("raftzab/internal/scenario.", "", "raftzab/internal/scenario/outline.", "",
-		"raftzab/experiments.", "", "results.Evidence", "results.Deciding")
+		"raftzab/experiments.", "", "results.Evidence", "results.Deciding",
+		"raftzab/internal/settings.", "", "raftzab/bench/run.", "", "from Planned to", "from FaultSpec to")
+	hasAliases := regexp.MustCompile(`^- \./(experiments|plots/report|bench/run|bench/lab)\.`)
 	for line := range strings.Lines(report) {
 		_, change, _ := strings.Cut(aliases.Replace(strings.TrimSpace(line)), ": changed from ")
-		if from, to, _ := strings.Cut(change, " to "); from != to || !regexp.MustCompile(`^- \./(experiments|plots/report)\.`).MatchString(line) || change == "" {
+		if from, to, _ := strings.Cut(change, " to "); from != to || !hasAliases.MatchString(line) || change == "" {
 			rest += line
 		}
 	}
