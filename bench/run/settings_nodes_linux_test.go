@@ -22,7 +22,8 @@ func TestEachProcessGetsItsTimeout(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for id, want := range []Range{1: {500 * ms, 1000 * ms}, 2: {300 * ms, 400 * ms}, 3: {500 * ms, 1000 * ms}} {
+	usual, own := Range{Min: 500 * ms, Max: 1000 * ms}, Range{Min: 300 * ms, Max: 400 * ms}
+	for id, want := range []Range{1: usual, 2: own, 3: usual} {
 		var p Process
 		if id == 0 {
 			continue
