@@ -97,7 +97,7 @@ func loadInventory() (*inventory, error) {
 			names = append(names, file)
 		}
 	}
-	scenarios, err := scenario.Load(names, scenario.Options{})
+	scenarios, err := scenario.LoadTitles(names)
 	if err != nil {
 		return nil, err
 	}

@@ -4,15 +4,46 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/BurntSushi/toml"
+
 	"raftzab"
 	"raftzab/internal/scenario/editor"
 )
 
 // IsBuiltIn reports whether a scenario has the name and the text of a built-in one. So it is also true for an
 // unchanged file in a clone, and for a copy from the command init.
-func IsBuiltIn(s *Scenario) bool {
-	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
-	return err == nil && string(text) == editor.WithoutDirective(string(s.Text))
+func IsBuiltIn(s *Scenario) bool { return isBuiltIn(s.Name, s.Text) }
+
+func isBuiltIn(name string, text []byte) bool {
+	builtIn, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
+	return err == nil && string(builtIn) == editor.WithoutDirective(string(text))
+}
+
+// LoadTitles is like Load, but a built-in scenario gets only its name, path, title and question. Expanding all built-in
+// scenarios would take seconds, and they have no errors to report.
+func LoadTitles(paths []string) ([]*Scenario, error) {
+	var files, own []*source
+	for _, path := range paths {
+		f := open(path)
+		files = append(files, f)
+		if !isBuiltIn(f.name, f.text) {
+			own = append(own, f)
+			continue
+		}
+		var head struct{ Title, Question string }
+		if err := toml.Unmarshal(f.text, &head); err != nil {
+			return nil, err
+		}
+		f.scenario = &Scenario{Name: f.name, Path: f.path, Title: head.Title, Question: head.Question}
+	}
+	if _, err := loadAll(own, Options{}); err != nil {
+		return nil, err
+	}
+	var all []*Scenario
+	for _, f := range files {
+		all = append(all, f.scenario)
+	}
+	return all, nil
 }
 
 // UserWarnings returns the warnings that the user has caused. For a built-in scenario, these are the warnings

@@ -30,6 +30,29 @@ func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
 	}
 }
 
+func TestLoadTitlesAgreesWithLoad(t *testing.T) {
+	for _, want := range loadProject(t, Options{}) {
+		all, err := LoadTitles([]string{want.Path})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := all[0]
+		if got.Name != want.Name || got.Path != want.Path || got.Title != want.Title || got.Question != want.Question {
+			t.Errorf("%s: got %+v, want the title %q and the question %q", want.Path, got, want.Title, want.Question)
+		}
+	}
+}
+
+func TestLoadTitlesChecksAChangedBuiltInScenario(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("hops.toml", []byte("titel = 1\n"+minimalScenario), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := LoadTitles([]string{"failover", "hops.toml"}); err == nil || !strings.Contains(err.Error(), "hops.toml:1") {
+		t.Errorf("got %v, want the error in line 1 of hops.toml", err)
+	}
+}
+
 func TestAFileWinsOverABuiltInScenario(t *testing.T) {
 	writeScenario(t, minimalScenario)
 	text := func(path string) string {
