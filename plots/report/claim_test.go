@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"raftzab/internal/scenario/outline"
-	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -95,11 +94,7 @@ func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
 var notYet []string
 
 func TestEveryClaimHasACurrentVerdict(t *testing.T) {
-	need.Slow(t)
-	r, err := Read("../../results/reference", "../../experiments")
-	if err != nil {
-		t.Fatal(err)
-	}
+	r, _ := committedReport(t)
 	for _, wrong := range checkVerdictsExist(r, notYet) {
 		t.Errorf("in results/reference, the claim %s", wrong)
 	}

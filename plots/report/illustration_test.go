@@ -7,11 +7,7 @@ import (
 )
 
 func TestEachClaimLinksToAFigureAndItsStoryExists(t *testing.T) {
-	r, _ := committedReport(t)
-	page, err := r.HTML()
-	if err != nil {
-		t.Fatal(err)
-	}
+	r, page := committedReport(t)
 	stories, err := os.ReadFile("../lab/stories.js")
 	if err != nil {
 		t.Fatal(err)
@@ -19,7 +15,7 @@ func TestEachClaimLinksToAFigureAndItsStoryExists(t *testing.T) {
 	markdown := string(r.Markdown())
 	for _, c := range r.Claims {
 		anchor := figureAnchor(c)
-		if !strings.Contains(string(page), `href="#`+anchor+`"`) || strings.Count(string(page), `id="`+anchor+`"`) != 1 {
+		if !strings.Contains(page, `href="#`+anchor+`"`) || strings.Count(page, `id="`+anchor+`"`) != 1 {
 			t.Errorf("%s: report.html lacks the link to the figure %q, or its one target", c.ID, anchor)
 		}
 		picture := illustrations[c.ID].scenario + "/figures/" + illustrations[c.ID].figure + ".png"

@@ -226,7 +226,7 @@ func TestPageShowsWarnings(t *testing.T) {
 // A clone of the repository lacks the trial files of raft, zab and etcd. So every results folder must have a
 // summary.
 func TestCommittedSummariesMatchTheirCells(t *testing.T) {
-	r := read(t, "../../results/reference", "../../experiments")
+	r, _ := committedReport(t)
 	if len(r.Ran()) == 0 {
 		t.Fatal("results/reference has no results")
 	}
@@ -337,7 +337,7 @@ func TestCommittedPageIsSelfContained(t *testing.T) {
 // The test checks only CLAIMS.md. The file report.html is committed only for a release, so it may be older
 // than the results.
 func TestCommittedClaimsMatchTheResults(t *testing.T) {
-	r := read(t, "../../results/reference", "../../experiments")
+	r, _ := committedReport(t)
 	there, err := os.ReadFile("../../results/reference/CLAIMS.md")
 	if err != nil {
 		t.Fatal(err)
