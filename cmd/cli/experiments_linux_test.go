@@ -87,39 +87,68 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 }
 
 // The simulated events determine most of the time of the first run, and do not depend on the machine.
+//
+// A trial of hashicorp/raft has a different number of events in each run, so our Raft runs its cells here. These cells have
+// their own sum, because hashicorp/raft needs much more time for them.
 func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
 	need.Slow(t)
-	const recorded = 318 // millions
+	recorded := map[string]float64{"reproducible": 205, "hashicorp": 5.2} // millions of events
 	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var total float64
+	total := map[string]float64{}
 	for _, s := range all {
-		// To save time, the first trial in the middle of a sweep stands for all trials of its case and system.
-		sweeps := map[[2]string][]run.Cell{}
+		groups := map[string][]run.Cell{}
 		for _, cell := range s.Cells {
-			key := [2]string{cell.Case, cell.System}
-			sweeps[key] = append(sweeps[key], cell)
-		}
-		var events float64
-		for _, cells := range sweeps {
-			sample := cells[len(cells)/2]
-			sample.Trials = 1
-			ctx, progress := limit.WithProgress(t.Context())
-			if _, err := run.Run(ctx, &sample, run.Options{Jobs: 1}); err != nil {
-				t.Fatal(err)
+			group := "reproducible"
+			if cell.System == "hashicorp" {
+				group = "hashicorp"
+				cell.System = "raft"
+				cell.Settings.Raft.Heartbeat = cell.Settings.Raft.ElectionTimeout.Min / 10 // the shortest interval of hashicorp/raft
 			}
-			for _, cell := range cells {
-				events += float64(progress.Events()) * float64(cell.Trials) / 1e6
-			}
+			groups[group] = append(groups[group], cell)
 		}
-		t.Logf("%-22s %6.1f million events", s.Name, events)
-		total += events
+		for group, cells := range groups {
+			millions := float64(estimateEvents(t, cells)) / 1e6
+			t.Logf("%-22s %6.2f million events in %s cells", s.Name, millions, group)
+			total[group] += millions
+		}
 	}
-	if math.Abs(total-recorded) > 0.05*recorded {
-		t.Errorf("the first run has %.0f million events instead of %d; lower the key quick of a scenario, or record the new number", total, recorded)
+	for group, want := range recorded {
+		if math.Abs(total[group]-want) > 0.05*want {
+			t.Errorf("the %s cells of the first run have %.1f million events instead of %g; lower the key quick of a scenario, or record the new number",
+				group, total[group], want)
+		}
 	}
+}
+
+// estimateEvents returns the events of all trials of the cells. To save time, the first trial in the middle of a sweep
+// stands for all trials of its case and system.
+func estimateEvents(t *testing.T, cells []run.Cell) uint64 {
+	t.Helper()
+	sweeps := map[[2]string][]run.Cell{}
+	for _, cell := range cells {
+		key := [2]string{cell.Case, cell.System}
+		sweeps[key] = append(sweeps[key], cell)
+	}
+	var events uint64
+	for _, sweep := range sweeps {
+		sample := sweep[len(sweep)/2]
+		sample.Trials = 1
+		ctx, progress := limit.WithProgress(t.Context())
+		summary, err := run.Run(ctx, &sample, run.Options{Jobs: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(summary.Breaches) > 0 {
+			t.Errorf("a trial ended early, so its events are missing: %v", summary.Breaches[0])
+		}
+		for _, cell := range sweep {
+			events += progress.Events() * uint64(cell.Trials)
+		}
+	}
+	return events
 }
 
 func TestTheStagesMustExist(t *testing.T) {
