@@ -61,6 +61,11 @@ var jsonOfE18a3ee7 = []jsonCommand{
 	{"run", 0, "run scenarios/states.toml --force"},
 }
 
+var jsonOfAd20e78b = []jsonCommand{
+	{"check", 0, "check scenarios/unmeasured.toml"},
+	{"run", 0, "run scenarios/unmeasured.toml --force"},
+}
+
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {

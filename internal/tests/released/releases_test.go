@@ -33,6 +33,9 @@ type release struct {
 
 	redrawn  []string // CSV files of figures, whose numbers must follow from the stored rows
 	deferred int      // number of live trials in results/live that did not fit into the time budget
+
+	unmeasured []string // the requested columns that some cells of results/unmeasured cannot measure
+	builtIn    int      // number of scenarios in builtin.zip
 }
 
 var releases = []release{
@@ -171,5 +174,26 @@ var releases = []release{
 			"counters/results/figures/received.csv",
 		},
 		deferred: 19,
+	},
+	{
+		commit:    "ad20e78b",
+		files:     91,
+		unchanged: []string{"unmeasured"},
+		lines:     map[string]int{"commands.txt": 5, "keys.txt": 7, "columns.txt": 2, "scenarios.txt": 3},
+		folders:   4,
+		traced:    []string{"unmeasured.toml", "--from", "1s"},
+		shards:    true,
+		commands:  jsonOfAd20e78b,
+		exits: map[string]int{
+			"help --all":              0,
+			"columns longest_wait_ms": 0,
+			"keys conditions":         0,
+		},
+		lists:      4,
+		advice:     []string{"tune-etcd.json"},
+		headings:   33,
+		redrawn:    []string{"results/unmeasured/figures/medians.csv"},
+		unmeasured: []string{"wire_packets", "winner_votes"},
+		builtIn:    93,
 	},
 }

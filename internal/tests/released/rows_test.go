@@ -207,3 +207,18 @@ func TestReleasedRunWithABudgetIsAResult(t *testing.T) {
 		}
 	})
 }
+
+// The verify command takes the unmeasured columns from the stored manifest, so only a new run shows whether they are
+// still detected. TestReleasedResultsAreVerifiedAndRestored checks the reasons in the rows.
+func TestReleasedUnmeasuredColumnsAreListed(t *testing.T) {
+	need.Slow(t)
+	eachReleaseWith(t, func(r release) bool { return len(r.unmeasured) > 0 }, func(t *testing.T, r release) {
+		out := t.TempDir()
+		r.mustStillRun(t, "run", r.path(t, "scenarios/unmeasured.toml"), "--out", out)
+		for _, dir := range []string{r.path(t, "results/unmeasured"), filepath.Join(out, "unmeasured")} {
+			if got := clitest.Load(t, dir).Manifest.Unmeasured; !slices.Equal(got, r.unmeasured) {
+				r.reportBreak(t, "%s lists the unmeasured columns %q, want %q", dir, got, r.unmeasured)
+			}
+		}
+	})
+}
