@@ -8,7 +8,7 @@ import (
 
 const (
 	initialWindow = 10
-	maxWindow     = 4 << 20 / mss // the default limit of Linux's send buffer
+	maxWindow     = 4 << 20 / MSS // the default limit of Linux's send buffer
 )
 
 // A congestion holds a sender's congestion window (Reno) and its estimate of the round trip. The window
@@ -43,7 +43,7 @@ func newCongestion(l *Link) congestion {
 
 // SlowStart returns how long the last packet of a message waits for the window of an idle connection.
 func SlowStart(size int, rtt Time) (wait Time) {
-	for window := initialWindow * mss; size > window; window *= 2 {
+	for window := initialWindow * MSS; size > window; window *= 2 {
 		size, wait = size-window, wait+rtt
 	}
 	return wait

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	mss        = 1448      // most bytes of data in a packet
+	MSS        = 1448      // most bytes of data in a packet
 	headerSize = 52        // IP and TCP with time stamps
 	queueSize  = 256 << 10 // bytes that can wait for a link with limited bandwidth
 
@@ -29,6 +29,18 @@ type Link struct {
 	idleAt        Time // when the queue will be empty
 	rtt           Time // mean round trip without faults
 	redial        Time // see Net.Redial
+	carrier       Carrier
+}
+
+// A Carrier returns when a packet that is sent now arrives, or false if it is lost.
+type Carrier func(size int) (Time, bool)
+
+// NewLink returns a link, and through Back its opposite direction, on which the caller decides the fate of each packet.
+// Send passes all messages on such a link to Deliver.
+func NewLink(rtt Time, there, back Carrier) *Link {
+	l := &Link{rtt: rtt, carrier: there, changed: true}
+	l.back = &Link{rtt: rtt, carrier: back, changed: true, back: l}
+	return l
 }
 
 func (l *Link) reset() {
@@ -67,6 +79,9 @@ func (l *Link) drawLoss() bool { return l.quality.Loss > 0 && l.rng.Float64() < 
 // carry returns when a packet with size bytes of data arrives. It reports false if the packet is lost. A
 // packet never overtakes an earlier one, so a burst arrives with the longest of its delays.
 func (l *Link) carry(now Time, size int) (Time, bool) {
+	if l.carrier != nil {
+		return l.carrier(size)
+	}
 	if l.Cut {
 		return 0, false
 	}

@@ -27,6 +27,8 @@ type Net[T any] struct {
 	Deliver func(message T, at Time)
 	// Drop receives each message of a closed stream that will never arrive. It may be nil.
 	Drop func(message T)
+	// UndoSpuriousTimeouts restores the window if a timeout turns out to be caused by a rise in delay.
+	UndoSpuriousTimeouts bool
 
 	cfg         network.Config
 	links       []Link // indexed by sender and receiver

@@ -80,7 +80,12 @@ func (n *Net[T]) expire(now Time, s *Stream[T]) {
 		n.setTimer(now, s, max(n.untilTimeout(now, s), 0), false)
 	case t.isProbe:
 		n.sendProbe(now, s)
+	case s.orphaned && s.backoff > 0 && s.timeout(&n.cfg) == n.cfg.RTOMax:
+		n.Close(s)
 	default:
+		if n.UndoSpuriousTimeouts && !s.recovering {
+			s.saveCheckpoint()
+		}
 		s.onTimeout(s.oldest + len(s.segments))
 		n.restartSending(now, s)
 	}
@@ -130,6 +135,9 @@ func (n *Net[T]) acknowledge(now Time, s *Stream[T], p packet, receipts int) {
 		return
 	}
 	oldest, news := s.oldest, receipts > s.reported
+	if news && s.beforeTimeout != nil {
+		s.undoIfSpurious(p)
+	}
 	for ; s.reported < receipts; s.reported, s.receipts = s.reported+1, s.receipts[1:] {
 		x := s.segment(s.receipts[0])
 		if x.lost {
@@ -179,9 +187,15 @@ func (n *Net[T]) sendSYN(now Time, s *Stream[T]) {
 	if at, ok := s.link.carry(now, 0); ok {
 		n.schedule(event[T]{at: at, kind: synArrives, stream: s})
 	}
-	wait := synTimeout << min(max(s.backoff-linearSYNs, 0), 7)
-	n.setTimer(now, s, min(wait, max(n.cfg.RTOMax, synTimeout)), false)
+	n.setTimer(now, s, n.synWait(s.backoff), false)
 }
+
+func (n *Net[T]) synWait(retries int) Time {
+	return min(synTimeout<<min(max(retries-linearSYNs, 0), 7), max(n.cfg.RTOMax, synTimeout))
+}
+
+// NextSYN returns when an unanswered SYN is sent again, for a caller that performs its own handshakes.
+func (n *Net[T]) NextSYN(now Time, retries int) Time { return expiry(now, n.synWait(retries)) }
 
 func (n *Net[T]) establish(now Time, s *Stream[T]) {
 	if s.connecting {

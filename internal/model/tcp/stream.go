@@ -38,6 +38,9 @@ type Stream[T any] struct {
 	timer      timer
 	connecting bool
 	closed     bool
+	orphaned   bool
+
+	beforeTimeout *checkpoint // nil unless a timeout may still be undone
 
 	arrays struct {
 		messages array[message[T]]
@@ -92,13 +95,22 @@ func (s *Stream[T]) IsUnused() bool {
 	return s.numPackets == 0 && s.corkedAt == 0
 }
 
+// IsClosed reports whether the sender has stopped.
+func (s *Stream[T]) IsClosed() bool { return s.closed }
+
+// Window returns the congestion window in bytes.
+func (s *Stream[T]) Window() int { return s.window * MSS }
+
+// Orphan records that the sending process has closed its socket. The stream then closes once its back-off reaches RTOMax.
+func (s *Stream[T]) Orphan() { s.orphaned = true }
+
 func (s *Stream[T]) segment(number int) *segment { return &s.segments[number-s.oldest] }
 
 // SendPlain is a faster Send for the usual case: one packet on a nearly idle stream, without loss, limit or fault. In all
 // other cases it does nothing, and reports false.
 func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
 	l := s.link
-	if !l.plain || l.hasFault() || s.written > 0 || s.connecting || s.window != initialWindow || size > mss || s.roundBytes > initialWindow/2*mss {
+	if !l.plain || l.hasFault() || s.written > 0 || s.connecting || s.window != initialWindow || size > MSS || s.roundBytes > initialWindow/2*MSS {
 		return 0, false
 	}
 	if now >= s.roundEnd {
@@ -114,7 +126,7 @@ func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
 func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	l, idle := s.link, len(s.segments) == 0 && len(s.messages) == 0
 	if idle && now >= s.roundEnd {
-		s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
+		s.adaptToUse(now, (s.roundBytes+MSS-1)/MSS, n.cfg.RTOMin)
 		s.roundEnd, s.roundBytes = now+s.srtt, 0
 	}
 	if idle && now+1 == s.packetAt && size <= s.packetRoom && l.isCalm() {
@@ -123,16 +135,16 @@ func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	}
 	cost := size
 	if l.quality.Loss > 0 { // each write is one packet, and a loss has made the window small
-		cost = max(size, mss)
+		cost = max(size, MSS)
 	}
-	direct := idle && !s.connecting && l.isCalm() && s.roundBytes+cost <= s.window*mss && (l.quality.Loss == 0 || size <= mss)
+	direct := idle && !s.connecting && l.isCalm() && s.roundBytes+cost <= s.window*MSS && (l.quality.Loss == 0 || size <= MSS)
 	lost := direct && l.drawLoss()
 	if direct && !lost {
 		s.roundBytes += cost
 		if l.quality.Loss > 0 {
-			s.packetAt, s.packetRoom = now+1, mss-size
+			s.packetAt, s.packetRoom = now+1, MSS-size
 		}
-		for left := max(size, 1); left > 0; left -= mss { // each packet has its own delay
+		for left := max(size, 1); left > 0; left -= MSS { // each packet has its own delay
 			s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
 		}
 		return s.directAt, true
@@ -197,7 +209,7 @@ func (n *Net[T]) push(now Time, s *Stream[T]) {
 
 // nextSegment cuts a segment from the waiting bytes, and returns its number.
 func (s *Stream[T]) nextSegment() int {
-	size := min(s.written-s.cut, mss)
+	size := min(s.written-s.cut, MSS)
 	s.cut += size
 	s.segments = s.arrays.segments.enqueue(s.segments, segment{end: s.cut, size: size})
 	return s.oldest + len(s.segments) - 1
@@ -211,7 +223,7 @@ func (n *Net[T]) retransmit(now Time, s *Stream[T]) {
 	}
 	count, size := 0, 0
 	for _, x := range s.segments[first-s.oldest:] {
-		if !x.lost || size+x.size > mss {
+		if !x.lost || size+x.size > MSS {
 			break
 		}
 		count, size = count+1, size+x.size

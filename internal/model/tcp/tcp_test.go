@@ -200,7 +200,7 @@ func TestMessagesOfOneInstantShareAPacket(t *testing.T) {
 
 func TestALargeMessageNeedsSlowStartAndBandwidth(t *testing.T) {
 	n := newTestNet(t, network.Quality{Delay: delayOf(20 * ms)}, 1)
-	n.send(1, 150*mss) // 10 + 20 + 40 + 80 packets
+	n.send(1, 150*MSS) // 10 + 20 + 40 + 80 packets
 	n.runUntil(math.MaxInt64)
 	if got, want := n.arrive[0], 1+3*40*ms+20*ms; got != want {
 		t.Errorf("the message arrives at %v, want %v", got, want)
@@ -229,7 +229,7 @@ func TestAClosedStreamDropsWhatIsNotInFlight(t *testing.T) {
 	var dropped []int
 	n.Drop = func(number int) { dropped = append(dropped, number) }
 	n.send(1, 50)
-	n.send(1, 100*mss)
+	n.send(1, 100*MSS)
 	n.Close(&n.stream)
 	n.runUntil(math.MaxInt64)
 	if len(n.arrive) != 1 || len(dropped) != 1 || dropped[0] != 1 {

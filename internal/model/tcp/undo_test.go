@@ -1,0 +1,48 @@
+package tcp
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"raftzab/bench/network"
+)
+
+func TestATimeoutIsUndoneOnlyIfNothingWasLost(t *testing.T) {
+	for _, isCut := range []bool{false, true} {
+		n := newTestNet(t, network.Quality{Delay: delayOf(ms)}, 1)
+		n.UndoSpuriousTimeouts = true
+		n.Link(1, 2).Set(0, network.Quality{Delay: delayOf(500 * ms)})
+		n.Link(1, 2).Cut = isCut
+		n.send(1, 3*MSS)
+		n.runUntil(300 * ms)
+		if n.stream.window != 1 {
+			t.Fatalf("the window is %d packets, so there was no timeout", n.stream.window)
+		}
+		n.Link(1, 2).Cut = false
+		n.runUntil(10_000 * ms)
+		if undone := n.stream.window >= initialWindow; undone == isCut || len(n.arrive) != 1 {
+			t.Errorf("cut %v: %d messages arrived, and the window is %d packets", isCut, len(n.arrive), n.stream.window)
+		}
+	}
+}
+
+func TestUndoingTimeoutsLosesNoMessage(t *testing.T) {
+	for seed := range uint64(500) {
+		n, rng := newTestNet(t, network.Quality{Delay: delayOf(ms)}, seed), rand.New(rand.NewPCG(seed, 0))
+		n.UndoSpuriousTimeouts = true
+		links, now := []*Link{n.Link(1, 2), n.Link(2, 1)}, Time(1)
+		for range 100 {
+			now += Time(rng.IntN(150)) * ms
+			n.send(now, 1<<rng.IntN(15))
+			if l := links[rng.IntN(2)]; rng.IntN(4) == 0 {
+				l.Set(now, network.Quality{Delay: delayOf(ms << rng.IntN(11))})
+				l.Cut = rng.IntN(4) == 0
+			}
+		}
+		links[0].Cut, links[1].Cut = false, false
+		n.runUntil(now + 3_600_000*ms)
+		if _, isBusy := n.Next(); isBusy || len(n.arrive) != len(n.sent) {
+			t.Fatalf("seed %d: %d of %d messages arrived; still busy: %v", seed, len(n.arrive), len(n.sent), isBusy)
+		}
+	}
+}
