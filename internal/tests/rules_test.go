@@ -26,7 +26,7 @@ import (
 var floors = [][]string{
 	{"bench/internal", "internal/files", "internal/study", "internal/tests", "internal/text", "internal/tools", "internal/machine", "internal/model"}, // only comments
 	{"internal/text/terminal", "internal/text/number", "internal/machine/stopwatch"},
-	{"internal/machine/sysctl"},
+	{"internal/machine/sysctl", "bench/internal/socks"},
 	{"protocols", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/machine/proctree", "internal/tools/sourcesum", "internal/text/spelling",
 		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/machine/reuse", "internal/column/states"},
@@ -38,7 +38,7 @@ var floors = [][]string{
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/model/faultstate", "bench/internal/zkmodel", "internal/model/tcp", "bench/internal/traffic", "bench/internal/startup",
 		"internal/analysis/confidence"},
-	{"internal/catalog/declared", "bench/internal/schedule", "bench/internal/slowdisk"},
+	{"internal/catalog/declared", "bench/internal/schedule", "bench/internal/slowdisk", "bench/internal/relay"},
 	{"internal/settings"},
 	{"internal/column"},
 	{"results"},

@@ -30,6 +30,8 @@ type Settings struct {
 	Dir     string                    // data directory; created if it does not exist
 	Start   int64                     // start time of the run on CLOCK_MONOTONIC; timestamps count from it
 
+	Proxy netip.AddrPort `json:",omitzero"` // SOCKS5 proxy for connections to peers; the zero value dials directly
+
 	Library    hashicorp.Settings
 	BatchApply bool // whether the library appends writes in batches of up to MaxEntries
 	Images     int  // number of entries between snapshots; 0 turns snapshots off

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/baseline/hashicorp"
+	"raftzab/bench/internal/socks"
 	"raftzab/bench/live/guest"
 	"raftzab/bench/live/wire"
 	"raftzab/internal/catalog/effective"
@@ -71,10 +73,12 @@ func (n *node) start() (err error) {
 		return fmt.Errorf("hashicorpnode: telemetry: %w", err)
 	}
 	self := cfg.Peers[cfg.ID]
-	n.trans, err = raft.NewTCPTransportWithLogger(self.String(), net.TCPAddrFromAddrPort(self), maxPool, time.Duration(cfg.Library.RPCTimeout), log.Named("transport"))
+	listener, err := net.Listen("tcp", self.String())
 	if err != nil {
 		return fmt.Errorf("hashicorpnode: listen for peers on %v: %w", self, err)
 	}
+	streams := streamLayer{listener, cfg.Proxy}
+	n.trans = raft.NewNetworkTransportWithLogger(streams, maxPool, time.Duration(cfg.Library.RPCTimeout), log.Named("transport"))
 	m := &stateMachine{reporter: n.reporter}
 	withPreVotes := hashicorp.PreVoteLog{Logger: log, Began: n.reporter.onPreVote}
 	n.raft, err = raft.NewRaft(cfg.libraryConfig(withPreVotes), m, n.disk.logs, n.disk.files, n.disk.snaps, n.trans)
@@ -86,6 +90,20 @@ func (n *node) start() (err error) {
 	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader, addressOf: cfg.address}
 	n.clients, err = guest.Listen(cfg.Clients, d.begin)
 	return err
+}
+
+// A streamLayer is equivalent to the library's TCPStreamLayer, except that it can dial through the relay.
+type streamLayer struct {
+	net.Listener
+	proxy netip.AddrPort
+}
+
+func (s streamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	to, err := netip.ParseAddrPort(string(address))
+	if err != nil {
+		return nil, err
+	}
+	return socks.Dial(context.Background(), net.Dialer{Timeout: timeout}, s.proxy, to)
 }
 
 // describe returns the library's latest configuration and its timeouts.

@@ -3,6 +3,7 @@ package zookeeper
 import (
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 )
@@ -38,6 +39,14 @@ func (c Config) JVMFlags() []string {
 		flags = append(flags, "-D"+name+"="+c.Properties[name])
 	}
 	return flags
+}
+
+// proxyFlags makes a JVM dial through a SOCKS proxy, if there is one. Java would exempt loopback addresses by default.
+func proxyFlags(proxy netip.AddrPort) []string {
+	if !proxy.IsValid() {
+		return nil
+	}
+	return []string{fmt.Sprint("-DsocksProxyHost=", proxy.Addr()), fmt.Sprint("-DsocksProxyPort=", proxy.Port()), "-DsocksNonProxyHosts="}
 }
 
 func setsMaxBuffer(flag string) bool { return strings.HasPrefix(flag, maxBufferFlag) }

@@ -60,6 +60,7 @@ func (inc *incarnation) isRunning() bool { return inc != nil && !inc.killed && !
 func (s *server) boot(inst Installation, flags []string, network lan.Network, in *inbox) (*incarnation, error) {
 	command := s.program.Command
 	if command == nil {
+		flags = append(proxyFlags(lan.ProxyOf(network, s.id)), flags...)
 		command = slices.Concat([]string{inst.Java}, flags, []string{"-cp", inst.classPath(s.dir), "org.apache.zookeeper.server.quorum.QuorumPeerMain", s.cfg})
 	}
 	inc := &incarnation{server: s, cmd: exec.Command(command[0], command[1:]...), view: newView(s.id), exited: make(chan struct{}), settings: map[string]string{}}

@@ -47,6 +47,8 @@ type Settings struct {
 	Images  int                                 // entries between two snapshots; 0 disables snapshots
 	Seed    uint64                              // seed for the replica's random choices
 	Start   int64                               // start of the run on CLOCK_MONOTONIC; timestamps count from here
+
+	Proxy netip.AddrPort `json:",omitzero"` // SOCKS5 proxy for connections to peers; the zero value dials directly
 }
 
 // Validate returns an error that lists all invalid settings.

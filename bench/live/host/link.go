@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"raftzab/bench/internal/socks"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/wire"
 	"raftzab/protocols"
@@ -161,7 +162,7 @@ func (l *link[M]) dial(c *dialAttempt) {
 	var conn net.Conn
 	for {
 		var err error
-		conn, err = dialer.DialContext(c.ctx, "tcp", at.String())
+		conn, err = socks.Dial(c.ctx, dialer, l.h.cfg.Proxy, at)
 		if err == nil {
 			break
 		}

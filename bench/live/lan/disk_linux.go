@@ -45,8 +45,8 @@ type diskNetwork struct {
 // threadsPerDisk counts the threads that block in system calls: one waits for the syncs of the node, and one performs them.
 const threadsPerDisk = 2
 
-// WithDisks wraps a result of New or Loopback, so that it also supports faults of the kind Disk, except failures. The seed
-// is for the durations of syncs. Closing the result also closes n.
+// WithDisks wraps a result of New, NewRelay or Loopback, so that it also supports faults of the kind Disk, except failures.
+// The seed is for the durations of syncs. Closing the result also closes n.
 func WithDisks(n Network, nodes int, seed uint64) (DiskNetwork, error) {
 	w := &diskNetwork{threadedNetwork: n.(threadedNetwork), disks: map[NodeID]*slowdisk.Disk{}, attached: map[NodeID]*thread{}}
 	for id := NodeID(1); int(id) <= nodes; id++ {

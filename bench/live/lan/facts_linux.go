@@ -38,7 +38,8 @@ func kernelFact() Fact {
 }
 
 func switchFact() Fact {
-	f := Fact{Name: "faulty network", Meaning: "needed for live runs with delay, loss, partitions and power-off; without it, live runs can only use the loopback interface"}
+	f := Fact{Name: "faulty network",
+		Meaning: "the packet switch, needed for packet loss and bandwidth limits; without it, live runs use the relay"}
 	var l *unavailableError
 	switch err := Possible(); {
 	case errors.As(err, &l):

@@ -1,18 +1,19 @@
 // Package lan provides the machines and the network of a live cell. A Network has one machine for each node
 // and one for each site of clients.
 //
-// There are two kinds of Network. A LAN (New) gives each machine its own network namespace, with its own
+// There are three kinds of Network. A LAN (New) gives each machine its own network namespace, with its own
 // TCP/IP stack, addresses and settings, and one TUN device. A switch in this process carries IP packets
 // between the devices, and adds delay, loss, cuts and power failures (switch_linux.go). The programs
 // therefore run unmodified, with real retransmissions and timeouts. Loopback connects the processes directly
-// over the loopback interface, without network faults.
+// over the loopback interface, without network faults. A relay (NewRelay) also runs on loopback and needs no
+// privileges, but proxies the TCP connections over the same links as the switch; see bench/internal/relay.
 //
 // A cut drops the packets that are sent while it lasts. Packets already in flight arrive, as in the
 // simulator. link.go decides everything else about a packet, including the order of arrival. A delay starts
 // when the switch has read the packet. Lateness reports how late the switch releases packets. The kernel adds
 // a few tens of microseconds.
 //
-// Both kinds can get a CPU quota (Limit), and disks that become slow (WithDisks).
+// All kinds can get a CPU quota (Limit), and disks that become slow (WithDisks).
 //
 // A LAN needs root, or user namespaces and access to /dev/net/tun. See Possible, Reexec and Facts.
 //
@@ -71,8 +72,8 @@ type Network interface {
 	// Inject returns.
 	Inject(f fault.Fault) error
 
-	// Supports reports whether the network can cause a kind of fault. A LAN supports PowerOff and the faults
-	// of Inject. Loopback supports none. The result is false for faults that affect only processes.
+	// Supports reports whether the network can cause a kind of fault. A LAN and a relay support PowerOff and the
+	// faults of Inject. Loopback supports none. The result is false for faults that affect only processes.
 	Supports(k fault.Kind) bool
 
 	// Observed returns notes on this network for run.json, one sentence per element. They cover the kernel
@@ -95,6 +96,45 @@ type DiskNetwork interface {
 
 	// HasDelayed reports whether a fault has set the duration of a sync of the node, since the last call for this node.
 	HasDelayed(id NodeID) bool
+}
+
+// A RelayNetwork is a Network whose processes must dial through a proxy. See NewRelay.
+type RelayNetwork interface {
+	Network
+
+	// Proxy returns the address of a machine's SOCKS5 proxy.
+	Proxy(id NodeID) netip.AddrPort
+
+	// CheckBypass returns an error if a node has a connection that does not pass through the relay.
+	CheckBypass() error
+
+	// Err returns the first failure of the relay itself, which invalidates all later measurements.
+	Err() error
+}
+
+// ProxyOf returns the SOCKS5 proxy through which a machine must dial, or the zero value if it dials directly.
+func ProxyOf(n Network, id NodeID) netip.AddrPort {
+	switch n := n.(type) {
+	case interface{ Unwrap() Network }:
+		return ProxyOf(n.Unwrap(), id)
+	case RelayNetwork:
+		return n.Proxy(id)
+	}
+	return netip.AddrPort{}
+}
+
+// RelayLacks names a property of a link that a relay cannot reproduce, or returns "". The effect of these properties
+// depends on details of the kernel's TCP, which only the switch exercises.
+func RelayLacks(q network.Quality) string {
+	switch {
+	case q.Loss > 0:
+		return "packet loss"
+	case q.Bandwidth > 0:
+		return "bandwidth limits"
+	case q.Duplicate > 0 || q.Reorder > 0:
+		return "duplicated or reordered packets"
+	}
+	return ""
 }
 
 // A Dialer connects from a client machine to a node. Network faults affect the connection.
@@ -128,7 +168,7 @@ func Tap(n Network, see func(packet []byte)) bool {
 	return false
 }
 
-// A Config describes a LAN.
+// A Config describes a LAN or a relay.
 type Config struct {
 	// Network gives the number of nodes and the quality of each direction of each link. A LAN ignores
 	// Network.Channel and the retransmission timeouts, because it uses the kernel's TCP.

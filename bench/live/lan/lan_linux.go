@@ -107,21 +107,29 @@ func (l *lan) Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error)
 	return l.dial(Clients, to, port, timeout)
 }
 
-func (l *lan) dialerOf(session uint32) Dialer {
-	if site := l.network.Site(session); site > 0 {
-		return siteMachine{l, NodeID(l.network.Nodes + site)}
+func (l *lan) dialerOf(session uint32) Dialer { return siteDialer(l, &l.network, session) }
+
+// A sitedNetwork can dial from any of its machines.
+type sitedNetwork interface {
+	Dialer
+	dial(from, to NodeID, port int, timeout time.Duration) (net.Conn, error)
+}
+
+func siteDialer(n sitedNetwork, cfg *network.Config, session uint32) Dialer {
+	if site := cfg.Site(session); site > 0 {
+		return siteMachine{n, NodeID(cfg.Nodes + site)}
 	}
-	return l
+	return n
 }
 
 // A siteMachine is the machine of a client site other than the default site.
 type siteMachine struct {
-	lan *lan
-	id  NodeID
+	network sitedNetwork
+	id      NodeID
 }
 
 func (s siteMachine) Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error) {
-	return s.lan.dial(s.id, to, port, timeout)
+	return s.network.dial(s.id, to, port, timeout)
 }
 
 func (l *lan) Inside(id NodeID, port int, timeout time.Duration) (net.Conn, error) {

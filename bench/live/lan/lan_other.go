@@ -20,6 +20,9 @@ func New(Config) (Network, error) { return nil, errUnsupported }
 // Loopback returns an error, because only Linux can kill child processes when their parent dies.
 func Loopback(int) (Network, error) { return nil, errUnsupported }
 
+// NewRelay returns an error, for the same reason as Loopback.
+func NewRelay(Config, ...uint16) (RelayNetwork, error) { return nil, errUnsupported }
+
 // Limit returns an error, because CPU quotas need Linux.
 func Limit(Network, int, float64, string) (Network, error) { return nil, errUnsupported }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/network"
 )
 
 // A linkTable holds the links between all pairs of machines, and applies faults to the links. Machine 0 is
@@ -53,14 +54,18 @@ func (ls *linkTable) inject(f fault.Fault) error {
 	case f.Kind == fault.Link:
 		f.EachLink(func(a, b NodeID) {
 			l := ls.link(a, b)
-			q := l.base
-			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
-			l.set(q, l.isCut())
+			l.set(changed(l.base, f), l.isCut())
 		})
 	default:
 		return fmt.Errorf("lan: fault %v is none of links", f)
 	}
 	return nil
+}
+
+// changed returns the quality of a link under a fault of the kind Link.
+func changed(q network.Quality, f fault.Fault) network.Quality {
+	f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
+	return q
 }
 
 func (ls *linkTable) cut(from, to NodeID, cut bool) { ls.link(from, to).setCut(cut) }

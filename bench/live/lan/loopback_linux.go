@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -19,9 +20,9 @@ import (
 // another subnet.
 type loopback struct {
 	nodes       int
-	net         [4]byte   // address of the clients
-	reservation int       // socket that reserves the subnet
-	threads     []*thread // by ID; each machine has its own, because a disk belongs to a thread
+	net         [4]byte                  // address of the clients
+	reservation int                      // socket that reserves the subnet
+	threads     []atomic.Pointer[thread] // by ID; each machine has its own, because a disk belongs to a thread
 }
 
 const (
@@ -31,17 +32,25 @@ const (
 
 // Loopback returns a network without faults for the given number of nodes.
 func Loopback(nodes int) (Network, error) {
+	l, err := newLoopback(nodes)
+	if err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+func newLoopback(nodes int) (*loopback, error) {
 	if nodes < 1 || nodes > Most {
 		return nil, fmt.Errorf("lan: %d nodes; there may be 1 to %d", nodes, Most)
 	}
-	l := &loopback{nodes: nodes}
+	l := &loopback{nodes: nodes, threads: make([]atomic.Pointer[thread], nodes+1)}
 	var err error
 	for range 100 {
 		l.net = [4]byte{127, byte(1 + rand.IntN(254)), byte(rand.IntN(256)), clientsHost}
 		l.reservation, err = reserveNet(l.net)
 		if err == nil {
-			for range nodes + 1 {
-				l.threads = append(l.threads, newThread())
+			for id := range l.threads {
+				l.threads[id].Store(newThread())
 			}
 			return l, nil
 		}
@@ -82,7 +91,7 @@ func (l *loopback) threadOf(id NodeID) (*thread, error) {
 	if err := l.check(id); err != nil {
 		return nil, err
 	}
-	return l.threads[id], nil
+	return l.threads[id].Load(), nil
 }
 
 func (l *loopback) Start(id NodeID, cmd *exec.Cmd) error {
@@ -118,8 +127,8 @@ func (l *loopback) Observed() []string {
 }
 
 func (l *loopback) Close() (err error) {
-	for _, t := range l.threads {
-		err = errors.Join(err, t.close())
+	for id := range l.threads {
+		err = errors.Join(err, l.threads[id].Load().close())
 	}
 	return errors.Join(err, unix.Close(l.reservation))
 }
