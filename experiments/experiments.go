@@ -31,7 +31,7 @@ type (
 	Scenario = scenario.Scenario
 
 	// Options change what runs. Each field works like the flag of raftzab run with the same name. The fields
-	// are Set, Trials, Seed, Systems, Mode, Case and Tier. The zero value changes nothing.
+	// are Set, Trials, Seed, Systems, Mode, Case, Tier and Network. The zero value changes nothing.
 	Options = scenario.Options
 
 	// A Problem is one error in a scenario, with File, Line, Key, and a Text that gives the remedy.

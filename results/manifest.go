@@ -41,6 +41,7 @@ type Cell struct {
 	System   string          `json:"system"`
 	Swept    []Setting       `json:"swept,omitempty"`
 	Switch   bool            `json:"switch,omitempty"`   // live servers use a virtual switch with the settings of [network], not loopback
+	Relay    bool            `json:"relay,omitempty"`    // live servers used the relay instead of the switch
 	Trials   int             `json:"trials"`             // number of trials requested
 	Rows     *int            `json:"rows,omitempty"`     // rows written; for a live cell, run.json has this number
 	Checksum string          `json:"checksum,omitempty"` // checksum of all events, in hexadecimal
@@ -50,6 +51,9 @@ type Cell struct {
 
 	TypeColumns []string `json:"type_columns,omitempty"` // the columns for single types of messages
 }
+
+// OnLoopback reports whether the cell is live, and the settings of [network] do not apply to it.
+func (c *Cell) OnLoopback() bool { return c.Mode == "live" && !c.Switch && !c.Relay }
 
 // Skipped describes a cell that did not run because its system does not support a setting. A cell is skipped
 // only if the scenario has unsupported = "skip".

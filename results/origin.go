@@ -21,15 +21,29 @@ type Origin struct {
 	Revision    int               `json:"revision"`              // number of corrections to how raftzab measures the system
 	Corrections int               `json:"corrections,omitempty"` // as in Run
 	Rules       []string          `json:"rules,omitempty"`       // checksums of the rules that the scenario had before these live trials
+	Network     Network           `json:"network,omitempty"`     // of live trials; versions up to 1.5 had no relay, and omit it
 }
 
-// String returns the commit, the date and the machine.
+// A Network is what connects the servers of a live cell.
+type Network string
+
+const (
+	OnSwitch   Network = "switch"   // network namespaces and a packet switch
+	OnRelay    Network = "relay"    // a TCP proxy, which needs no privileges
+	OnLoopback Network = "loopback" // direct connections, without delays or network faults
+)
+
+// String returns the commit, the date and the machine, and mentions the relay.
 func (o Origin) String() string {
 	commit, m := fmt.Sprintf("commit %.12s", o.Commit), o.Machine
 	if o.Dirty {
 		commit += " with uncommitted changes"
 	}
-	return fmt.Sprintf("%s, %s, %s, %d cores, %s/%s, kernel %s", commit, o.Date.UTC().Format(time.DateOnly), m.CPU, m.Cores, m.OS, m.Arch, m.Kernel)
+	text := fmt.Sprintf("%s, %s, %s, %d cores, %s/%s, kernel %s", commit, o.Date.UTC().Format(time.DateOnly), m.CPU, m.Cores, m.OS, m.Arch, m.Kernel)
+	if o.Network == OnRelay {
+		text += ", over the TCP relay"
+	}
+	return text
 }
 
 // keptNote matches the note with which version 1.0 marked live trials from an earlier run.

@@ -73,7 +73,7 @@ type LiveRun struct {
 	Lateness *Lateness `json:"lateness,omitempty"` // lateness of packets, also in repeated trials; nil if no packet was delayed
 }
 
-// A Lateness describes how much later than scheduled the virtual switch released delayed packets. P50 and P99
+// A Lateness describes how much later than scheduled the switch or relay released delayed packets. P50 and P99
 // are upper bounds of histogram buckets.
 type Lateness struct {
 	Count   int64    `json:"count"` // number of delayed packets

@@ -157,7 +157,7 @@ func rowOf(s *registry.System) catalog.System {
 	row.ShowsTimers = s.Variant && s.Protocol == "raft"
 	row.OtherProtocol = s.Protocol == registry.Other
 	if s.Parse != nil {
-		row.Live = &catalog.Live{Reads: s.Reads, Faults: faults(catalog.WithoutChanges(base.Live.Faults))}
+		row.Live = &catalog.Live{Reads: s.Reads, Faults: faults(catalog.WithoutChanges(base.Live.Faults)), Proxy: true}
 	}
 	return row
 }

@@ -30,6 +30,8 @@ type World struct {
 	Loopback bool // live: the servers use the loopback interface, so network faults are impossible
 	Quota    bool // live: each server has a CPU quota
 	SlowDisk bool // live: the syncs of the servers are delayed from outside
+
+	Network results.Network // see Cell.Network
 }
 
 // String returns the name of the world, for use in error messages.
@@ -47,7 +49,8 @@ func (w World) String() string {
 
 // World returns the environment in which the cell runs.
 func (c *Cell) World() World {
-	return World{Mode: c.Mode, Loopback: c.Loopback, Quota: c.Mode == Live && c.Settings.CPU.Quota > 0, SlowDisk: c.delaysSyncs()}
+	return World{Mode: c.Mode, Loopback: c.Loopback, Network: c.Network,
+		Quota: c.Mode == Live && c.Settings.CPU.Quota > 0, SlowDisk: c.delaysSyncs()}
 }
 
 // delaysSyncs reports whether the cell is live, and has a fault of a disk that its servers cannot cause themselves.
@@ -69,6 +72,10 @@ type Cell struct {
 	Loopback bool              // live: use the loopback interface, not a private network
 	Turns    bool              // live: alternate trials with other cells; see Turns
 	Trials   int
+
+	// Network forces the switch or the relay on a live cell without Loopback. By default the cell uses the switch if this
+	// machine allows it.
+	Network results.Network `json:",omitzero"`
 
 	// Boots is the number of times that the servers of a live cell are started. The trials are divided evenly
 	// among the boots. Zero means one boot.

@@ -180,7 +180,7 @@ func (c *Cell) firstState() firstState {
 
 // canShareServers reports whether two cells differ only in their clients' requests.
 func (c *Cell) canShareServers(o *Cell) bool {
-	return c.System == o.System && c.Loopback == o.Loopback && !hasFreshServers(&c.Settings) &&
+	return c.System == o.System && c.Loopback == o.Loopback && c.Network == o.Network && !hasFreshServers(&c.Settings) &&
 		reflect.DeepEqual(serverSettings(&c.Settings), serverSettings(&o.Settings))
 }
 

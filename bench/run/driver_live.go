@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -15,9 +16,7 @@ import (
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/internal/startup"
 	"raftzab/bench/internal/stock"
-	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
-	"raftzab/bench/random"
 	"raftzab/internal/machine/schedstat"
 	"raftzab/internal/safety"
 	"raftzab/protocols"
@@ -41,8 +40,9 @@ type liveWorker struct {
 	protocol    string
 	handler     trialHandler
 	network     lan.Network
-	snapshot    string        // the file with which the servers start, or ""
-	library     stock.Clients // nil outside of a trial with stock clients
+	relay       lan.RelayNetwork // nil on other networks
+	snapshot    string           // the file with which the servers start, or ""
+	library     stock.Clients    // nil outside of a trial with stock clients
 	processes   schedstat.Group
 	servers     liveCluster
 	waiter      startup.Waiter
@@ -72,35 +72,6 @@ type starter func() (s liveCluster, dir string, err error)
 // after the leader was unreachable.
 const readyTimeout = 3 * time.Minute
 
-// newNetwork creates the network of the worker's cell, with its disks and its CPU quota.
-func (w *liveWorker) newNetwork() (n lan.Network, err error) {
-	cell, s := w.cell, &w.cell.Settings
-	seed := random.TrialSeed(cell.Seed, w.placement.FirstTrial)
-	if cell.Loopback {
-		n, err = lan.Loopback(s.Cluster.Servers())
-	} else {
-		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: seed})
-	}
-	if err != nil {
-		return nil, err
-	}
-	if cell.delaysSyncs() {
-		disks, err := lan.WithDisks(n, s.Cluster.Servers(), seed)
-		if err != nil {
-			return nil, errors.Join(err, n.Close())
-		}
-		n, w.handler.schedule.State.HasDelayed = disks, disks.HasDelayed
-	}
-	if s.CPU.Quota == 0 {
-		return n, nil
-	}
-	limited, err := lan.Limit(n, s.Cluster.Servers(), s.CPU.Quota, live.Group())
-	if err != nil {
-		return nil, errors.Join(err, n.Close())
-	}
-	return limited, nil
-}
-
 // boot creates a network, and starts the servers of a cell on it. If boot fails, it leaves no server or network running.
 func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at pool.Placement, start starter) (err error) {
 	w.ctx, w.cell, w.protocol, w.wantSettings = ctx, cell, system.electionProtocol(), system.wantSettings
@@ -125,7 +96,12 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 	}
 	w.network = watchedNetwork{network, &w.processes}
 	if err := w.startServers(start); err != nil {
-		return err
+		return errors.Join(w.relayFailure(), err)
+	}
+	if w.relay != nil {
+		if err := w.relay.CheckBypass(); err != nil {
+			return err
+		}
 	}
 	return w.warmUp()
 }
@@ -143,25 +119,6 @@ func (w *liveWorker) leave() {
 		w.leavePhase()
 		w.leavePhase = nil
 	}
-}
-
-// whyNetworkMissing returns the reason why this machine cannot provide a network for live cells. It returns
-// "" if a network is available.
-func whyNetworkMissing(loopback bool) string {
-	var err error
-	if loopback {
-		var n lan.Network
-		n, err = lan.Loopback(1)
-		if err == nil {
-			err = n.Close()
-		}
-	} else {
-		err = lan.Possible()
-	}
-	if err != nil {
-		return err.Error()
-	}
-	return ""
 }
 
 // waitReady waits until newly started servers are ready. Then it sets the configured skew and drift of their
@@ -247,7 +204,7 @@ func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksu
 	if err == nil {
 		row, err = w.runOnce(trial, probed)
 	}
-	return row, 0, w.takeViolation(&row, trial), err
+	return row, 0, w.takeViolation(&row, trial), cmp.Or(w.relayFailure(), err)
 }
 
 func (w *liveWorker) clientRows(row *results.Trial) TrialResult {

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 	}
 	maxTries = 1
 	need.UseBuiltServers("../..")
-	lan.Reexec() // if Reexec fails there is no LAN, so tests are skipped or use loopback
+	lan.Reexec() // if Reexec fails there is no LAN, so tests are skipped or use the relay
 	os.Exit(m.Run())
 }
 
@@ -62,6 +62,9 @@ func NeedSystem(t *testing.T, cell *Cell) {
 		need.Feature(t, "slow disks", lan.DisksPossible())
 	}
 	if why := system.Missing(cell.World()); why != "" {
+		need.Network(t, errors.New(why))
+	}
+	if why := cell.WhyRelayFails(); why != "" {
 		need.Network(t, errors.New(why))
 	}
 }

@@ -10,12 +10,15 @@ import (
 	"raftzab/results"
 )
 
+func (c *Cell) countsPackets() bool {
+	return slices.ContainsFunc(c.Settings.Columns, func(name string) bool { return results.ColumnOf(name).Has("switch") })
+}
+
 // recordPackets gives the meters the packets between the servers, if a column needs them. The returned function ends this.
 func (w *liveWorker) recordPackets() (stop func()) {
 	cfg := &w.handler.config
 	cfg.Packets = nil
-	needsSwitch := func(name string) bool { return results.ColumnOf(name).Has("switch") }
-	if !slices.ContainsFunc(w.cell.Settings.Columns, needsSwitch) {
+	if !w.cell.countsPackets() {
 		return func() {}
 	}
 	log, now := new(traffic.Log), w.servers.Now

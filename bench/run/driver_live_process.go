@@ -102,6 +102,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		p.ID, p.Dir, p.Scenario.Raft = id, dir, forNode(&cell.Settings, id).Raft
 		_, p.Seed = random.Key(cell.Seed, w.placement.FirstTrial, random.Replica, uint64(id)<<32|incarnation)
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
+		p.Proxy = lan.ProxyOf(cfg.Network, id)
 		text, err := json.Marshal(&p)
 		if err != nil {
 			panic(fmt.Sprintf("run: a node's settings: %v", err)) // cannot happen, because the settings were parsed from text

@@ -121,7 +121,7 @@ func (t *liveStats) describe(cell *Cell, stolen float64) []string {
 		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", cell, t.reported))
 	}
 	if !cell.Loopback {
-		notes = append(notes, fmt.Sprintf("%s: the switch: %v", cell, t.late))
+		notes = append(notes, fmt.Sprintf("%s: the %s: %v", cell, cell.World().NetworkHere(), t.late))
 	}
 	if t.repeated > 0 {
 		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", cell, t.repeated, t.reason))

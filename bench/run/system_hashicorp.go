@@ -124,6 +124,7 @@ func serveHashicorp(p *Process) error {
 	cfg := hashicorpConfig(&p.Scenario, 0)
 	x.Library, x.Trailing, x.Spares = cfg.Settings, cfg.Trailing, spareIDs(&p.Scenario)
 	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
+	x.Proxy = p.Proxy
 	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})
 }

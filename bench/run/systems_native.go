@@ -54,7 +54,7 @@ func (s *System) Missing(w World) string {
 			return err.Error()
 		}
 	}
-	return whyNetworkMissing(w.Loopback)
+	return s.whyNetworkMissing(w)
 }
 
 // openWorker returns a new worker for the trials of a cell that is not live.

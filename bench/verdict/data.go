@@ -134,7 +134,7 @@ func (d *Data) trialsOf(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String
 // tooFewTrials returns an error that explains why a cell has fewer trials than the rule needs.
 func (d *Data) tooFewTrials(c *Cell, r *rowSelector, n, want int) error {
 	for _, l := range d.LeftOut {
-		if l.Mode == c.Mode && l.System == c.System {
+		if l.Mode == c.Mode && l.System == c.System && d.trialsOf(c).Trials() == 0 {
 			return &missingError{fmt.Sprintf("%s is left out: %s", c.System, l.Reason)}
 		}
 	}

@@ -178,6 +178,9 @@ func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 // network, the disks and the quota of such a cell. hashicorp needs the same features, and no other program.
 func whyUnavailable(cell run.Cell) string {
 	if cell.Settings.Declared != nil {
+		if why := cell.WhyRelayFails(); why != "" {
+			return why
+		}
 		cell.System, cell.Settings.Declared = "hashicorp", nil
 	}
 	return runner.UnavailableReason(&cell)

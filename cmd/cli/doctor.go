@@ -19,6 +19,7 @@ import (
 	"raftzab/internal/machine/schedstat"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
+	"raftzab/results"
 )
 
 func doctorCommand() *cobra.Command {
@@ -58,8 +59,9 @@ type checkup struct {
 	program                             lan.Fact
 	systems, software, machine, network []lan.Fact
 
-	noNetwork   error // why the faulty network is not available
-	hasLoopback bool  // real servers can run on loopback
+	noNetwork   error // why the packet switch is not available
+	hasRelay    bool
+	hasLoopback bool // real servers can run on loopback
 }
 
 // checkMachine runs all checks of this machine. It takes two seconds.
@@ -74,6 +76,7 @@ func checkMachine(dir string) *checkup {
 	if n, err := lan.Loopback(1); err == nil {
 		c.hasLoopback = n.Close() == nil
 	}
+	c.hasRelay = runner.UnavailableReason(&run.Cell{Mode: run.Live, System: "raft", Network: results.OnRelay}) == ""
 	before := schedstat.ReadMachine()
 	pressure, counted := runner.CPUPressure()
 	after := schedstat.ReadMachine()

@@ -46,6 +46,9 @@ func (c *checkup) verdict() string {
 	switch {
 	case c.noNetwork == nil:
 		return "Simulations work. " + servers + " run with delays and network faults."
+	case c.hasRelay:
+		return "Simulations work. " + servers + " run with delays and partitions, over the relay.\n" +
+			"Only packet loss, bandwidth limits and other servers, such as etcd, need the packet switch."
 	case c.hasLoopback:
 		return "Simulations work. " + servers + " run only on loopback (loopback = true),\nwithout delays or network faults."
 	}
@@ -62,6 +65,9 @@ func (c *checkup) problems() []lan.Fact {
 		network = network[:min(1, len(network))] // the later checks repeat the cause, or matter only with that network
 		if !c.hasLoopback {
 			return network
+		}
+		if c.hasRelay && len(network) > 0 {
+			network[0].Name = "packet switch (optional)"
 		}
 	}
 	all := slices.Concat(network, c.software, c.machine)

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
-	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
@@ -28,6 +27,7 @@ var (
 )
 
 func experimentsCommand() *cobra.Command {
+	var flags scenarioFlags
 	var out, tier string
 	var numbers []int
 	var verbose bool
@@ -50,8 +50,8 @@ report begins with the same summary.
 The same command later adds trials that did not fit. Ctrl-C loses no finished trial. With --tier, all trials of that
 tier run, without a time budget.
 
-If this machine has no private network, the second stage uses the loopback interface, without injected delay. It then
-measures the failover after a crash and the stale time, into folders of their own.`,
+Real servers need no privileges. Where the packet switch is unavailable they run over a TCP relay, and the third stage
+skips the cells that need packet-level faults.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkOut(out); err != nil {
@@ -60,12 +60,12 @@ measures the failover after a crash and the stale time, into folders of their ow
 			if len(numbers) == 0 || slices.Min(numbers) < 1 || slices.Max(numbers) > lastStage {
 				return exit.Errorf(exit.Usage, "--stages: the stages are 1, 2 and 3; write for instance --stages 2,3")
 			}
-			flags := scenarioFlags{options: scenario.Options{Tier: cmp.Or(tier, scenario.Quick)}}
+			flags.options.Tier = cmp.Or(tier, scenario.Quick)
 			scenarios, err := flags.load(cmd, texts.ScenarioNames())
 			if err != nil {
 				return err
 			}
-			stages := planStages(scenarios, lan.Possible() == nil)
+			stages := planStages(scenarios)
 			if tier == "" {
 				stages[1].budget = &mainBudget
 				stages[2].budget = &otherBudget
@@ -79,6 +79,7 @@ measures the failover after a crash and the stale time, into folders of their ow
 	cmd.Flags().StringVar(&tier, "tier", "", "`tier`: run all trials of quick or full; full takes hours")
 	cmd.Flags().IntSliceVar(&numbers, "stages", []int{1, 2, 3}, "`numbers` of the stages that run")
 	cmd.Flags().BoolVar(&verbose, "verbose", false, "print a short answer for each scenario of the third stage")
+	flags.bindNetwork(cmd)
 	return cmd
 }
 
@@ -94,14 +95,13 @@ type stage struct {
 const lastStage = 3
 
 // planStages returns the stages. Stage 1 gets no time for live trials, so it only simulates. The caller sets the other budgets.
-func planStages(all []*scenario.Scenario, hasNetwork bool) [lastStage]stage {
-	var main, loopback, onlyLive, others []*scenario.Scenario
+func planStages(all []*scenario.Scenario) [lastStage]stage {
+	var main, onlyLive, others []*scenario.Scenario
 	for _, s := range all {
 		switch {
 		case headline.Is(s.Name):
 			main = append(main, s)
-		case headline.IsOnLoopback(s.Name):
-			loopback = append(loopback, s)
+		case headline.IsOnLoopback(s.Name): // stage 2 answers the same questions, with delays
 		case scenario.HasMode(s, run.Live) && !scenario.HasMode(s, run.Sim):
 			onlyLive = append(onlyLive, s)
 		default:
@@ -111,15 +111,10 @@ func planStages(all []*scenario.Scenario, hasNetwork bool) [lastStage]stage {
 	slices.SortFunc(main, func(a, b *scenario.Scenario) int { return headline.Compare(a.Name, b.Name) })
 	// A scenario that has begun gets a trial in each cell, so a large one could leave no time for the small ones.
 	slices.SortStableFunc(onlyLive, func(a, b *scenario.Scenario) int { return len(a.Cells) - len(b.Cells) })
-	live := stage{number: 2, title: "the three main questions, with real servers", scenarios: main, parts: onlyReal}
-	if !hasNetwork {
-		live.title = "real servers on loopback, because this machine has no private network"
-		live.scenarios = loopback
-	}
 	noLiveTime := &runner.Budget{Strict: true}
 	return [lastStage]stage{
 		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: noLiveTime, parts: onlySimulated},
-		live,
+		{number: 2, title: "the three main questions, with real servers", scenarios: main, parts: onlyReal},
 		{number: lastStage, title: "the other scenarios", scenarios: slices.Concat(onlyLive, others)},
 	}
 }

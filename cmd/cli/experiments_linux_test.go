@@ -26,30 +26,27 @@ func TestTheStagesHaveAllScenarios(t *testing.T) {
 		t.Fatal(err)
 	}
 	isNamed := func(s *scenario.Scenario, name string) bool { return s.Name == name }
-	for hasNetwork, second := range map[bool][]string{true: headline.Scenarios, false: headline.OnLoopback} {
-		stages := planStages(all, hasNetwork)
-		if !slices.EqualFunc(stages[0].scenarios, headline.Scenarios, isNamed) || !slices.EqualFunc(stages[1].scenarios, second, isNamed) {
-			t.Errorf("the first two stages do not have %v and %v", headline.Scenarios, second)
-		}
-		others := stages[2].scenarios
-		if len(others) != len(all)-len(headline.Scenarios)-len(headline.OnLoopback) || scenario.HasMode(others[0], run.Sim) {
-			t.Errorf("the last stage has %d of %d scenarios, and begins with %s", len(others), len(all), others[0].Name)
-		}
+	stages := planStages(all)
+	if !slices.EqualFunc(stages[0].scenarios, headline.Scenarios, isNamed) || !slices.EqualFunc(stages[1].scenarios, headline.Scenarios, isNamed) {
+		t.Errorf("the first two stages do not have %v", headline.Scenarios)
+	}
+	others := stages[2].scenarios
+	if len(others) != len(all)-len(headline.Scenarios)-len(headline.OnLoopback) || scenario.HasMode(others[0], run.Sim) {
+		t.Errorf("the last stage has %d of %d scenarios, and begins with %s", len(others), len(all), others[0].Name)
 	}
 }
 
 func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFile(t, "late.toml", budgetScenario)
-	options := scenario.Options{Tier: scenario.Quick, Trials: 2, Systems: []string{"zab"}}
-	names := slices.Concat(headline.OnLoopback, headline.Scenarios, []string{"hops", "wan-commits", "late.toml"})
+	options := scenario.Options{Tier: scenario.Quick, Trials: 2, Systems: []string{"zab"}, Network: "relay"}
+	names := slices.Concat(headline.Scenarios, []string{"hops", "wan-commits", "late.toml"})
 	all, err := scenario.Load(names, options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stages := planStages(all, false)
+	stages := planStages(all)
 	stages[1].budget, stages[2].budget = &runner.Budget{Time: 1}, &runner.Budget{Strict: true}
-	options.Systems = nil // otherwise a machine without the private network is an error
 	run := func(stages []stage, verbose bool) string {
 		var out strings.Builder
 		if err := runStages(t.Context(), &out, stages, runner.Config{Out: "results", Options: options}, verbose); err != nil {
@@ -59,9 +56,9 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	}
 
 	out := run(stages[:], false)
-	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*loopback-failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n` +
+	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n` +
 		`For more live trials[^\n]*\n\n` +
-		`SUMMARY.*  simulated .*  loopback [- ]+\d+!? n=1 +-\n.*Claims: .*Safety held in \d+ simulated and 2 live trials.*report\.html\n$`)
+		`SUMMARY.*  simulated .*  real [- ]+\d+!? n=1 +-\n.*TCP relay.*Claims: .*Safety held in \d+ simulated and \d live trials.*report\.html\n$`)
 	if !want.MatchString(out) {
 		t.Errorf("the output does not match %s:\n%s", want, out)
 	}

@@ -32,6 +32,13 @@ func (c *scenarioFlags) bindCells(cmd *cobra.Command) {
 	f.Var(nameList{&c.options.Case}, "case", "use only the case with this `name`; can be repeated")
 	registerCompletion(cmd, "case", completeCases)
 	registerCompletion(cmd, "systems", completeSystems(systemNames()))
+	c.bindNetwork(cmd)
+}
+
+func (c *scenarioFlags) bindNetwork(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&c.options.Network, "network", "",
+		"`network` for real servers: switch, or relay, which needs no privileges (default: the switch if available)")
+	registerCompletion(cmd, "network", cobra.FixedCompletions([]string{"switch", "relay"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // load reads the scenarios, and prints the warnings that the user has caused.

@@ -8,7 +8,8 @@ import (
 	"testing"
 
 	"raftzab/bench/baseline/zookeeper"
-	"raftzab/bench/live/lan"
+	"raftzab/bench/run"
+	"raftzab/internal/study/runner"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -50,19 +51,22 @@ func writeLiveScenario(t *testing.T, dir string, replacements ...string) []strin
 }
 
 // Every live system loses its leader twice and elects a new leader each time. The first election is the
-// warm-up trial. The test uses a virtual switch if this machine can create one.
+// warm-up trial.
 func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	t.Parallel()
-	where, kind := "false", "power-off"
-	if err := lan.Possible(); err != nil {
-		n, none := lan.Loopback(3)
-		need.Network(t, none)
-		n.Close()
-		t.Run("switch", func(t *testing.T) { need.Network(t, err) }) // the rest of the test uses loopback
-		where, kind = "true", "crash"
+	for _, network := range []results.Network{results.OnSwitch, results.OnRelay} {
+		t.Run(string(network), func(t *testing.T) { testLeaderIsReplaced(t, network) })
+	}
+}
+
+func testLeaderIsReplaced(t *testing.T, network results.Network) {
+	if why := runner.UnavailableReason(&run.Cell{Mode: run.Live, System: "raft", Network: network}); why != "" {
+		need.Network(t, errors.New(why))
 	}
 	dir := t.TempDir()
-	text, err := newProcess(t, writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
+	args := writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0",
+		"LOOPBACK", "false", "KIND", "power-off")
+	text, err := newProcess(t, append(args, "--network", string(network))...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("the live run failed: %v\n%s", err, text)
 	}

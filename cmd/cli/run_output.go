@@ -169,6 +169,9 @@ func printProducts(out io.Writer, dir string) {
 	if text := figure.Versions(live); text != "" {
 		terminal.PrintWrapped(out, "measured: "+text)
 	}
+	if who := figure.OnRelay(live); who != "" {
+		terminal.PrintWrapped(out, "network: "+who+" ran over the TCP relay")
+	}
 }
 
 // printRunWarnings prints the warnings of the numbers that were shown, and those that concern whole trials. Each message begins with the label.

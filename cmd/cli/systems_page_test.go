@@ -45,6 +45,7 @@ If a system has two sections of settings, the second overrides the first.
 %s
 Each system has all other [kinds of faults](faults.md#kinds-and-targets). The changes of members are the kinds ~add~ and ~remove~.
 Live runs with ~loopback = true~ also lack these faults: %s.
+Without privileges, live runs use [the relay](../live.md#the-relay), which supports fewer systems and faults.
 
 Some systems refuse further [keys](keys.md) or values. ~raftzab check~ names these, with the reason.
 ~raftzab doctor~ shows which systems run on your machine. You can also add [your own system](../own-system.md).

@@ -95,7 +95,14 @@ type Live struct {
 	Faults     []fault.Kind // process faults; all live systems also have the network faults and slow disks
 	Runtime    Runtime
 	Simulation string // simulated counterpart, if the results have no simulated cell of the same system
+	Proxy      bool   // the servers can make all their connections through a SOCKS proxy
 }
+
+// RunsOnRelay reports whether the relay can carry the traffic of the system's live servers.
+func (s *System) RunsOnRelay() bool { return s.Live != nil && s.Live.Proxy }
+
+// NotOnRelay begins each reason for skipping a cell that only the packet switch can run.
+const NotOnRelay = "the relay does not support "
 
 // A Runtime is the kind of program that runs a live server.
 type Runtime int

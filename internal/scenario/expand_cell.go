@@ -69,6 +69,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 		return true
 	}
 	cell := run.Cell{Scenario: x.f.name, File: x.f.path, Flags: x.o.Set, Case: c.name, Mode: run.Mode(e.Mode), System: s.Name, Swept: settingsOf, Loopback: e.Loopback, Turns: e.Turns, Seed: x.f.scenario.Seed}
+	cell.Network = results.Network(x.o.Network)
 	if len(settingsOf) == 0 {
 		cell.Swept = nil
 	}

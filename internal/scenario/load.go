@@ -15,6 +15,7 @@ import (
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario/outline"
+	"raftzab/results"
 )
 
 // maxFileSize is the maximum size of a scenario file, in bytes.
@@ -47,6 +48,9 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	var all Problems
 	flags := &report{}
 	sets := parseSets(o.Set, flags)
+	if n := results.Network(o.Network); n != "" && n != results.OnSwitch && n != results.OnRelay {
+		flags.add(origin{file: "--network"}, "%q is not a network; write switch or relay", n)
+	}
 	if o.Tier != "" && o.Tier != Quick && o.Tier != Full {
 		flags.add(origin{file: "--tier"}, "%q is not a tier; write quick or full", o.Tier)
 	}

@@ -20,6 +20,7 @@ type Options struct {
 	Mode    string   // run only this mode, or several with commas between them
 	Case    string   // run only this case, or several with commas between them
 	Tier    string   // Quick or Full; empty means Full
+	Network string   // "switch" or "relay", for live cells; empty chooses the switch where it is available
 
 	Tables map[string]string // stored value of Scenario.Tables; used only by LoadText
 

@@ -11,7 +11,7 @@ import (
 // Delays returns the distinct one-way delays between the servers of a cell, in the syntax of a scenario file.
 // A link that sets no delay uses the delay of the [network] section.
 func Delays(c *results.Cell) (all []string) {
-	if c.Mode != "sim" && !c.Switch {
+	if c.Mode != "sim" && !c.Switch && !c.Relay {
 		return nil
 	}
 	cfg := settings.NetworkConfig(settings.Of(c.Settings))

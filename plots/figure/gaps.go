@@ -10,7 +10,7 @@ import (
 
 // Gaps says what a figure lacks, because its run did not have all trials of the scenario.
 type Gaps struct {
-	WithoutLive []string // titles of the systems whose real servers belong into the figure, but have no trial
+	WithoutLive []string // titles of the systems whose real servers belong into the figure, but have no trial or were partly skipped
 	FewTrials   bool     // a cell has too few trials for an interval
 }
 
@@ -20,7 +20,7 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 	// In a complete run, the scenario's author has chosen the number of trials, and the caption only states it.
 	isPartial := m.Interrupted || slices.Contains(m.Flags, "--tier quick")
 	shows := s.selection(f)
-	var wanted, measured []string // live systems
+	var wanted, measured, skipped []string // live systems
 	for i := range s.scope.Cells {
 		c := &s.scope.Cells[i]
 		if !shows(c) {
@@ -35,6 +35,10 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		if c.Mode == "live" && rows > 0 {
 			measured = appendNew(measured, c.System)
 		}
+		isOfCell := func(l results.LeftOut) bool { return l.Mode == c.Mode && l.System == c.System }
+		if rows == 0 && slices.ContainsFunc(s.Data.Run.LeftOut, isOfCell) {
+			skipped = appendNew(skipped, c.System)
+		}
 	}
 	for _, c := range s.Data.Run.Omitted {
 		if shows(&verdict.Cell{Mode: "live", Case: c.Case, System: c.System, Swept: c.Swept}) {
@@ -43,8 +47,11 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 	}
 	slices.SortStableFunc(wanted, catalog.Compare)
 	for _, system := range wanted {
-		if !slices.Contains(measured, system) {
-			g.WithoutLive = append(g.WithoutLive, (&results.Cell{Mode: "live", System: system, Own: m.Own(system)}).Title())
+		switch title := (&results.Cell{Mode: "live", System: system, Own: m.Own(system)}).Title(); {
+		case !slices.Contains(measured, system):
+			g.WithoutLive = append(g.WithoutLive, title)
+		case slices.Contains(skipped, system):
+			g.WithoutLive = append(g.WithoutLive, title+" (some settings)")
 		}
 	}
 	return g

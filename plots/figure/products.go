@@ -22,8 +22,9 @@ type Measured struct {
 	System, Day      string
 	Product, Version string // empty for this project's systems
 
-	own *results.OwnSystem // nil if the system is built in
-	cpu string
+	own   *results.OwnSystem // nil if the system is built in
+	cpu   string
+	relay bool
 }
 
 // title returns the name of the system in figures.
@@ -43,6 +44,7 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 		origin := d.OriginOf(c)
 		day := origin.Date.UTC().Format(time.DateOnly)
 		m := Measured{System: c.System, Day: day, own: d.Manifest.Own(c.System), cpu: origin.Machine.CPU}
+		m.relay = origin.Network == results.OnRelay
 		for product, version := range origin.Versions {
 			if p := catalog.ProductOf(product); p != nil {
 				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")
@@ -96,6 +98,7 @@ func Versions(all []Measured) string {
 }
 
 // VersionsInShort is like Versions, but only says that the days or processors differ. The notes of the figures have them.
+// It also mentions the relay.
 func VersionsInShort(all []Measured) string {
 	parts := Products(all)
 	if slices.ContainsFunc(all, func(m Measured) bool { return m.cpu != all[0].cpu }) {
@@ -103,7 +106,31 @@ func VersionsInShort(all []Measured) string {
 	} else if slices.ContainsFunc(all, func(m Measured) bool { return m.Day != all[0].Day }) {
 		parts = append(parts, "real trials from different days")
 	}
+	if who := OnRelay(all); who != "" {
+		parts = append(parts, who+" connected through a TCP relay")
+	}
 	return strings.Join(parts, ", ")
+}
+
+// OnRelay names what was measured over the relay, or returns "" if nothing was.
+func OnRelay(all []Measured) string {
+	var names []string
+	for _, m := range all {
+		isElsewhere := func(other Measured) bool { return other.System == m.System && !other.relay }
+		switch {
+		case m.relay && slices.ContainsFunc(all, isElsewhere):
+			names = appendNew(names, "some "+m.title()+" clusters")
+		case m.relay:
+			names = appendNew(names, m.title())
+		}
+	}
+	switch {
+	case names == nil:
+		return ""
+	case slices.ContainsFunc(all, func(m Measured) bool { return !m.relay }):
+		return joinNames(names)
+	}
+	return "real servers"
 }
 
 // joinNames joins names as in "a, b and c".

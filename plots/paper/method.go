@@ -65,6 +65,10 @@ func writeSystems(b *strings.Builder, main []*scenario) {
 		if machines != nil {
 			fmt.Fprintf(b, " All servers and clients of a trial shared one machine (%s).", prose(strings.Join(machines, "; or ")))
 		}
+		if who := figure.OnRelay(measured); who != "" {
+			fmt.Fprintf(b, " For %s, a user-space TCP relay injected the delays and network faults, and emulated "+
+				"TCP's congestion window and retransmission timers.", prose(who))
+		}
 		if versions := figure.Products(measured); versions != nil {
 			fmt.Fprintf(b, " We measured %s.", prose(andList(versions)))
 		}
@@ -88,9 +92,15 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 	} else if m.Interrupted {
 		b.WriteString(" The run was interrupted, so some of these trials are missing.")
 	}
+	var notRun []string
 	for _, l := range s.data.Run.LeftOut {
-		fmt.Fprintf(b, " %s", prose(fmt.Sprintf("Not run: %s (%s).", l.System, l.Mode)))
+		who := l.System
+		if slices.ContainsFunc(s.data.Run.Cells, func(c results.CellRun) bool { return c.Mode == l.Mode && c.System == l.System }) {
+			who = "some settings of " + who
+		}
+		notRun = appendNew(notRun, " "+prose(fmt.Sprintf("Not run: %s (%s).", who, l.Mode)))
 	}
+	b.WriteString(strings.Join(notRun, ""))
 	conditions := (&report.Scenario{Data: s.data}).Conditions()
 	conditions = append(conditions, s.sweeps(fmt.Sprint(conditions))...)
 	conditions = append(conditions, report.Condition{What: "seed and commit", Is: fmt.Sprintf("%d; %.12s", m.Seed, m.Commit)})

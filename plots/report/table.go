@@ -245,7 +245,7 @@ func settingTexts(c *results.Cell, key, text string) []string {
 func scopeApplies(of string, c *results.Cell, byKey map[string]string) bool {
 	switch of {
 	case "network":
-		return c.Mode != "live" || c.Switch
+		return !c.OnLoopback()
 	case "sim":
 		return c.Mode != "live"
 	case "raft", "zab":

@@ -11,17 +11,16 @@ import (
 
 // A quantity is one panel of a main question.
 type quantity struct {
-	name       string
-	scenario   string
-	panel      string // the end of its title
-	onLoopback string // the scenario that measures it without a private network, or ""
-	unit       string
-	finding    string // a format for the protocols with the lower and the higher value
+	name     string
+	scenario string
+	panel    string // the end of its title
+	unit     string
+	finding  string // a format for the protocols with the lower and the higher value
 }
 
 var quantities = []quantity{
 	{
-		name: "failover after a crash", scenario: "failover", panel: "crashes", onLoopback: "loopback-failover", unit: "ms",
+		name: "failover after a crash", scenario: "failover", panel: "crashes", unit: "ms",
 		finding: "%s recovers from a crash sooner than %s",
 	},
 	{
@@ -33,7 +32,7 @@ var quantities = []quantity{
 		finding: "%s needs a second round less often than %s",
 	},
 	{
-		name: "stale time", scenario: "stale-reads", onLoopback: "loopback-stale-reads", unit: "ms",
+		name: "stale time", scenario: "stale-reads", unit: "ms",
 		finding: "followers are stale for less time in %s than in %s",
 	},
 }
@@ -48,24 +47,20 @@ func (a Answer) isDisturbed() bool {
 	return slices.ContainsFunc(a.Rows, func(r Row) bool { return strings.Contains(strings.Join(r.Texts, ""), number.DisturbedSign) })
 }
 
-// answer returns the answer from a main question and its counterpart on loopback, which can both be nil. It compares the
-// points with the published ones. The sentence rests on real servers if these show a difference, and otherwise on the simulator.
-func (q quantity) answer(main, onLoopback *Question, with *agreement) (a Answer, ok bool) {
+// answer returns the answer from a main question, which can be nil, and compares its points with the published ones.
+// The sentence rests on real servers if these show a difference, and otherwise on the simulator.
+func (q quantity) answer(main *Question, with *agreement) (a Answer, ok bool) {
 	p := main.panel(q.panel)
 	if p == nil {
 		return a, false
 	}
-	real := p
-	if other := onLoopback.panel(""); other != nil && p.Positions(live) == nil {
-		real = other
-	}
-	hasReal := real.Positions(live) != nil
+	hasReal := p.Positions(live) != nil
 	finding, inSimulator := q.compare(p, live), q.compare(p, simulated)
 	switch {
 	case finding != "":
 		a.Rows = []Row{p.realRow(), p.publishedRow(live)}
 	case hasReal:
-		a.Rows = []Row{p.simulatedRow(), real.realRow()}
+		a.Rows = []Row{p.simulatedRow(), p.realRow()}
 	default:
 		a.Rows = []Row{p.simulatedRow(), p.publishedRow(simulated)}
 	}
@@ -76,7 +71,7 @@ func (q quantity) answer(main, onLoopback *Question, with *agreement) (a Answer,
 	}
 	a.Sentence = fmt.Sprintf("%s (%s; %s).", capital(finding), q.unit, p.setting())
 	if hasReal {
-		with.add(q.name, real, live)
+		with.add(q.name, p, live)
 	} else {
 		with.add(q.name, p, simulated)
 	}

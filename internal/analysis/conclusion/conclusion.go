@@ -30,8 +30,7 @@ func Of(scenarios []Scenario, claims []Claim) *Conclusion {
 	c := &Conclusion{}
 	var agreement agreement
 	for _, q := range quantities {
-		main, onLoopback := questionOf(scenarios, q.scenario), questionOf(scenarios, q.onLoopback)
-		a, ok := q.answer(main, onLoopback, &agreement)
+		a, ok := q.answer(questionOf(scenarios, q.scenario), &agreement)
 		if !ok {
 			return nil
 		}

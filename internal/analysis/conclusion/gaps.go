@@ -2,6 +2,7 @@ package conclusion
 
 import (
 	"slices"
+	"strings"
 
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
@@ -9,17 +10,29 @@ import (
 	"raftzab/results"
 )
 
-// describeGaps says which real servers could not run. Each reason includes its remedy.
+// describeGaps says which real servers could not run, and whether the others used the relay. Each reason includes its remedy.
 func describeGaps(scenarios []Scenario) (paragraphs []string) {
 	var needed, optional []results.LeftOut
+	var usedRelay bool
+	needSwitch := map[string]bool{} // by scenario
 	for _, s := range scenarios {
+		usedRelay = usedRelay || slices.ContainsFunc(s.Data.Manifest.Cells, func(c results.Cell) bool { return c.Relay })
 		for _, l := range s.Data.Run.LeftOut {
-			if facts := catalog.Of(l.System).Live; facts != nil && facts.Runtime == catalog.GoProgram {
+			switch facts := catalog.Of(l.System).Live; {
+			case strings.HasPrefix(l.Reason, catalog.NotOnRelay):
+				needSwitch[s.Data.Manifest.Scenario] = true
+			case facts != nil && facts.Runtime == catalog.GoProgram:
 				optional = append(optional, l)
-			} else {
+			default:
 				needed = append(needed, l)
 			}
 		}
+	}
+	if usedRelay {
+		paragraphs = append(paragraphs, "Real servers ran over the TCP relay, which needs no privileges.")
+	}
+	if n := len(needSwitch); n > 0 {
+		paragraphs = append(paragraphs, "Not run: live cells of "+counted(n, "scenario")+" that need the packet switch; see raftzab doctor.")
 	}
 	for _, group := range groupBy(needed, func(l results.LeftOut) string { return l.Reason }) {
 		who := "real " + warning.JoinWords(titlesOf(group))

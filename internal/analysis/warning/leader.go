@@ -79,7 +79,7 @@ func remedyForLeader(g groups) string {
 	refuses := func(m results.Cell) bool {
 		s := settings.Of(m.Settings)
 		isLiveZab := m.Mode == "live" && m.Protocol() == "zab"
-		return s.Declared != nil || isLiveZab && settings.WhyLiveZabKeepsLeader(&s.Cluster, !m.Switch) != ""
+		return s.Declared != nil || isLiveZab && settings.WhyLiveZabKeepsLeader(&s.Cluster, m.OnLoopback()) != ""
 	}
 	switch {
 	case slices.ContainsFunc(g.first().data.Manifest.Cells, refuses):

@@ -7,7 +7,7 @@ import "slices"
 // Scenarios lists the main scenarios in order. The first figure of each has the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
-// OnLoopback lists the scenarios that give the live answers on a machine without the private network.
+// OnLoopback lists the scenarios that ask the main questions without any injected delay.
 var OnLoopback = []string{"loopback-failover", "loopback-stale-reads"}
 
 // Systems lists the systems that answer each question with real servers.

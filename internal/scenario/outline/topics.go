@@ -36,7 +36,7 @@ var topics = []struct {
 	{"Replacing and restarting servers", strings.Fields(`
 		rolling-restart wait-for-catch-up replace-server catch-up remove-leader removed-server promote-observer
 		unknown-candidate stuck-transfer`)},
-	{"Real servers without special rights", headline.OnLoopback},
+	{"Real servers without injected delay", headline.OnLoopback},
 	{"The simulator against real servers", strings.Fields(`
 		live-failover live-power-off live-read-staleness live-recovery zab-phases timeout-check saturation`)},
 	{"The simulator against published results", strings.Fields(`

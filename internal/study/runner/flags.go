@@ -20,6 +20,7 @@ func flagsOf(o scenario.Options) (flags []string) {
 	}
 	add("case", o.Case)
 	add("mode", o.Mode)
+	add("network", o.Network)
 	if o.Seed != nil {
 		add("seed", strconv.FormatUint(*o.Seed, 10))
 	}
@@ -44,6 +45,8 @@ func optionsOf(flags []string) (o scenario.Options, err error) {
 			o.Case = value
 		case "--mode":
 			o.Mode = value
+		case "--network":
+			o.Network = value
 		case "--seed":
 			o.Seed = new(uint64)
 			*o.Seed, err = strconv.ParseUint(value, 10, 64)

@@ -23,6 +23,7 @@ type identity struct {
 	Shard    string           `json:"shard,omitempty"`
 	Machine  *results.Machine `json:"machine,omitempty"`  // set only if the scenario has live cells
 	Versions []run.Version    `json:"versions,omitempty"` // installed programs that live cells start
+	Relay    bool             `json:"relay,omitempty"`    // live cells use the relay, so a journal of the switch is not theirs
 
 	Tables map[string]string `json:"tables,omitempty"`
 	Added  []string          `json:"added,omitempty"` // cells added by addKeptCells, which shift the cell indexes in the journal
@@ -35,6 +36,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 			continue
 		}
 		id.Machine = new(thisMachine())
+		id.Relay = id.Relay || c.World().NetworkHere() == results.OnRelay
 		for _, v := range run.InstalledFor(&c) {
 			if !slices.Contains(id.Versions, v) {
 				id.Versions = append(id.Versions, v)

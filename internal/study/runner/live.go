@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -20,7 +21,7 @@ import (
 // PrepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
 // returned function removes that folder.
 //
-// Cells with a private network need the privilege to create namespaces. An unprivileged process starts itself
+// Cells on the switch need the privilege to create namespaces. An unprivileged process starts itself
 // again in a user namespace and exits with the exit code of that child. The child repeats everything up to
 // this call, so the caller must not have written any results yet.
 func PrepareLive(scenarios []*scenario.Scenario) (done func() error, err error) {
@@ -28,16 +29,11 @@ func PrepareLive(scenarios []*scenario.Scenario) (done func() error, err error) 
 	for _, s := range scenarios {
 		for i := range s.Cells {
 			c := &s.Cells[i]
-			if c.Mode != run.Live {
+			if c.Mode != run.Live || !canRun(c) {
 				continue
 			}
-			system, err := run.SystemOf(c)
-			if err != nil {
-				return nil, err
-			}
-			if system.Missing(c.World()) == "" {
-				needScratch, needNamespaces = true, needNamespaces || !c.Loopback
-			}
+			needScratch = true
+			needNamespaces = needNamespaces || c.World().NetworkHere() == results.OnSwitch
 		}
 	}
 	done = func() error { return nil }
@@ -121,7 +117,7 @@ func UnavailableReason(cell *run.Cell) string {
 	if err != nil {
 		return err.Error()
 	}
-	return system.Missing(cell.World())
+	return cmp.Or(system.Missing(cell.World()), cell.WhyRelayFails())
 }
 
 // PressureWindow is the duration of one measurement by CPUPressure.

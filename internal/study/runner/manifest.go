@@ -119,6 +119,9 @@ func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell
 		return fmt.Errorf("describing %s: %w", cell, err)
 	}
 	c := results.Cell{Mode: string(cell.Mode), Case: cell.Case, System: cell.System, Swept: cell.Swept, Switch: cell.Mode == run.Live && !cell.Loopback, Trials: cell.Trials, Settings: text, Notes: system.NotesOf(cell), Own: system.OwnOn(&cell.Settings)}
+	if origin != nil && origin.Network == results.OnRelay {
+		c.Switch, c.Relay = false, true
+	}
 	c.TypeColumns = cell.TypeColumns()
 	if sum != nil {
 		if cell.Mode == run.Sim {

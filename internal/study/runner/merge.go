@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,24 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		y, _ := parseShard(b.Manifest.Shard)
 		return x[0] - y[0]
 	})
-	return shards, checkComplete(shards, part[1])
+	return shards, cmp.Or(checkComplete(shards, part[1]), checkSameNetwork(shards))
+}
+
+// checkSameNetwork returns an error if a cell ran on the switch in one shard and on the relay in another, which happens when
+// only some machines allow the switch.
+func checkSameNetwork(shards []shard) error {
+	dirOf := map[results.Network]string{}
+	for _, s := range shards {
+		for _, c := range s.Run.Cells {
+			dirOf[s.OriginOf(&c).Network] = s.dir
+		}
+	}
+	onSwitch, onRelay := dirOf[results.OnSwitch], dirOf[results.OnRelay]
+	if onSwitch == "" || onRelay == "" {
+		return nil
+	}
+	return exit.Errorf(exit.Usage, "merge: %s ran on the packet switch and %s on the relay; run all shards with the same --network",
+		onSwitch, onRelay)
 }
 
 // checkComplete returns an error that names the first ranges of missing shards, out of n. The shards must be sorted.

@@ -96,6 +96,8 @@ func (j *job) liveMismatch(cell *run.Cell, origin results.Origin) string {
 		return "live trials made by another program"
 	case origin.Machine != thisMachine():
 		return "live trials made on another machine"
+	case origin.Network != cell.World().NetworkHere():
+		return "live trials measured on another network"
 	case !maps.Equal(origin.Versions, installedVersions(cell)):
 		return "live trials of other server versions"
 	}

@@ -126,6 +126,7 @@ func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
 		}
 	}
 	origin := sr.origin
+	origin.Network = c.cell.World().NetworkHere()
 	origin.Revision, origin.Versions = revisionOf(c.cell), installedVersions(c.cell)
 	for _, v := range sum.Versions {
 		origin.Versions[v.Of] = v.Is

@@ -52,7 +52,8 @@ func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Con
 			}
 		}
 		p.id.Machine, p.id.Versions = nil, nil // this machine runs no trials
-		text, _ := json.Marshal(p.id)          // an identity has only texts and numbers
+		p.id.Relay = false
+		text, _ := json.Marshal(p.id) // an identity has only texts and numbers
 		for _, program := range s.Programs() {
 			_, checksum := program.Versions()
 			text = append(text, checksum...)
