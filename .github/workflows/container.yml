@@ -14,10 +14,12 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: docker build -t raftzab .
-      - name: Run ZooKeeper on loopback, without any added rights
-        run: docker run --rm raftzab run zab-phases --mode live --systems zookeeper --tier quick --trials 1
-      - name: Run the manual's command, without a terminal
-        run: grep '^docker run ' docs/install.md | sed 's/ -it / /' | bash -ex
+      - name: Run the manual's unprivileged command, without a terminal
+        run: grep -m 1 '^docker run ' docs/install.md | sed 's/ -it / /' | bash -ex
+      - name: Run ZooKeeper on the packet switch, with the manual's long command
+        run: |
+          arguments='run failover --network switch --systems zookeeper --tier quick --trials 1 --out switch'
+          grep '^docker run .*NET_ADMIN' docs/install.md | sed "s/ -it / /; s/\$/ $arguments/" | bash -ex
       - name: Check that the results of real ZooKeeper are on the host
         run: |
           test -s container/results/report.html
