@@ -292,7 +292,7 @@ smoke: $(BIN)
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && $(BIN) run experiments/election-latency.toml --trials 5 --out "$$out" && \
 		$(BIN) run experiments/live-failover.toml --tier quick --trials 2 --out "$$out" && ls "$$out"/*/figures
 
-setup: setup-zookeeper ## download the Go modules; as root with apt-get, also install Java and ZooKeeper
+setup: setup-zookeeper ## download the Go modules, and Java and ZooKeeper if they are missing; needs no root; ZOOKEEPER_FROM=apache takes Apache's release
 	@$(GO) mod download
 
 # go list downloads only the modules of the program, and unlike the build it does so silently here. If the download fails,
@@ -301,16 +301,9 @@ download-and-build:
 	@$(GO) list -deps ./cmd/raftzab >/dev/null 2>&1 || true
 	@$(MAKE) --no-print-directory $(BIN)
 
+# A failed set-up says why and exits with 0, because everything else works without ZooKeeper.
 setup-zookeeper:
-	@if command -v java >/dev/null && { [ -n "$$ZOOKEEPER_HOME" ] || [ -e /usr/share/java/zookeeper.jar ]; }; then :; \
-	elif [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
-		echo 'installing ZooKeeper and Java with apt-get'; \
-		{ apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends zookeeper default-jre-headless; } >/dev/null || \
-			echo 'apt-get failed: going on without ZooKeeper'; \
-	else \
-		echo 'ZooKeeper is not here; the rest goes on without it. To have it: sudo apt-get install zookeeper default-jre-headless,'; \
-		echo 'or unpack an Apache ZooKeeper tarball of version 3.6 or later, set ZOOKEEPER_HOME to it, and have java on the PATH.'; \
-	fi
+	@$(SHARED) $(GO) run ./internal/tools/setup
 
 clean: ## remove what was built
 	rm -rf bin dist

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
 	"raftzab/experiments"
@@ -55,11 +56,13 @@ func TestTemplatesMeasureTheirPrograms(t *testing.T) {
 			wantRun(t, dir, exit.OK, "raftzab run my.toml --allow-commands", "init", "my.toml", "--from", template)
 			wantRun(t, dir, exit.OK, "needs run --allow-commands", "check", "my.toml")
 			if template == "zookeeper" {
-				_, err := os.Stat("/usr/share/java/zookeeper.jar") // the template names this file
+				_, err := zookeeper.Find()
 				need.Found(t, "zookeeper", err)
+				t.Parallel()
+			} else {
+				needProgram(t, program)
 			}
 			need.Network(t, lan.Possible())
-			needProgram(t, program)
 			name := "my-" + strings.Replace(template, "maelstrom", "node", 1)
 			measure := func(sets ...string) *results.Data {
 				args := []string{"run", "my.toml", "--allow-commands", "--systems", name, "--trials", "1"}

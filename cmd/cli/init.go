@@ -8,13 +8,16 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/editor"
 	"raftzab/internal/study/exit"
@@ -163,7 +166,24 @@ func templateFiles(name string) (map[string]string, error) {
 		}
 		files[strings.TrimPrefix(e.Name(), name+".toml")] = string(text)
 	}
+	if name == "zookeeper" && runtime.GOOS == "linux" {
+		files[""] = withLocalZooKeeper(files[""], zkinstall.Default())
+	}
 	return files, err
+}
+
+// withLocalZooKeeper replaces Debian's paths in the ZooKeeper template with those that live runs use on this machine.
+func withLocalZooKeeper(template string, places zkinstall.Places) string {
+	java, _ := places.Java() // without Java, the jars are still found
+	if java.Home != "" {
+		template = strings.ReplaceAll(template, `"java"`, strconv.Quote(java.Command))
+	}
+	if found, err := places.ZooKeeper(java); err == nil && found.Home != "" {
+		const server, binding = zkinstall.DebianJars + "/zookeeper.jar", zkinstall.DebianJars + "/slf4j-simple.jar"
+		classPath := strconv.Quote(found.Home + "/*:" + found.Home + "/lib/*")
+		template = strings.NewReplacer(strconv.Quote(server), classPath, strconv.Quote(server+":"+binding), classPath).Replace(template)
+	}
+	return template
 }
 
 // createFiles writes a scenario, and the other files beside it. It writes nothing if the scenario exists, or if

@@ -7,4 +7,5 @@
 //	stopwatch    how long work takes without such waits
 //	disturbance  whether other work on the machine has spoiled a live trial
 //	proctree     pausing and ending all processes of a program; the times of its output
+//	zkinstall    where Java and ZooKeeper are installed, and which versions lose data
 package machine

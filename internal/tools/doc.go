@@ -4,6 +4,7 @@
 //	instructions  make bench: the simulator's instructions, against the last release
 //	inventory     the live cells of the reference results, and what needs them
 //	distdocs      the HTML manual and the licences, for make dist
+//	setup         make setup: Java and ZooKeeper, without root
 //	sourcesum     the checksum of the source text
 //	testrun       make test: go test, with a report on the slowest and the skipped tests
 package tools

@@ -25,7 +25,7 @@
 // nothing.
 //
 // The package needs ZooKeeper 3.6 or later. It was tested with Debian's zookeeper 3.8.0 and Java 17. If
-// ZOOKEEPER_HOME names an Apache release, such as 3.9.3, the lib directory of that release is the class path.
+// ZOOKEEPER_HOME names an Apache release, such as 3.9.6, the lib directory of that release is the class path.
 // The configuration directory has settings for both log4j and logback, because releases use different
 // loggers.
 //
