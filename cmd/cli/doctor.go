@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -38,6 +40,9 @@ depend on all of these. Simulated results depend on none of them.
 The first line says what runs here. Each problem follows with its remedy, and then come the main checks.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("out") { // a missing TMPDIR is a real problem, because no run creates it
+				out = nearestExisting(out)
+			}
 			c := checkMachine(out)
 			if cmd.Context().Err() != nil {
 				return run.ErrInterrupted
@@ -150,6 +155,16 @@ func stolenFact(share float64) lan.Fact {
 		f.Remedy = "use a machine with dedicated cores, or measure at a quieter time"
 	}
 	return f
+}
+
+// nearestExisting returns dir or its closest existing ancestor, on whose disk a run would create dir.
+func nearestExisting(dir string) string {
+	for {
+		if _, err := os.Lstat(dir); !errors.Is(err, os.ErrNotExist) || filepath.Dir(dir) == dir {
+			return dir
+		}
+		dir = filepath.Dir(dir)
+	}
 }
 
 func fsyncFact(dir string) lan.Fact {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -62,7 +64,7 @@ space: none
              or wait
 
 etcd-server: not built (optional)
-  to fix it: run make servers in a clone; for an installed server, see raftzab init --help
+  to fix it: run make servers in a clone (and make install again); for an installed server, see raftzab init --help
 
 program      linux
 raft         runs live on loopback
@@ -135,5 +137,13 @@ func TestOnlyFailedChecksHaveARemedy(t *testing.T) {
 		if got := fsyncRemedy(median); (got != "") != wrong {
 			t.Errorf("an fsync of %v: %q", median, got)
 		}
+	}
+}
+
+func TestDoctorMeasuresTheDiskOfANewDirectoryWithoutCreatingIt(t *testing.T) {
+	parent := t.TempDir()
+	_, out, _ := raftzab("doctor", "--verbose", "--out", filepath.Join(parent, "new", "results"))
+	if left, _ := os.ReadDir(parent); len(left) > 0 || !strings.Contains(out, "fsync in "+parent+" ") || strings.Contains(out, "cannot be measured") {
+		t.Errorf("doctor must measure %s and leave it empty, but left %v and printed:\n%s", parent, left, out)
 	}
 }

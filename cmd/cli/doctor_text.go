@@ -7,7 +7,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/machine/zkinstall"
 )
 
 // print prints the verdict, the remedies, and a table of the main checks or of all checks.
@@ -74,7 +76,7 @@ func (c *checkup) problems() []lan.Fact {
 	for _, s := range c.systems {
 		if strings.Contains(s.Remedy, "raftzab-"+s.Name) { // the name of a product's server program
 			all = append(all, lan.Fact{Name: s.Name, State: "not built (optional)",
-				Remedy: "run make servers in a clone; for an installed server, see raftzab init --help"})
+				Remedy: "run make servers in a clone (and make install again); for an installed server, see raftzab init --help"})
 		}
 	}
 	return slices.DeleteFunc(all, func(f lan.Fact) bool { return !hasFailed(f) })
@@ -94,5 +96,12 @@ func printRemedies(out io.Writer, problems []lan.Fact) {
 			}
 		}
 		fmt.Fprintf(out, "  to fix it: %s\n\n", strings.ReplaceAll(p.Remedy, "\n", "\n             "))
+	}
+}
+
+// printZooKeeper names the ZooKeeper that live trials will use, if there is one, and its known data-loss bugs.
+func printZooKeeper(out io.Writer) {
+	if found, err := zookeeper.Find(); err == nil {
+		fmt.Fprintln(out, zkinstall.Summary(found.ZooKeeperVersion, found.JavaVersion))
 	}
 }

@@ -135,6 +135,9 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 	var failures error
 	for _, s := range stages {
 		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", s.number, lastStage, s.title)
+		if s.number == 2 {
+			printZooKeeper(out)
+		}
 		config.Budget = s.budget
 		config.Listener = s.listener(out, verbose)
 		dirs, err := runner.Run(ctx, s.scenarios, config)

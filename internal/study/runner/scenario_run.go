@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
+	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/safety"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
@@ -191,12 +192,10 @@ func (sr *scenarioRun) reportOutcome() error {
 // explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
 // Otherwise it returns "".
 func explainKnownLoss(violations []*run.Violation, zooKeeper string) string {
-	version := make([]int, 3)
-	_, err := fmt.Sscanf(zooKeeper, "%d.%d.%d", &version[0], &version[1], &version[2])
-	if err != nil || slices.Compare(version, []int{3, 9, 3}) >= 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
+	if len(zkinstall.LossBugs(zooKeeper)) == 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
 		return catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live && strings.HasPrefix(b.What, safety.LostTitle)
 	}) {
 		return ""
 	}
-	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. Versions before 3.9.3 have known defects that cause this (ZOOKEEPER-4409, ZOOKEEPER-4785). The results are kept"
+	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. This version has " + zkinstall.DescribeBugs(zooKeeper) + ". The results are kept"
 }

@@ -18,15 +18,16 @@ func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
 	}{
 		{"zookeeper", safety.LostTitle, "3.8.0", true},
 		{"mixed", safety.LostTitle, "3.9.2", true},
-		{"zookeeper", safety.LostTitle, "3.9.3", false},
+		{"zookeeper", safety.LostTitle, "3.9.3", true},
+		{"zookeeper", safety.LostTitle, "3.9.4", false},
 		{"zookeeper", safety.LostTitle, "3.10.0", false},
 		{"zookeeper", "the replies are not linearizable", "3.8.0", false},
 		{"zab", safety.LostTitle, "3.8.0", false},
 	} {
 		sr := &scenarioRun{job: newJob(t.Context(), Config{}), s: &scenario.Scenario{Name: "x"}, runInfo: results.Run{ZooKeeper: c.version},
 			violations: []*run.Violation{{Cell: &run.Cell{Mode: run.Live, System: c.system}, What: c.what}}}
-		if err := sr.reportOutcome(); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-4785") != c.known {
-			t.Errorf("%+v: error = %v, want a violation that names ZOOKEEPER-4785: %t", c, err, c.known)
+		if err := sr.reportOutcome(); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-") != c.known {
+			t.Errorf("%+v: error = %v, want a violation that names a known bug: %t", c, err, c.known)
 		}
 	}
 }
