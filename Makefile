@@ -14,6 +14,9 @@ OUT     ?= results
 
 include packaging/flags.mk
 
+# quote makes one shell word of a path, even if it contains spaces or quotes.
+quote = '$(subst ','\'',$(1))'
+
 # make help and make help-all show these targets in this order, each with its comment after ##.
 # make help omits the details after a semicolon, so its lines fit into 80 columns.
 FOR_NEWCOMERS    := experiments test install servers figures report paper data verify clean
@@ -38,19 +41,17 @@ $(BIN): FORCE
 	@[ -e $@ ] || echo 'building $@; the first build takes a few minutes'
 	@$(SHARED) packaging/build.sh $@
 
-# Where users expect a program: root installs for all, others install where go install does.
-BINDIR = $(or $(PREFIX:%=%/bin),$(if $(filter 0,$(shell id -u)),/usr/local/bin),$(shell $(GO) env GOBIN),$(firstword $(subst :, ,$(shell $(GO) env GOPATH)))/bin)
+# Only the command line may set BINDIR; in the environment it probably belongs to another program.
+BINDIR =
 
 install: export PGO ?= $(PROFILE)
-install: ## install raftzab into PREFIX/bin; without PREFIX into /usr/local/bin as root, into Go's bin folder otherwise
+install: $(filter servers,$(MAKECMDGOALS)) ## install raftzab and any built servers into PREFIX/bin; without PREFIX into /usr/local/bin as root, into Go's bin folder otherwise
 	@echo 'building raftzab with full optimization; the first build takes a few minutes'
 	@$(OPTIMIZED) packaging/build.sh $(BIN)
-	@mkdir -p '$(DESTDIR)$(BINDIR)' && install -m 755 $(BIN) '$(DESTDIR)$(BINDIR)/raftzab'
-	@echo 'installed $(DESTDIR)$(BINDIR)/raftzab'
-	@case ":$$PATH:" in *':$(BINDIR):'*) ;; *) echo 'to call it by its name, add $(BINDIR) to your PATH';; esac
+	@packaging/install.sh install $(SERVERS:%=raftzab-%-server)
 
 uninstall: ## remove what make install has installed; takes the same PREFIX
-	rm -f '$(DESTDIR)$(BINDIR)/raftzab'
+	@packaging/install.sh uninstall $(SERVERS:%=raftzab-%-server)
 
 dist: $(BIN) ## build archives for Linux, macOS and Windows, and Debian packages, in dist
 	@packaging/dist.sh "$$($(BIN) version | sed -n 's/^raftzab //p')"
@@ -74,16 +75,16 @@ servers: $(SERVERS:%=bin/raftzab-%-server) ## build the etcd, Consul and Dragonb
 
 bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
-	@$(OPTIMIZED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o '$(CURDIR)/$@' .
+	@$(OPTIMIZED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o $(call quote,$(CURDIR)/$@) .
 
-# The first answers should come early, so apt-get runs beside the build, and the lab is built after the first stage.
+# The first answers should come early, so the set-up runs beside the build, and the lab is built after the first stage.
 # Nothing is compiled during the later stages, because that would disturb the real servers.
 experiments: ## answer the three main questions, and run the other scenarios; writes into results/; TIER=quick or full has no time budget
 	@LAB=later $(MAKE) --no-print-directory -j2 setup-zookeeper download-and-build
-	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER) --stages 1
+	@$(BIN) experiments --out $(call quote,$(OUT)) --tier=$(TIER) --stages 1
 	@[ -e cmd/cli/lab/lab.wasm.gz ] || { echo 'building the lab for the report; this takes less than a minute' && \
 		$(MAKE) --no-print-directory $(BIN); }
-	@$(BIN) experiments --out '$(OUT)' --tier=$(TIER) --stages 2,3
+	@$(BIN) experiments --out $(call quote,$(OUT)) --tier=$(TIER) --stages 2,3
 
 # Some warnings of CLAIMS.md need all data. report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## bring results/reference up to date; live trials run only where they are outdated
@@ -109,7 +110,7 @@ zookeeper: $(BIN) ## measure the ZooKeeper in ZOOKEEPER_HOME, into results/refer
 	@$(ZOOKEEPER) --trials 10 experiments/standstill.toml
 
 agreement: ## compare the simulator with real servers, in random scenarios; missing live trials take an hour, and need make servers
-	@RAFTZAB_SERVERS='$(CURDIR)/bin' $(GO) run ./internal/tools/agreement
+	@RAFTZAB_SERVERS=$(call quote,$(CURDIR)/bin) $(GO) run ./internal/tools/agreement
 
 # Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
 TEST    = $(SHARED) $(GO) run ./internal/tools/testrun -vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
@@ -248,7 +249,7 @@ PYTHON_BIN   := bin/.python/bin
 
 $(PYTHON_BIN)/mypy:
 	@echo 'installing $(PYTHON_TOOLS) into bin/.python'; rm -rf bin/.python; \
-	if command -v micromamba >/dev/null; then micromamba create -q -y -p '$(CURDIR)/bin/.python' -c conda-forge $(PYTHON_TOOLS); \
+	if command -v micromamba >/dev/null; then micromamba create -q -y -p $(call quote,$(CURDIR)/bin/.python) -c conda-forge $(PYTHON_TOOLS); \
 	else python3 -m venv bin/.python && $(PYTHON_BIN)/pip install -q $(PYTHON_TOOLS); fi
 
 lint-python: $(PYTHON_BIN)/mypy
@@ -271,7 +272,7 @@ lint-other-systems:
 	@GOOS=js GOARCH=wasm $(SHARED) $(GO) vet -gcflags=all=-l ./bench/lab/wasm
 
 lint-ci:
-	@for linter in 'shellcheck .ci/install' actionlint; do \
+	@for linter in 'shellcheck .ci/install packaging/install.sh' actionlint; do \
 		if [ "$$CI" = true ] || command -v $${linter%% *} >/dev/null; then $$linter || exit 1; else echo "skipped, because it is not installed: $$linter"; fi; done
 
 lint-paths:
