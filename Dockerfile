@@ -6,6 +6,8 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 RUN packaging/build.sh bin/raftzab
+# Debian's ZooKeeper can lose writes, so it serves only if this download fails. The set-up needs its Java only for a check.
+RUN CGO_ENABLED=0 ZOOKEEPER_FROM=apache go run -trimpath ./internal/tools/setup && rm -rf /var/cache/raftzab/java
 
 FROM debian:bookworm-slim
 # The package zookeeper would only add scripts, and Java with desktop libraries.
@@ -15,6 +17,7 @@ RUN mkdir -p /usr/share/man/man1 \
     && apt-get install -y --no-install-recommends libzookeeper-java default-jre-headless \
     && rm -rf /var/lib/apt/lists/*
 COPY --from=build /src/bin/raftzab /usr/local/bin/raftzab
+COPY --from=build /var/cache/raftzab /var/cache/raftzab
 WORKDIR /data
 ENTRYPOINT ["raftzab"]
 CMD ["experiments"]
