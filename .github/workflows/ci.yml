@@ -26,3 +26,15 @@ jobs:
       - run: .ci/run "$TARGET"
         env:
           TARGET: ${{ inputs.target || 'ci' }}
+  macos:
+    if: ${{ !inputs.target }}
+    runs-on: macos-latest
+    timeout-minutes: 90
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      # With CI=true, the tests that need Linux or a missing program would fail instead of being skipped.
+      - run: CI=false make test
