@@ -161,7 +161,7 @@ func TestListAndDoctorNameEverySystem(t *testing.T) {
 	if text := mustRun(t, "list", "--all"); !strings.Contains(text, filepath.Join("experiments", "election-latency.toml")) {
 		t.Errorf("no scenario in\n%s", text)
 	}
-	if text := mustRun(t, "doctor", "--out", "nowhere"); !strings.Contains(text, "cannot be measured") {
-		t.Errorf("nothing of the folder that is not there in\n%s", text)
+	if text := mustRun(t, "doctor", "--out", os.DevNull); !strings.Contains(text, "cannot be measured") {
+		t.Errorf("doctor accepts an --out that is not a directory:\n%s", text)
 	}
 }

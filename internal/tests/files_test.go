@@ -17,12 +17,12 @@ var pathCall = regexp.MustCompile(`^(os\.(Open\w*|Create\w*|ReadFile|WriteFile|R
 
 // noResults matches the packages that never get the path of a results folder. All others, also new ones, must use owned.Dir.
 var noResults = regexp.MustCompile(`^(bench/|examples/|plots/browser/|embed\.go|` +
-	`internal/(tools|tests|files|scenario|measured|catalog/declared|machine/(limit|proctree)|study/stamp|text/typeset)/)`)
+	`internal/(tools|tests|files|scenario|measured|catalog/declared|machine/(limit|proctree|zkinstall)|study/stamp|text/typeset)/)`)
 
 // trustedPaths lists the functions that may use paths, by the origin of these paths.
 var trustedPaths = map[string]string{
 	"the user names the input":  "cli.isStory cli.replayStory cli.judgeFolder cli.useScenarioFigures results.SumOf tune.uptime",
-	"the user names the output": "cli.createFile cli.createFiles cli.withOutput cli.saveLab cli.writeStory cli.writeManPages",
+	"the user names the output": "cli.createFile cli.createFiles cli.withOutput cli.saveLab cli.writeStory cli.writeManPages cli.nearestExisting",
 	"a temporary folder":        "runner.Restore runner.Confirm runner.verifyAll",
 	"the repository, in checks": "citations.Folders",
 	"facts of the machine":      "results.cpuModel results.firstFields schedstat.ReadMachine schedstat.readThreads schedstat.processorTime",
