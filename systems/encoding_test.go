@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftzab/bench/swarm"
+	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/systems"
@@ -109,6 +110,7 @@ func TestSwarmNamesWhatAnEncodingLoses(t *testing.T) {
 
 // The swarm passes no-hints, because it has only the default parameters.
 func TestLiveRunRefusesAnEncodingThatLosesAField(t *testing.T) {
+	need.Linux(t)
 	const scenario = `
 [[run]]
 mode     = "live"

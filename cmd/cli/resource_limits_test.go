@@ -33,6 +33,7 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 }
 
 func TestAWorkloadThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
+	need.Linux(t)
 	scenario := filepath.Join(clitest.Root, "experiments", "throughput-over-time.toml")
 	code, _, errs := raftzab("check", scenario, "--mode", "sim", "--set", "workload.rate=1e6", "--set", "observe=10h", "--set", "limit=11h")
 	if code != exit.Environment || !strings.Contains(errs, "of memory") || !strings.Contains(errs, "reduce workload.rate") {
@@ -43,6 +44,7 @@ func TestAWorkloadThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
 // withAddressSpace returns a command that runs p under ulimit -v.
 func withAddressSpace(t *testing.T, kilobytes string, p *exec.Cmd) *exec.Cmd {
 	t.Helper()
+	need.Linux(t)
 	if build, ok := debug.ReadBuildInfo(); ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		t.Skip("the race detector needs address space that raftzab cannot see; make test-all runs this test")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
+	"raftzab/internal/tests/need"
 	"raftzab/internal/tests/released"
 )
 
@@ -38,6 +39,7 @@ func rerun(t *testing.T, dir string) *scenario.Scenario {
 }
 
 func TestKeptLiveTrialsOfAnotherProgramAreCurrentOnlyWithKeepLive(t *testing.T) {
+	need.Linux(t) // elsewhere the trials cannot be repeated, so they stay current
 	dir := copyReleasedLive(t, t.TempDir())
 	s := rerun(t, dir)
 	for keep, want := range map[bool]string{true: "", false: "live trials made by another program"} {

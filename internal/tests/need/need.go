@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -79,6 +80,14 @@ func Feature(t testing.TB, name string, err error) {
 	end(t, name, err, false)
 }
 
+// Linux skips the test on other operating systems, which have neither live runs nor /proc.
+func Linux(t testing.TB) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		Feature(t, "Linux", fmt.Errorf("this is %s", runtime.GOOS))
+	}
+}
+
 func end(t testing.TB, name string, err error, required bool) {
 	t.Helper()
 	if err == nil {
@@ -126,8 +135,8 @@ func Remedy(names ...string) string {
 
 // commandOf gives the command for each source of programs.txt. A feature has no source.
 var commandOf = map[string]string{
-	"apt":    "apt-get install",
-	"unpack": "apt-get install",
+	"apt":    "on Debian, apt-get install",
+	"unpack": "on Debian, apt-get install",
 	"conda":  "micromamba install -c conda-forge",
 	"make":   "make",
 	"":       "use a machine that has the feature, see raftzab doctor",

@@ -22,7 +22,7 @@ func TestTheReportShowsEachFailureAndEachMissingProgram(t *testing.T) {
 		{tests: "Unlisted", fails: true, shows: "CI does not install cobol", lastLine: nothingSkipped},
 		{tests: "LacksPrograms", hides: "it is absent",
 			lastLine: "Skipped tests: 4. This machine lacks chromium, pdftotext, raftzab-consul-server, raftzab-etcd-server. " +
-				"Remedy: apt-get install chromium poppler-utils; make servers"},
+				"Remedy: on Debian, apt-get install chromium poppler-utils; make servers"},
 		{tests: "LacksPrograms", ci: "true", fails: true, shows: "needs [chromium]: it is absent", lastLine: nothingSkipped},
 		{tests: "LacksTheNetwork", ci: "true", fails: true, shows: "this test must run", lastLine: nothingSkipped},
 		{tests: "LacksAFeature|Optional", ci: "true", shows: "TestIsOptional: runs only with -measure",
