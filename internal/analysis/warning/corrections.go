@@ -40,6 +40,7 @@ const (
 	release12 = 0
 	release13 = 3
 	release14 = 9
+	release15 = 11
 )
 
 var corrections = []correction{

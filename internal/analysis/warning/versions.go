@@ -45,7 +45,7 @@ func correctionsWithoutRun(d *results.Data) int {
 	case d.Run.Corrections > 0:
 		return d.Run.Corrections
 	case slices.Contains(d.Manifest.Added, analysis.LongestWait):
-		return Corrections()
+		return release15
 	case slices.Contains(d.Manifest.Added, "states"):
 		return release14
 	case slices.Contains(d.Manifest.Added, "warmup_short"):
