@@ -30,6 +30,7 @@ type endpoint struct {
 
 	incoming bytes.Buffer // what the peer's process has written, and this process has not been given
 	arrived  int          // how many of these bytes have crossed the link
+	unacked  int          // segments that have arrived since this endpoint last sent a packet
 	gotFIN   bool
 	shutDown bool // the process has been given the FIN
 
@@ -154,12 +155,20 @@ func (e *endpoint) signal(onArrival func()) {
 }
 
 // carry transmits a packet of the model. An endpoint that is gone sends only acknowledgements, which become RSTs.
+//
+// The model acknowledges every packet, whereas Linux waits for a second packet or for the reply. Links never reorder, so
+// on a link with jitter each reply would otherwise queue behind an extra packet, and take the longer of two delays.
 func (e *endpoint) carry(size int) (Time, bool) {
 	if e.isGone() {
 		e.signal(e.peer.onRST)
 		return 0, false
 	}
-	return e.relay.carry(e.machine, e.peer.machine, size)
+	r := e.relay
+	if size == 0 && e.unacked < 2 && !r.off[e.machine] {
+		return r.cfg.Links.Piggyback(e.machine, e.peer.machine, r.now)
+	}
+	e.unacked = 0
+	return r.carry(e.machine, e.peer.machine, size)
 }
 
 func (s segment) arrive(at Time) {
@@ -174,6 +183,7 @@ func (s segment) arrive(at Time) {
 		e.connect()
 	case payload:
 		e.arrived += s.size
+		e.unacked++
 	case fin:
 		e.gotFIN = true
 	}

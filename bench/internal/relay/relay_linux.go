@@ -28,6 +28,8 @@ type (
 type Links interface {
 	// Carry returns when a packet arrives, or false if the link drops it.
 	Carry(from, to NodeID, now Time, size int) (Time, bool)
+	// Piggyback is like Carry, for an acknowledgement that needs no packet of its own and so holds up no later packet.
+	Piggyback(from, to NodeID, now Time) (Time, bool)
 	// RoundTrip returns the current mean round-trip time.
 	RoundTrip(a, b NodeID) Time
 }

@@ -95,6 +95,13 @@ func (ls relayLinks) Carry(from, to NodeID, now Time, size int) (Time, bool) {
 	return max(now, Time(at[0])), copies > 0
 }
 
+func (ls relayLinks) Piggyback(from, to NodeID, now Time) (Time, bool) {
+	l := ls.link(from, to)
+	r := l.rule.Load()
+	behind := min(Time(l.last), now+maxOrderWait)
+	return max(behind, now+r.Delay.Draw(l.rng)), !r.cut
+}
+
 func (ls relayLinks) RoundTrip(a, b NodeID) Time {
 	return ls.link(a, b).quality().Delay.Mean() + ls.link(b, a).quality().Delay.Mean()
 }

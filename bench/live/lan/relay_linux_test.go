@@ -118,6 +118,18 @@ func TestTheRelayTakesTheRoundTripsOfTCP(t *testing.T) {
 	}
 }
 
+func TestARelayedReplyQueuesBehindNoAcknowledgement(t *testing.T) {
+	t.Parallel()
+	n := newTestRelay(t, time.Millisecond)
+	dialer, server := n.connect(t, 1, 2)
+	before := n.links.link(2, 1).loadCounts().Sent
+	dialer.Write([]byte{1})
+	wantRead(t, server, nil)
+	if extra := n.links.link(2, 1).loadCounts().Sent - before; extra > 0 {
+		t.Errorf("the server sent %d packets before its reply", extra)
+	}
+}
+
 func TestTheRelayDeliversEveryByteInOrderUnderFaults(t *testing.T) {
 	t.Parallel()
 	n := newTestRelay(t, 0)
