@@ -224,6 +224,7 @@ func (r *Relay) PowerOn(id NodeID) {
 			e.abort()
 		}
 	}
+	r.setAlarm(1) // an abort can add an event
 }
 
 // IsOff reports whether a machine is powered off.
