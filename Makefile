@@ -126,7 +126,12 @@ PACKAGES := ./cmd/cli ./bench/run ./internal/tests ./internal/tests/released ./p
 test: setup ## test each package, with real servers and a browser; go test ./... runs the same tests
 	@$(TEST) $(PACKAGES)
 
-quick: ## make test without make setup
+# The cores, the simulator, the harness, the meters and the statistics.
+quick: PACKAGES := ./protocols ./raft ./zab ./bench/sim ./bench/network ./internal/model/... \
+	./bench/node ./bench/workload ./bench/fault ./bench/check ./bench/internal/schedule \
+	./bench/internal/meter ./bench/internal/theory ./internal/tests/generated \
+	./bench/random ./bench/metric ./bench/verdict ./internal/analysis ./internal/analysis/confidence
+quick: ## test only the cores, the simulator, the harness, the meters and the statistics
 	@$(TEST) $(PACKAGES)
 
 test-all: setup ## the tests of make test and the slow tests, which include those of make compat

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	settings = flag.Int("settings", 3, "number of drawn settings for each formula")
+	settings = flag.Int("settings", need.Sample(1, 3), "number of drawn settings for each formula")
 	first    = flag.Int("first", 1, "seed of the first setting")
 )
 
@@ -150,7 +150,6 @@ var formulas = []formula{
 
 // A formula may miss in one setting of twenty. A time must be within 10 %, and a probability within 10 % or one point.
 func TestTheFormulasPredictTheSimulation(t *testing.T) {
-	need.Slow(t)
 	for _, f := range formulas {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()

@@ -38,13 +38,12 @@ import (
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", 200, "number of accepted scenarios to check")
+	scenarioCount = flag.Int("scenarios", need.Sample(20, 200), "number of accepted scenarios to check")
 	firstSeed     = flag.Uint64("first", 1, "seed of the first scenario")
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
 
 func TestScenariosMeanWhatTheySay(t *testing.T) {
-	need.Slow(t)
 	checkScenarios(t, generate, checkScenario)
 }
 

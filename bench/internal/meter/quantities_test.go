@@ -1,0 +1,80 @@
+package meter
+
+import (
+	"slices"
+	"testing"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/internal/schedule"
+	"raftzab/bench/kv"
+	"raftzab/bench/workload"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// Each headline quantity has one example here that is small enough to check on paper.
+
+// rowAfterCrash returns the row of a Raft trial whose leader crashes at 1 s, in term 1.
+func rowAfterCrash(events ...[]timedEvent) *results.Trial {
+	crash := []schedule.Spec{faultAt("1s", fault.Crash, 1, 0)}
+	return rowAtLimit(Config{System: System{Protocol: "raft"}}, crash, slices.Concat(events...))
+}
+
+func TestElectionLatencyRunsFromTheFaultUntilTheWinnerIsActive(t *testing.T) {
+	row := rowAfterCrash(campaign(2*second, 2, 2), []timedEvent{
+		{4 * second, 2, protocols.Event{Kind: protocols.Elected, Epoch: 2}},
+		{5 * second, 2, protocols.Event{Kind: protocols.Activated, Epoch: 2}},
+	})
+	got := []results.Number{row.DetectMS, row.VoteMS, row.ActivateMS, row.ElectMS}
+	if want := []results.Number{1000, 2000, 1000, 4000}; !slices.Equal(got, want) {
+		t.Errorf("detection, voting, activation and their sum took %v ms, want %v", got, want)
+	}
+}
+
+// Both survivors campaign in term 2, server 3 gets no second vote in term 3, and server 2 wins term 4.
+func TestRoundsAreTheFailedRoundsPlusTheSuccessfulOne(t *testing.T) {
+	row := rowAfterCrash(campaign(2*second, 2, 2, 3), campaign(3*second, 3, 3), campaign(4*second, 4, 2), victory(4*second, 4, 2))
+	if row.Rounds != 3 || row.SplitVotes != 1 || row.RefusedRounds != 1 {
+		t.Errorf("got %v rounds, %v split and %v refused; want 3, 1 and 1", row.Rounds, row.SplitVotes, row.RefusedRounds)
+	}
+}
+
+// A probe writes every 100 ms. The write of 100 ms succeeds at 130, and the next one to succeed does so at 540. A client that
+// wrote just after 100 ms has therefore waited for 440 ms, although the two replies are only 410 ms apart.
+func TestTheLongestWriteStallBeginsWhenTheLastSuccessfulWriteWasSent(t *testing.T) {
+	var m waitMeter
+	useMeter(&m, Config{HasFaults: true, Observe: 600 * ms}, nil)
+	m.probes.Reset(1, 100*ms, 100*ms)
+	m.onFault(50*ms, &faultReport{Fault: fault.Fault{Kind: fault.Isolate}})
+	for _, reply := range []struct {
+		at      Time
+		outcome bench.Outcome
+	}{{130, bench.OK}, {210, bench.Refused}, {310, bench.Refused}, {490, bench.Unknown}, {540, bench.OK}, {610, bench.OK}} {
+		m.onReply(reply.at*ms, &bench.Reply{ID: m.probes.NextID(1), Outcome: reply.outcome})
+	}
+	m.now = 650 * ms
+	row := NewRow()
+	m.report(&row)
+	if row.LongestWait != 440 {
+		t.Errorf("the longest write stall is %v ms, want 440", row.LongestWait)
+	}
+}
+
+// A key is written every 250 ms, and a follower applies each write 50 ms after its acknowledgement. Of the follower's 20 reads in
+// one second, every fifth therefore misses a write. Reads at the leader must not dilute the result.
+func TestTheStalenessWindowIsHowLongAFollowerLacksEachWrite(t *testing.T) {
+	m := staleTimeMeter{keys: map[uint32]keyUse{}, ledUntil: map[NodeID]Time{1: stillLeads}}
+	for i := range uint64(20) {
+		atFollower := &workload.Operation{Op: kv.Get, Outcome: bench.OK, Node: 2}
+		if i%5 == 0 {
+			m.record(&workload.Operation{Op: kv.Put, Outcome: bench.OK, Node: 1, Version: 7 + i/5})
+			m.recordMissed(atFollower, 1)
+		}
+		m.record(atFollower)
+		m.record(&workload.Operation{Op: kv.Get, Outcome: bench.OK, Node: 1})
+	}
+	if got := m.mean(second, false); got != 50 {
+		t.Errorf("the staleness window is %v ms, want 50", got)
+	}
+}
