@@ -32,7 +32,7 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 		paragraphs = append(paragraphs, "Real servers ran over the TCP relay, which needs no privileges.")
 	}
 	if n := len(needSwitch); n > 0 {
-		paragraphs = append(paragraphs, "Not run: live cells of "+counted(n, "scenario")+" that need the packet switch; see raftzab doctor.")
+		paragraphs = append(paragraphs, "Skipped in "+counted(n, "scenario")+": live cells that need the packet switch; see raftzab doctor.")
 	}
 	for _, group := range groupBy(needed, func(l results.LeftOut) string { return l.Reason }) {
 		who := "real " + warning.JoinWords(titlesOf(group))
@@ -44,6 +44,9 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 	}
 	if optional != nil {
 		text := "Optional servers that are missing: " + warning.JoinWords(titlesOf(optional)) + ". In a clone, make servers builds them."
+		if usedRelay {
+			text += " Their network faults need the packet switch."
+		}
 		paragraphs = append(paragraphs, text)
 	}
 	return paragraphs
