@@ -60,6 +60,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 }
 
 func testLeaderIsReplaced(t *testing.T, network results.Network) {
+	t.Parallel()
 	if why := runner.UnavailableReason(&run.Cell{Mode: run.Live, System: "raft", Network: network}); why != "" {
 		need.Network(t, errors.New(why))
 	}

@@ -13,8 +13,6 @@ import (
 	"syscall"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"raftzab/bench/network"
 	"raftzab/internal/tests/need"
 )
@@ -219,7 +217,7 @@ func TestAnUnprivilegedUserGetsALANOrARemedy(t *testing.T) {
 	var exit *exec.ExitError
 	switch said := strings.TrimSpace(string(text)); {
 	case err == nil && strings.HasPrefix(said, "works, as process 1 "):
-	case errors.As(err, &exit) && exit.ExitCode() == 1 && tunIsClosed(t) && said == "this user may not open /dev/net/tun; run as root, or allow it until the next boot: sudo chmod 666 /dev/net/tun":
+	case errors.As(err, &exit) && exit.ExitCode() == 1 && tunIsClosed() && said == "this user may not open /dev/net/tun; run as root, or allow it until the next boot: sudo chmod 666 /dev/net/tun":
 		need.Feature(t, "/dev/net/tun for all users", errors.New(said))
 	case errors.As(err, &exit) && exit.ExitCode() == 1 && (strings.Contains(said, "user namespaces") || strings.Contains(said, "there is no /dev/net/tun")):
 		need.Feature(t, "user namespaces", errors.New(said))
@@ -228,13 +226,9 @@ func TestAnUnprivilegedUserGetsALANOrARemedy(t *testing.T) {
 	}
 }
 
-func tunIsClosed(t *testing.T) bool {
-	t.Helper()
-	var s unix.Stat_t
-	if err := unix.Stat("/dev/net/tun", &s); err != nil {
-		t.Fatal(err)
-	}
-	return s.Mode&0o006 != 0o006
+func tunIsClosed() bool {
+	info, err := os.Stat("/dev/net/tun")
+	return err == nil && info.Mode()&0o006 != 0o006
 }
 
 func TestFactsHaveAStateAndARemedy(t *testing.T) {

@@ -54,6 +54,9 @@ voters = 3
 		for i := range s.Cells {
 			x := &s.Cells[i]
 			r.Cells = append(r.Cells, results.CellRun{Mode: string(x.Mode), Case: x.Case, System: x.System, Swept: x.Swept, Rows: x.Trials * len(x.Passes())})
+			origin := (&results.Data{Run: r}).OriginOf(&r.Cells[i])
+			origin.Network = x.World().NetworkHere()
+			r.Cells[i].Origin = &origin
 		}
 		if err := folder.Finish(results.Manifest{Scenario: s.Name, Text: text, Seed: s.Seed}, r); err != nil {
 			t.Fatal(err)

@@ -19,7 +19,7 @@ import (
 // RunVariable names an environment variable that has a new value in each run of make test.
 const RunVariable = "RAFTZAB_TEST_RUN"
 
-const network = "a network for live runs"
+const network = "the packet switch"
 
 // InCI reports whether a missing program fails a test.
 func InCI() bool { return os.Getenv("CI") == "true" }
