@@ -75,7 +75,7 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 	}
 	for _, m := range inMakefile.FindAllSubmatch(read(t, "Makefile"), -1) {
 		found[inMakefile]++
-		checkCommandLine(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(SEED)", "1", "$$flags", "", "$(TIER)", "quick", "$(OUT)", "results").Replace(string(m[1])), "")
+		checkCommandLine(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(SEED)", "1", "$$flags", "", "$(TIER)", "quick", "$(call quote,$(OUT))", "results").Replace(string(m[1])), "")
 	}
 	for _, pattern := range []*regexp.Regexp{fenced, quoted, inHelp, inMakefile} {
 		if found[pattern] == 0 {
