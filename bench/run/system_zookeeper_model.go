@@ -38,7 +38,9 @@ var openZooKeeperModel = simOpener("zab", func(s *Settings, voters, observers []
 		}
 		return server
 	}
-}, zab.ElectionKind, zkmodel.KindName, nil, (*zkmodel.Message).Summary, func(cfg *sim.Config[zkmodel.Message]) { cfg.Route = zkmodel.Route })
+}, zab.ElectionKind, zkmodel.KindName, nil, (*zkmodel.Message).Summary, func(cfg *sim.Config[zkmodel.Message]) {
+	cfg.Route, cfg.Socket = zkmodel.Route, zkmodel.Socket
+})
 
 // checkZooKeeperModel returns the settings that only real servers support, or that need datagrams.
 func checkZooKeeperModel(s *Settings) (unsupported []Unsupported) {

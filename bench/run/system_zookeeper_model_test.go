@@ -29,3 +29,29 @@ func TestTheModelOfZooKeeperOpensAConnectionForEachAttempt(t *testing.T) {
 		t.Errorf("the activation takes %.0f ms with a delay of 10 ms, and %.0f ms with 40 ms", near, far)
 	}
 }
+
+// The leader's links carry a sixth of the writes, so each second adds five seconds of backlog.
+func TestFollowersNoticeAClosedConnectionBeforeItsBacklogArrives(t *testing.T) {
+	for _, system := range []string{"zookeeper", "zab"} {
+		cell := failoverCell(system, fault.Crash, 3)
+		s := &cell.Settings
+		s.Cluster.Voters, s.Probe, s.Limit, s.Observe = 3, Probe{}, 12_000*ms, 8000*ms
+		s.Zab.Tick, s.Zab.SyncLimit, s.Warmup = 500*ms, 4, 2000*ms
+		s.Workload.Clients, s.Workload.Rate, s.Workload.ValueSize = 4, 60, 50_000
+		crash := s.Faults[0]
+		crash.At, crash.Measure = random.Always((3500 * ms).Time()), true
+		s.Faults = []FaultSpec{{At: random.Always((2100 * ms).Time()), Kind: fault.Link, From: crash.Target, Bandwidth: new(4e6)}}
+		limit := 4500.0 // ZooKeeper's leader gives up and closes its connections
+		if system == "zab" {
+			s.Faults, limit = append(s.Faults, crash), 1500
+		}
+		_, err := Run(t.Context(), cell, Options{Ended: func(_ int, r *TrialResult) {
+			if got := float64(r.Rows[0].DetectMS); !(got < limit) {
+				t.Errorf("%s: detection after %v ms, want less than %v", system, got, limit)
+			}
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}

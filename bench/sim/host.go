@@ -311,9 +311,13 @@ func (c *Cluster[M]) crashProcess(h *host[M]) {
 		return // there are no connections, so peers do not notice the crash
 	}
 	for p := 1; p < len(c.hosts); p++ {
-		if NodeID(p) != h.id {
-			c.sendReset(h, NodeID(p), h.streams[p])
+		if NodeID(p) == h.id {
+			continue
 		}
+		if c.peersUseTCP {
+			c.tcp.dropBacklogs(h.id, NodeID(p))
+		}
+		c.sendReset(h, NodeID(p), h.streams[p])
 	}
 }
 

@@ -64,6 +64,9 @@ type Config[M protocols.Message] struct {
 	// Route is optional, and needs TCP. It returns which of three connections to its peer carries a message,
 	// and whether that connection first needs a handshake. By default all messages use connection 0.
 	Route func(*M) (connection int, opens bool)
+	// Socket is optional, and needs Route. It returns the number of the socket that carries a message, and whether the message
+	// closes that socket and so discards its backlog.
+	Socket func(*M) (number uint64, closes bool)
 	// Redial is optional, and needs TCP. After this silence, a node replaces its connection to a peer.
 	Redial Time
 

@@ -123,7 +123,29 @@ func (c *Cluster[M]) sendOverTCP(at Time, e *event[M], size int) {
 		c.queue.push(e, arrival)
 		return
 	}
+	if c.cfg.Socket != nil && !e.reset {
+		c.dropBacklogOfSocket(s.stream, &e.msg)
+	}
 	c.write(at, s.stream, e, size)
+}
+
+// dropBacklogOfSocket discards a socket's unsent messages if m closes it.
+func (c *Cluster[M]) dropBacklogOfSocket(s *tcp.Stream[*event[M]], m *M) {
+	if closed, closes := c.cfg.Socket(m); closes {
+		c.tcp.DropBacklog(s, func(e *event[M]) bool {
+			number, _ := c.cfg.Socket(&e.msg)
+			return !e.reset && number == closed
+		})
+	}
+}
+
+// dropBacklogs discards the messages that a crashed process had not yet sent to a peer.
+func (n *tcpNetwork[M]) dropBacklogs(from, to NodeID) {
+	for _, s := range n.peerSlots(from, to) {
+		if s.trial == n.trial {
+			n.DropBacklog(s.stream, func(e *event[M]) bool { return !e.reset })
+		}
+	}
 }
 
 func (c *Cluster[M]) write(at Time, s *tcp.Stream[*event[M]], e *event[M], size int) {

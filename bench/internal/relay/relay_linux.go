@@ -81,7 +81,6 @@ func New(cfg Config) (_ *Relay, err error) {
 		tcp: tcp.New[segment](network.Config{RTOMin: Time(200 * time.Millisecond), RTOMax: Time(sysctl.LimitedRTO)}),
 	}
 	r.tcp.Deliver, r.tcp.Drop = segment.arrive, segment.drop
-	r.tcp.UndoSpuriousTimeouts = true
 	if err := r.open(); err != nil {
 		r.closeDescriptors()
 		return nil, fmt.Errorf("the relay cannot start: %w", err)

@@ -43,6 +43,11 @@ const (
 // model sends SYN itself: a refusal depends on the time at which SYN arrives.
 func Route(m *Message) (connection int, opens bool) { return connectionOf(m.Type), false }
 
+// Socket identifies the learner connection of a message, for the simulator, and reports whether the message closes it.
+func Socket(m *Message) (number uint64, closes bool) {
+	return uint64(m.Learner)<<32 | uint64(m.Conn), m.Type == zab.Close
+}
+
 // connectionOf returns the connection that carries a type of message.
 func connectionOf(t zab.MessageType) int {
 	if t == zab.Notification {

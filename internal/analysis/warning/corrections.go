@@ -260,4 +260,10 @@ var corrections = []correction{
 		was: "the interval of a mean had no room for a second round that no trial had needed"},
 	{number: 11, name: "shared-cores", columns: allColumns, applies: sharedCoresUnasked,
 		was: "the servers of ZooKeeper's model always shared two cores, which prolonged elections with over three voters"},
+
+	// The errors of version 1.5.
+	{number: 12, name: "delay-step", columns: allColumns, applies: mayDelayAcks,
+		was: "simulated TCP mistook a sudden rise in delay for packet loss"},
+	{number: 12, name: "closed-backlog", columns: allColumns, applies: mayCloseWithBacklog,
+		was: "a simulated connection delivered its whole backlog after it was closed"},
 }

@@ -72,6 +72,8 @@ func (x *correction) lastVersion() string {
 		return "1.2"
 	case x.number <= release14:
 		return "1.3"
+	case x.number <= release15:
+		return "1.4"
 	}
-	return "1.4"
+	return "1.5"
 }

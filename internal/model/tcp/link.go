@@ -8,7 +8,7 @@ import (
 const (
 	MSS        = 1448      // most bytes of data in a packet
 	headerSize = 52        // IP and TCP with time stamps
-	queueSize  = 256 << 10 // bytes that can wait for a link with limited bandwidth
+	QueueSize  = 256 << 10 // bytes that can wait for a link with limited bandwidth
 
 	// After a link has changed, new packets wait at most maxOrderWait for earlier packets. So a long delay
 	// ends with its fault.
@@ -26,6 +26,7 @@ type Link struct {
 	rng           *random.Generator
 	quality, base network.Quality
 	lastAt        Time // arrival time of the last packet
+	directSentAt  Time // when the last direct message was sent
 	idleAt        Time // when the queue will be empty
 	rtt           Time // mean round trip without faults
 	redial        Time // see Net.Redial
@@ -47,7 +48,8 @@ func (l *Link) reset() {
 	if l.changed {
 		l.quality = l.base
 	}
-	l.Cut, l.changed, l.lastAt, l.idleAt = false, false, 0, 0
+	l.Cut, l.changed = false, false
+	l.lastAt, l.directSentAt, l.idleAt = 0, 0, 0
 }
 
 // Back returns the link for the opposite direction.
@@ -86,7 +88,7 @@ func (l *Link) carry(now Time, size int) (Time, bool) {
 		return 0, false
 	}
 	if speed := l.quality.Bandwidth; speed > 0 && size > 0 {
-		if float64(l.idleAt-now)*speed > queueSize*8e9 {
+		if float64(l.idleAt-now)*speed > QueueSize*8e9 {
 			return 0, false
 		}
 		l.idleAt = max(l.idleAt, now) + Time(float64(size+headerSize)*8e9/speed)

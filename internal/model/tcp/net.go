@@ -1,8 +1,8 @@
 // Package tcp simulates TCP as Linux implements it, as far as it changes when messages arrive.
 //
 // The model has loss per packet, selective acknowledgements, fast retransmission (RACK, RFC 8985), tail loss
-// probes, a timeout that follows the round trip (RFC 6298), Reno's congestion window with proportional
-// rate reduction (RFC 6937), and the handshake.
+// probes, a timeout that follows the round trip (RFC 6298) and is undone if it was spurious, Reno's congestion window with
+// proportional rate reduction (RFC 6937), and the handshake.
 // Its links behave like those of the switch of live runs. It omits delayed acknowledgements, the receive
 // window, and the bandwidth of acknowledgements.
 //
@@ -27,8 +27,6 @@ type Net[T any] struct {
 	Deliver func(message T, at Time)
 	// Drop receives each message of a closed stream that will never arrive. It may be nil.
 	Drop func(message T)
-	// UndoSpuriousTimeouts restores the window if a timeout turns out to be caused by a rise in delay.
-	UndoSpuriousTimeouts bool
 
 	cfg         network.Config
 	links       []Link // indexed by sender and receiver

@@ -83,7 +83,7 @@ func (n *Net[T]) expire(now Time, s *Stream[T]) {
 	case s.orphaned && s.backoff > 0 && s.timeout(&n.cfg) == n.cfg.RTOMax:
 		n.Close(s)
 	default:
-		if n.UndoSpuriousTimeouts && !s.recovering {
+		if !s.recovering {
 			s.saveCheckpoint()
 		}
 		s.onTimeout(s.oldest + len(s.segments))
@@ -136,7 +136,7 @@ func (n *Net[T]) acknowledge(now Time, s *Stream[T], p packet, receipts int) {
 	}
 	oldest, news := s.oldest, receipts > s.reported
 	if news && s.beforeTimeout != nil {
-		s.undoIfSpurious(p)
+		s.undoIfSpurious(p, s.receipts[:receipts-s.reported])
 	}
 	for ; s.reported < receipts; s.reported, s.receipts = s.reported+1, s.receipts[1:] {
 		x := s.segment(s.receipts[0])
@@ -200,7 +200,7 @@ func (n *Net[T]) NextSYN(now Time, retries int) Time { return expiry(now, n.synW
 func (n *Net[T]) establish(now Time, s *Stream[T]) {
 	if s.connecting {
 		s.connecting, s.congestion = false, newCongestion(s.link)
-		s.window = initialWindow
+		s.window, s.beforeTimeout = initialWindow, nil
 		n.restartSending(now, s)
 	}
 }

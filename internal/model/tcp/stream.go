@@ -117,6 +117,7 @@ func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
 		s.neededAt, s.roundEnd, s.roundBytes = now, now+s.srtt, 0
 	}
 	s.roundBytes += size
+	l.directSentAt = now
 	s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
 	return s.directAt, true
 }
@@ -125,9 +126,13 @@ func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
 // the caller must deliver it. Otherwise Send reports false, and the message later goes to Deliver or Drop.
 func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	l, idle := s.link, len(s.segments) == 0 && len(s.messages) == 0
+	followsDirect := idle && s.roundBytes > 0
 	if idle && now >= s.roundEnd {
 		s.adaptToUse(now, (s.roundBytes+MSS-1)/MSS, n.cfg.RTOMin)
 		s.roundEnd, s.roundBytes = now+s.srtt, 0
+	}
+	if followsDirect && l.back.changed {
+		n.awaitLastAck(now, s)
 	}
 	if idle && now+1 == s.packetAt && size <= s.packetRoom && l.isCalm() {
 		s.packetRoom -= max(size, 1)
@@ -141,6 +146,7 @@ func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	lost := direct && l.drawLoss()
 	if direct && !lost {
 		s.roundBytes += cost
+		l.directSentAt = now
 		if l.quality.Loss > 0 {
 			s.packetAt, s.packetRoom = now+1, MSS-size
 		}

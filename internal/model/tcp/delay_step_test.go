@@ -10,7 +10,6 @@ import (
 func TestATimeoutIsUndoneOnlyIfNothingWasLost(t *testing.T) {
 	for _, isCut := range []bool{false, true} {
 		n := newTestNet(t, network.Quality{Delay: delayOf(ms)}, 1)
-		n.UndoSpuriousTimeouts = true
 		n.Link(1, 2).Set(0, network.Quality{Delay: delayOf(500 * ms)})
 		n.Link(1, 2).Cut = isCut
 		n.send(1, 3*MSS)
@@ -29,7 +28,6 @@ func TestATimeoutIsUndoneOnlyIfNothingWasLost(t *testing.T) {
 func TestUndoingTimeoutsLosesNoMessage(t *testing.T) {
 	for seed := range uint64(500) {
 		n, rng := newTestNet(t, network.Quality{Delay: delayOf(ms)}, seed), rand.New(rand.NewPCG(seed, 0))
-		n.UndoSpuriousTimeouts = true
 		links, now := []*Link{n.Link(1, 2), n.Link(2, 1)}, Time(1)
 		for range 100 {
 			now += Time(rng.IntN(150)) * ms
@@ -44,5 +42,26 @@ func TestUndoingTimeoutsLosesNoMessage(t *testing.T) {
 		if _, isBusy := n.Next(); isBusy || len(n.arrive) != len(n.sent) {
 			t.Fatalf("seed %d: %d of %d messages arrived; still busy: %v", seed, len(n.arrive), len(n.sent), isBusy)
 		}
+	}
+}
+
+// Ten packets fill the window 50 ms after the step. The acknowledgement that was owed at the step reopens it at 150 ms, and the
+// next one at 300 ms, so no message waits for much more than 150 ms before its own 150 ms of travel.
+func TestADelayStepAtMostDoublesTheNewDelay(t *testing.T) {
+	n := newTestNet(t, network.Quality{Delay: delayOf(3 * ms)}, 1)
+	for i := range Time(400) {
+		if i == 100 {
+			n.Link(1, 2).Set(500*ms, network.Quality{Delay: delayOf(150 * ms)})
+			n.Link(2, 1).Set(500*ms, network.Quality{Delay: delayOf(150 * ms)})
+		}
+		n.send(1+i*5*ms, 50)
+	}
+	n.runUntil(10_000 * ms)
+	var longest Time
+	for i, at := range n.arrive {
+		longest = max(longest, at-n.sent[i])
+	}
+	if longest < 250*ms || longest > 300*ms {
+		t.Errorf("the slowest message took %v", longest)
 	}
 }
