@@ -1,8 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"maps"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"raftzab/internal/study/citations"
@@ -20,6 +23,21 @@ var knownWeaknesses = map[string]int{
 	"timeouts: few trials":          1,
 }
 
+// awaitingMeasurement returns the lines of outdated.txt, which exists only while live cells wait to be measured again.
+func awaitingMeasurement(t *testing.T) map[string]bool {
+	text, err := os.ReadFile(reference + "/outdated.txt")
+	if err != nil && !os.IsNotExist(err) {
+		t.Fatal(err)
+	}
+	lines := map[string]bool{}
+	for line := range strings.Lines(string(text)) {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			lines[line] = true
+		}
+	}
+	return lines
+}
+
 func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
 	plan, err := citations.Read(reference)
 	if err != nil {
@@ -29,10 +47,13 @@ func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	weaknesses := map[string]int{}
+	weaknesses, awaited := map[string]int{}, awaitingMeasurement(t)
 	for _, c := range cells {
-		if c.outdated != nil {
-			t.Errorf("%s: %s has the errors %v; run make reference", c.folder, c.ID, c.outdated)
+		switch line := fmt.Sprintf("%s: %s: %s", c.folder, c.ID, strings.Join(c.outdated, " ")); {
+		case c.Mode == "live" && awaited[line]:
+			delete(awaited, line)
+		case c.outdated != nil:
+			t.Errorf("outdated, so run make reference: %s", line)
 		}
 		if weakness := c.weakness(); weakness != "" {
 			weaknesses[c.folder+": "+weakness]++
@@ -40,6 +61,9 @@ func TestTheReferenceIsCurrentAndMeetsItsPlan(t *testing.T) {
 		if _, isPlanned := plan[c.folder]; c.Mode == "live" && !isPlanned {
 			t.Errorf("plan.toml lacks the folder %s", c.folder)
 		}
+	}
+	for line := range awaited {
+		t.Errorf("no such live cell is outdated, so remove it from outdated.txt: %s", line)
 	}
 	if !maps.Equal(weaknesses, knownWeaknesses) {
 		t.Errorf("cells that are too weak for plan.toml: %v, want %v", weaknesses, knownWeaknesses)
