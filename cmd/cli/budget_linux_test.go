@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/study/exit"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -36,6 +37,7 @@ func liveTrialsIn(t *testing.T, dir string) int {
 }
 
 func TestABudgetDefersTrialsAndRemovesNone(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	work := t.TempDir()
 	dir := filepath.Join(work, "results", "x")

@@ -21,6 +21,7 @@ import (
 )
 
 func TestTheStagesHaveAllScenarios(t *testing.T) {
+	need.Slow(t)
 	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick})
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/study/stamp"
+	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
@@ -27,6 +28,7 @@ var histories = flag.Int("histories", 1, "random sequences of runs in TestTheRig
 
 // The test checks the rules under "When a run replaces results" in docs/measurement.md, after each step of a random sequence.
 func TestTheRightResultsAreVisible(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	for seed := range uint64(*histories) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -54,6 +56,7 @@ func TestTheRightResultsAreVisible(t *testing.T) {
 
 // Users meet this sequence first, so it must not depend on a seed.
 func TestARunWithABudgetIsAResult(t *testing.T) {
+	need.Slow(t)
 	t.Parallel()
 	h := newHistory(t)
 	h.run(shortBudget, 0, 0)

@@ -9,6 +9,7 @@ import (
 )
 
 func TestEachVoteHasItsReason(t *testing.T) {
+	need.Slow(t)
 	b := openLab(t, 1440, 900)
 	choose(b, "[name=speed]", "-1") // vote by vote
 	click(b, "footer [name=run]")

@@ -109,6 +109,7 @@ func eachSeed(t *testing.T, n int, test func(t *testing.T, seed int)) {
 }
 
 func TestAdviceDoesNoHarm(t *testing.T) {
+	need.Slow(t)
 	eachSeed(t, *clusters, func(t *testing.T, seed int) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		c := drawCluster(r)
