@@ -44,6 +44,9 @@
 // from a seed. A cell asks whether the leader changes in most trials. It also compares the longest wait of the probes,
 // or the median latency of a light workload. A cell has 40 simulated trials, and 5 live trials on new servers.
 //
+// The cells named slow- compare the maximum staleness while one follower's link or disk is slow, and the longest write stall
+// when the leader fails and all links or disks are slow. Each has 100 simulated trials, and 10 live trials on new servers.
+//
 // # Busy servers
 //
 // These servers have a CPU quota, and use the loopback interface. Each trial measures for one second, on new servers.

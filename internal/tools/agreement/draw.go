@@ -50,6 +50,8 @@ type cell struct {
 	clients string // the section [probe] or [workload]
 	fault   string // keys of the section [[fault]] except its time; empty if there is no fault
 
+	background string // like fault, for a second fault that begins at the end of the warm-up
+
 	load *load // only for fitSet and loadSet, whose cells have no quantity, network or fault
 }
 
@@ -218,6 +220,9 @@ func (c *cell) scenario() []byte {
 	if c.fault != "" {
 		keys += fmt.Sprintf(`, "fault[0].at" = %q`, c.faultTime(liveWarmup+firstElection))
 	}
+	if c.background != "" {
+		keys += fmt.Sprintf(`, "fault[1].at" = %q`, liveWarmup+firstElection)
+	}
 	if c.system == "raft" || c.system == "zab" { // the costs are those of our servers
 		keys += ", " + ourMachine.costs()
 	}
@@ -239,6 +244,9 @@ func (c *cell) liveScenario() []byte {
 	fault := ""
 	if c.fault != "" {
 		fault = fmt.Sprintf("\n[[fault]]\nat     = %q\n%s", c.faultTime(liveWarmup), c.fault)
+	}
+	if c.background != "" {
+		fault += fmt.Sprintf("\n[[fault]]\nat     = %q\n%s", liveWarmup, c.background)
 	}
 	spread := c.delay * time.Duration(c.jitter) / 100
 	text := fmt.Sprintf(`# Drawn by make agreement.

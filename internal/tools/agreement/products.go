@@ -33,8 +33,10 @@ var halfFailures = []halfFailure{
 	}},
 }
 
-// drawProductCells returns one cell for each product, fault and target. The clients and the times are random.
-func drawProductCells() (cells []*cell) {
+func drawProductCells() []*cell { return append(drawHalfFailureCells(), drawSlowCells()...) }
+
+// drawHalfFailureCells returns one cell for each product, fault and target. The clients and the times are random.
+func drawHalfFailureCells() (cells []*cell) {
 	for _, system := range []string{"etcd-server", "zookeeper", "hashicorp"} {
 		for _, f := range halfFailures {
 			for _, target := range []string{"leader", "follower"} {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
@@ -103,10 +104,18 @@ func productReport(dir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	cells, err := measuredCells(dir, drawProductCells())
+	halfFailures, err := measuredCells(dir, drawHalfFailureCells())
 	if err != nil {
 		return nil, err
 	}
+	slow, err := measuredCells(dir, drawSlowCells())
+	const page = "# Products under partial failures, simulated and live\n\n`raftzab manual agreement` explains the method.\n\n" +
+		"## Leader changes and writes\n\n%s\n## Staleness and elections with slow links and disks\n\n%s"
+	return fmt.Appendf(nil, page, productTables(halfFailures, predictions), productTables(slow, predictions)), err
+}
+
+// productTables returns the totals of some cells, and a row for each.
+func productTables(cells []measured, predictions map[string]answer) string {
 	rows := [][]string{{"cell", "system", "fault and clients", "new leader, live", "new leader, simulated", "quantity",
 		"live (ms)", "simulated (ms)"}}
 	sameLeader, near := 0, 0
@@ -120,13 +129,12 @@ func productReport(dir string) ([]byte, error) {
 		}
 		liveLeader, liveMedian := live.texts()
 		leader, median := simulated.texts()
-		rows = append(rows, []string{c.name, catalog.Of(c.system).Title + " " + c.Version, c.event, liveLeader, leader, c.quantity,
-			liveMedian, median})
+		system := strings.TrimSpace(catalog.Of(c.system).Title + " " + c.Version)
+		rows = append(rows, []string{c.name, system, c.event, liveLeader, leader, c.quantity, liveMedian, median})
 	}
 	totals := [][]string{{"cells", "same answer on the leader", "time within 25 % or 10 ms"},
 		{strconv.Itoa(len(cells)), strconv.Itoa(sameLeader), strconv.Itoa(near)}}
-	const heading = "# Products under half-failures, simulated and live\n\n`raftzab manual agreement` explains the method."
-	return fmt.Appendf(nil, "%s\n\n%s\n%s", heading, markdown(totals), markdown(rows)), nil
+	return fmt.Sprintf("%s\n%s", markdown(totals), markdown(rows))
 }
 
 func writeProductReport(dir string) error {
