@@ -70,7 +70,7 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 				return err
 			}
 			n.poweredOff = false
-			e.breakConnections(n.id)
+			e.reconnectClients(n.id)
 		}
 		return e.boot(n)
 	case f.Kind == fault.Pause && up:
@@ -108,10 +108,13 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 	return nil
 }
 
-// breakConnections breaks the clients' connections to a machine that was powered off. Otherwise the clients
-// would notice the restart only at TCP's next retransmission. Because of backoff, the wait for that
-// retransmission can be as long as the outage.
-func (e *Ensemble) breakConnections(id protocols.NodeID) {
+// reconnectClients applies the rule of package clientconn to a machine that has regained power.
+func (e *Ensemble) reconnectClients(id protocols.NodeID) {
+	for r, d := range e.redialers {
+		if r.to == id {
+			d.dialNow()
+		}
+	}
 	for at, s := range e.sessions {
 		if at.node == id {
 			s.breakConnection()

@@ -4,10 +4,9 @@ import (
 	"net"
 	"sync"
 	"time"
-)
 
-// redialInterval is the time between two connection attempts. It equals the interval between probes.
-const redialInterval = 2 * time.Millisecond
+	"raftzab/bench/internal/clientconn"
+)
 
 // A redialer connects the sessions of one site to one node. While the node is unreachable, a single goroutine
 // dials on behalf of all waiting sessions. A dead node therefore causes the same load for any number of
@@ -36,10 +35,19 @@ func (d *redialer) enqueue(s *session) {
 	}
 }
 
+// dialNow starts a new attempt if sessions are waiting, because one that began during a power-off hangs until its timeout.
+func (d *redialer) dialNow() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.dialing && !d.closed {
+		d.goroutines.Go(d.redial)
+	}
+}
+
 // redial dials repeatedly until no session is waiting.
 func (d *redialer) redial() {
 	for last := (time.Time{}); d.keepDialing(); {
-		time.Sleep(redialInterval - time.Since(last))
+		time.Sleep(clientconn.RedialInterval - time.Since(last))
 		last = time.Now()
 		conn, err := d.dial()
 		if err != nil {

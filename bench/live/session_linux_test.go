@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/clientconn"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
@@ -259,7 +260,7 @@ func TestOneGoroutineRedialsForAllSessions(t *testing.T) {
 	for dials.Load() < 20 {
 		time.Sleep(time.Millisecond)
 	}
-	if n, limit := dials.Load(), int64(time.Since(began)/redialInterval)+2; most.Load() != 1 || n > limit {
+	if n, limit := dials.Load(), int64(time.Since(began)/clientconn.RedialInterval)+2; most.Load() != 1 || n > limit {
 		t.Errorf("%d knocks in %v, %d at once", n, time.Since(began), most.Load())
 	}
 	connected := func() (n int) {
@@ -358,3 +359,23 @@ func (l *closedLoop) Reply(now protocols.Time, r bench.Reply) {
 
 func (l *closedLoop) Listen() protocols.EventSet                                { return 0 }
 func (l *closedLoop) Observe(protocols.Time, protocols.NodeID, protocols.Event) {}
+
+func TestAHangingDialDoesNotDelayClientsWhenPowerReturns(t *testing.T) {
+	attempts, timeout := make(chan struct{}, 2), make(chan struct{})
+	d := &redialer{dial: func() (net.Conn, error) {
+		attempts <- struct{}{}
+		<-timeout
+		return nil, net.ErrClosed
+	}}
+	defer close(timeout)
+	defer d.close()
+	d.enqueue(&session{})
+	<-attempts
+	e := &Ensemble{redialers: map[route]*redialer{{to: 1}: d}}
+	e.reconnectClients(1)
+	select {
+	case <-attempts:
+	case <-time.After(10 * time.Second):
+		t.Error("the client still waits for its attempt from before the restart")
+	}
+}

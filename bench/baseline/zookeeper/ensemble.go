@@ -196,16 +196,8 @@ func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 // Ready waits until all running servers serve clients under the same leader. See also
 // Config.MayBegin. Ready drops the replies to all requests in flight. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
-	for at, s := range e.sessions {
+	for _, s := range e.sessions {
 		s.dropPending()
-		// If the server's machine was off, the connection is dead. The client would notice this only at TCP's
-		// next retransmission, which comes later after a longer outage. So close the connection now.
-		if server := e.servers[at.node-1]; server.wasPoweredOff && !server.poweredOff {
-			s.server.disconnect()
-		}
-	}
-	for _, s := range e.servers {
-		s.wasPoweredOff = s.wasPoweredOff && s.poweredOff
 	}
 	return e.awaitStable(ctx, timeout)
 }
@@ -397,7 +389,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 			inc.killed = true
 			err = errors.Join(resume(inc.cmd.Process), inc.cmd.Process.Signal(syscall.SIGTERM))
 		case f.Kind == fault.PowerOff:
-			s.poweredOff, s.wasPoweredOff = true, true
+			s.poweredOff = true
 			err = errors.Join(e.network.PowerOff(id), inc.kill()) // power off first, so the peers do not see the sockets close
 		case f.Kind == fault.Pause:
 			inc.paused = true
@@ -414,6 +406,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 					break
 				}
 				s.poweredOff = false
+				e.reconnectClients(id)
 			}
 			err = e.boot(s)
 		}
@@ -422,6 +415,15 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		}
 	}
 	return nil
+}
+
+// reconnectClients applies the rule of package clientconn to a machine that has regained power.
+func (e *Ensemble) reconnectClients(id protocols.NodeID) {
+	for at, s := range e.sessions {
+		if at.node == id {
+			s.server.disconnect()
+		}
+	}
 }
 
 // Supports implements bench.System.

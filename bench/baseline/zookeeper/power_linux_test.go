@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
 	"raftzab/protocols"
 )
@@ -65,23 +64,16 @@ func TestMachineIsPoweredOffBeforeItsServerIsKilled(t *testing.T) {
 	<-s.current.exited
 }
 
-// A client notices that the server's machine was off only when the client sends something. Ready must close
-// the dead connection, so that no request of the next trial fails because of it.
-func TestReadyDisconnectsClientsAfterAPowerFailure(t *testing.T) {
+func TestClientsReconnectWhenPowerReturns(t *testing.T) {
 	e := newFakeEnsemble(0)
-	var err error
-	e.alarm, err = clock.NewAlarm()
-	if err != nil {
+	e.network, e.in, e.inst.Java = &recordingNetwork{e: e}, newInbox(), "true"
+	s := e.servers[0]
+	s.log = t.TempDir() + "/log"
+	if err := e.boot(s); err != nil {
 		t.Fatal(err)
 	}
-	defer e.alarm.Close()
-	e.in = newInbox()
-	for _, s := range e.servers {
-		s.current.view.phase = protocols.Broadcast
-	}
-	e.servers[2].current.view.role = protocols.Leader
 	e.sessions = map[sessionKey]*session{}
-	var ends [3]net.Conn
+	var ends [2]net.Conn
 	for k := range ends {
 		near, far := net.Pipe()
 		defer far.Close()
@@ -94,15 +86,13 @@ func TestReadyDisconnectsClientsAfterAPowerFailure(t *testing.T) {
 		timeout, ok := err.(net.Error)
 		return !ok || !timeout.Timeout()
 	}
-	e.servers[0].wasPoweredOff = true
-	e.servers[1].wasPoweredOff, e.servers[1].poweredOff, e.servers[1].current.killed = true, true, true
-	for range 2 { // the second call has nothing to do
-		if err := e.Ready(t.Context(), time.Second); err != nil {
+	for _, k := range []fault.Kind{fault.PowerOff, fault.Restart} {
+		if err := e.Inject(fault.Fault{Kind: k, Nodes: []protocols.NodeID{1}}); err != nil {
 			t.Fatal(err)
 		}
-		if !disconnected(0) || disconnected(1) || disconnected(2) || e.servers[0].wasPoweredOff || !e.servers[1].wasPoweredOff {
-			t.Errorf("back: hung up %v, still to do %v; off: %v, %v; on all the time: %v",
-				disconnected(0), e.servers[0].wasPoweredOff, disconnected(1), e.servers[1].wasPoweredOff, disconnected(2))
+		if disconnected(0) != (k == fault.Restart) || disconnected(1) {
+			t.Errorf("after a %v, disconnected from that server: %v, from another: %v", k, disconnected(0), disconnected(1))
 		}
 	}
+	<-s.current.exited
 }

@@ -3,6 +3,8 @@ package zookeeper
 import (
 	"sync"
 	"time"
+
+	"raftzab/bench/internal/clientconn"
 )
 
 // A redialer limits the rate at which all sessions together dial one server. After the server has dropped a
@@ -27,7 +29,7 @@ func (r *redialer) wait() {
 	if turn.Before(r.next) {
 		turn = r.next
 	}
-	r.next = turn.Add(redialInterval)
+	r.next = turn.Add(clientconn.RedialInterval)
 	r.mu.Unlock()
 	select {
 	case <-unblocked:

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"raftzab/bench/internal/clientconn"
 )
 
 func TestSessionsOfABlockedServerRedialInTurns(t *testing.T) {
@@ -15,7 +17,7 @@ func TestSessionsOfABlockedServerRedialInTurns(t *testing.T) {
 		wg.Go(r.wait)
 	}
 	wg.Wait()
-	if took := time.Since(begin); took < 19*redialInterval {
+	if took := time.Since(begin); took < 19*clientconn.RedialInterval {
 		t.Errorf("twenty knocked within %v", took)
 	}
 }

@@ -18,16 +18,15 @@ import (
 
 // A server is one member of the ensemble. It persists across restarts.
 type server struct {
-	id            protocols.NodeID
-	voter         bool
-	address       netip.Addr
-	dir           string // directory with the configuration and data
-	cfg           string
-	log           string  // path of the log file; a restarted server appends to it
-	program       Program // program to run instead of a JVM; zero if the server is a JVM
-	current       *incarnation
-	poweredOff    bool // the machine is off
-	wasPoweredOff bool // the machine was off at some time since the last call of Ready
+	id         protocols.NodeID
+	voter      bool
+	address    netip.Addr
+	dir        string // directory with the configuration and data
+	cfg        string
+	log        string  // path of the log file; a restarted server appends to it
+	program    Program // program to run instead of a JVM; zero if the server is a JVM
+	current    *incarnation
+	poweredOff bool // the machine is off
 }
 
 // An incarnation is one run of a server's process, from start to exit. Only the ensemble's goroutine and the

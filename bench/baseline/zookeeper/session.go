@@ -11,15 +11,15 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/clientconn"
 	"raftzab/bench/internal/znode"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
 
 const (
-	sessionTimeout = 10 * time.Second     // longer than any restart of a server
-	redialInterval = 2 * time.Millisecond // time between connection attempts; equals the interval of probe requests
-	queueLength    = 1024                 // maximum number of requests that wait to be sent
+	sessionTimeout = 10 * time.Second // longer than any restart of a server
+	queueLength    = 1024             // maximum number of requests that wait to be sent
 )
 
 // A session is one client's go-zookeeper/zk connection. It always connects to the same server.
@@ -219,7 +219,7 @@ func (p *pinnedProvider) Connected()          {}
 // Next waits until the client may dial again. After the provider is closed, Next reports that all servers
 // have failed. This makes the library check whether it should stop.
 func (p *pinnedProvider) Next() (server string, allFailed bool) {
-	if wait := redialInterval - time.Since(p.last); wait > 0 {
+	if wait := clientconn.RedialInterval - time.Since(p.last); wait > 0 {
 		time.Sleep(wait)
 	}
 	p.redialer.wait()

@@ -14,6 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"raftzab/bench"
+	"raftzab/bench/internal/clientconn"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
@@ -41,9 +42,8 @@ func newZooKeeper(at netip.AddrPort, keys uint32) *zooKeeper {
 
 const (
 	sessionTimeout = 10 * time.Second
-	firstConnect   = time.Second          // the first requests of a session wait this long for its connection
-	redialInterval = 2 * time.Millisecond // as for the built-in system zookeeper
-	ownSession     = 0                    // the session for the adapter's own requests
+	firstConnect   = time.Second // the first requests of a session wait this long for its connection
+	ownSession     = 0           // the session for the adapter's own requests
 )
 
 // session returns the connection of a session. It returns errRefused if the session is not connected.
@@ -81,9 +81,9 @@ func (*oneServer) Init([]string) error { return nil }
 func (*oneServer) Len() int            { return 1 }
 func (*oneServer) Connected()          {}
 
-// Next waits until the session may connect again. All sessions together try once in redialInterval.
+// Next waits until the session may connect again. All sessions together try once in clientconn.RedialInterval.
 func (p *oneServer) Next() (server string, allFailed bool) {
-	time.Sleep(time.Duration(p.z.count.Load())*redialInterval - time.Since(p.last))
+	time.Sleep(time.Duration(p.z.count.Load())*clientconn.RedialInterval - time.Since(p.last))
 	p.last = time.Now()
 	return p.z.at.String(), false
 }

@@ -1,7 +1,5 @@
-// Package clientconn models the connections between simulated clients and servers. It decides which requests
-// fail because a connection is closed, and when the client learns of the failure.
-//
-// The rules are those of the live client in bench/live/session.go:
+// Package clientconn defines how raftzab's own clients reconnect. The live drivers use its intervals, and the simulated
+// ones its Table, which decides which requests fail because a connection is closed, and when the client learns of it.
 //
 //   - When a connection breaks, its unanswered writes get Unknown and its unanswered reads get Refused.
 //   - A request is refused at once while the client reconnects. Reconnecting takes one round trip after the
@@ -9,8 +7,10 @@
 //   - The first requests of a session to a server wait for the first attempt to connect. They are refused if
 //     the attempt fails. A successful first attempt takes no simulated time.
 //   - A first attempt to connect to a machine without power fails after DialTimeout.
+//   - When a machine regains power, its old connections break at once. Waiting for TCP's next retransmission can
+//     take as long as the outage, and would measure the client instead of the servers.
 //
-// The package uses the mean delays of the links, and draws no random numbers.
+// The table uses the mean delays of the links, and draws no random numbers.
 package clientconn
 
 import (
@@ -62,9 +62,8 @@ type conn struct {
 }
 
 type request struct {
-	sentAt Time
-	seq    uint32
-	op     uint8
+	seq uint32
+	op  uint8
 }
 
 // New returns a table in which no server runs yet. The table calls the function fail for each request that
@@ -111,7 +110,7 @@ func (t *Table) Submit(now Time, to NodeID, r *bench.Request) bool {
 		if c.head > len(c.requests)/2 && len(c.requests) == cap(c.requests) {
 			c.requests, c.head = c.requests[:copy(c.requests, c.requests[c.head:])], 0
 		}
-		c.requests, c.connected = append(c.requests, request{now, r.ID.Seq, r.Op}), true
+		c.requests, c.connected = append(c.requests, request{r.ID.Seq, r.Op}), true
 		return true
 	case now < c.closesAt && c.connected:
 		t.fail(c.closesAt, bench.Reply{ID: r.ID, Node: to, Outcome: outcomeOfLost(r.Op)})
@@ -173,19 +172,14 @@ func (t *Table) PowerOff(now Time, node NodeID) {
 	})
 }
 
-// Start records that a server's process has started. After a power-off, the next retransmission of an open
-// request breaks the old connection.
+// Start records that a server's process has started. After a power-off, this breaks the old connections.
 func (t *Table) Start(now Time, node NodeID) {
 	t.setState(node, running, func(c *conn, session uint32) {
 		switch {
 		case c.opensAt == never:
 			c.opensAt = max(now, c.closesAt) + t.roundTrip(session, node)
-		case c.halfOpen && c.head < len(c.requests):
-			at := c.requests[c.head].sentAt
-			for rto := t.net.RTOMin; rto > 0 && at < now; rto = max(rto, min(2*rto, t.net.RTOMax)) {
-				at += rto
-			}
-			t.close(c, session, node, max(at, now)+t.roundTrip(session, node))
+		case c.halfOpen:
+			t.close(c, session, node, now)
 		}
 	})
 }

@@ -71,21 +71,21 @@ func TestRequestsFailAsInALiveClient(t *testing.T) {
 			c.submit(250_000_160, kv.Put)
 			c.submit(250_000_170, kv.Put)
 		}},
-		{"power-off and retransmission", "1 sent, 2 sent, 2 unknown 770, 3 sent", func(c *client) {
+		{"power-off with an open request", "1 sent, 2 sent, 2 unknown 400, 3 sent", func(c *client) {
 			c.submit(50, kv.Put)
 			c.Answer(&bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 1}, Node: 1})
 			c.PowerOff(100, 1)
 			c.submit(150, kv.Put)
 			c.Start(400, 1)
-			c.submit(790, kv.Put)
+			c.submit(420, kv.Put)
 		}},
-		{"power-off of an idle connection", "1 sent, 2 unknown 520, 3 sent", func(c *client) {
+		{"power-off of an idle connection", "1 sent, 2 refused 419, 3 sent", func(c *client) {
 			c.submit(50, kv.Put)
 			c.Answer(&bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 1}, Node: 1})
 			c.PowerOff(100, 1)
 			c.Start(400, 1)
-			c.submit(500, kv.Put)
-			c.submit(540, kv.Put)
+			c.submit(419, kv.Put)
+			c.submit(420, kv.Put)
 		}},
 	} {
 		c := &client{}

@@ -7,6 +7,9 @@ import (
 	"raftzab/bench/random"
 )
 
+// RedialInterval is the time between a live client's connection attempts.
+const RedialInterval = 2 * time.Millisecond
+
 // MinDialTimeout is the timeout of an attempt to connect, unless the round trip needs more.
 const MinDialTimeout = 250 * time.Millisecond
 
