@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,8 +35,10 @@ func (j *job) omitUnneeded(scenarios []*scenario.Scenario) error {
 		omit := func(reason func(*scenario.Scenario, *run.Cell) string) {
 			s.Cells = slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return plan.Spares(s.Name, IDOf(&c)) && reason(s, &c) != "" })
 		}
-		omit(old.defectOf) // first, because an omitted cell must not cause a change of the version
-		if !j.KeepLive {
+		if j.KeepLive {
+			omit(old.unusableReason) // trials with a corrected error stay, with their warning
+		} else {
+			omit(old.defectOf) // first, because an omitted cell must not cause a change of the version
 			omit(old.repeatReason)
 		}
 		if len(s.Cells) < before && !isRestarted() {
@@ -65,10 +66,18 @@ func (o *storedResults) repeatReason(s *scenario.Scenario, cell *run.Cell) strin
 
 // defectOf returns why the stored trials of a cell are no evidence, or "".
 func (o *storedResults) defectOf(s *scenario.Scenario, cell *run.Cell) string {
+	if why := o.unusableReason(s, cell); why != "" {
+		return why
+	}
+	return o.correctionOf(cell)
+}
+
+// unusableReason is like defectOf, but accepts errors that only need a warning.
+func (o *storedResults) unusableReason(s *scenario.Scenario, cell *run.Cell) string {
 	if !o.hasAllTrials(s, cell) {
 		return "trials are missing or changed"
 	}
-	return cmp.Or(o.correctionOf(cell), otherMethod(cell, o.OriginOf(o.cellRuns[keyOf(cell)])))
+	return otherMethod(cell, o.OriginOf(o.cellRuns[keyOf(cell)]))
 }
 
 // correctionOf returns a reason if the table of corrections marks a stored cell as outdated.
