@@ -22,6 +22,10 @@ type Origin struct {
 	Corrections int               `json:"corrections,omitempty"` // as in Run
 	Rules       []string          `json:"rules,omitempty"`       // checksums of the rules that the scenario had before these live trials
 	Network     Network           `json:"network,omitempty"`     // of live trials; versions up to 1.5 had no relay, and omit it
+
+	// RTOMaxMS is the effective cap on TCP's back-off on the switch or the relay. Versions up to 1.5 omit it, and asked the
+	// kernel for 1 s whatever their manifests say.
+	RTOMaxMS float64 `json:"rto_max_ms,omitempty"`
 }
 
 // A Network is what connects the servers of a live cell.

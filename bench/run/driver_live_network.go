@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
@@ -14,6 +15,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/internal/catalog"
+	"raftzab/internal/machine/sysctl"
 	"raftzab/results"
 )
 
@@ -30,6 +32,24 @@ func (w World) NetworkHere() results.Network {
 		return results.OnRelay
 	}
 	return results.OnSwitch
+}
+
+// RTOMaxHere returns the cap on TCP's back-off that a live cell gets on this machine, or 0 on loopback. It tries the value
+// on a new network, because a cell that shares the servers of another has no notes on its kernel settings.
+func (c *Cell) RTOMaxHere() time.Duration {
+	wanted := time.Duration(c.Settings.Network.RTOMax)
+	if c.World().NetworkHere() != results.OnSwitch {
+		return wanted
+	}
+	n, err := lan.New(lan.Config{Network: network.Config{Nodes: 1, RTOMax: Time(wanted)}})
+	if err != nil {
+		return 0 // readers of the results then rely on the notes
+	}
+	defer n.Close()
+	if _, isMissing := sysctl.RTOMax(wanted).In(n.Observed()); isMissing {
+		return sysctl.DefaultRTO
+	}
+	return wanted
 }
 
 // whyNetworkMissing returns why this machine has no network for the system's live cells, or "".

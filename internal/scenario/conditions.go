@@ -14,7 +14,10 @@ import (
 // Conditions returns the keys that the shorthand has set in a cell, as lines of a scenario.
 func Conditions(s *Scenario, cell *run.Cell) []string { return s.conditions[cell.String()] }
 
-// equalize adds the keys of the shorthand to a tree, and returns them.
+// HasEqualConditions reports whether a cell has the shorthand, even if that had no key left to set.
+func HasEqualConditions(s *Scenario, cell *run.Cell) bool { return Conditions(s, cell) != nil }
+
+// equalize adds the keys of the shorthand to a tree, and returns them. The result is nil without the shorthand.
 func (x *expansion) equalize(tree *node, s *run.System) (lines []string) {
 	shorthand := tree.value.(*table).get("conditions")
 	if shorthand == nil || shorthand.value != "equal" {
@@ -28,7 +31,8 @@ func (x *expansion) equalize(tree *node, s *run.System) (lines []string) {
 	isWritten := func(path string) bool {
 		return valueAt(tree, path) != nil || x.sweeps(path) || path == "zab.first_leader" && x.f.scenario.AllPartitions != ""
 	}
-	for _, c := range settings.EqualConditions(given, isWritten) {
+	lines = []string{}
+	for _, c := range settings.EqualConditions(given, x.hasOneSystem(), isWritten) {
 		if !x.suitsSystems(c.Key, given) {
 			continue
 		}

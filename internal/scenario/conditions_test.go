@@ -20,7 +20,7 @@ func TestTheShorthandSetsWhatTheUserLeavesOpenAndTheSystemsCanFollow(t *testing.
 	}
 	for _, c := range []struct{ keys, want string }{
 		{both, "timeouts rto_max"},
-		{both + "timeouts = 'defaults'; network.rto_min = '2s'", ""},
+		{both + "timeouts = 'defaults'; network.rto_min = '2s'", "rto_max"},
 		{both + "zab.tick = '1s'; probe.interval = '10ms'", "delay rto_max"},
 		{both + "sweep.'zab.tick' = ['1s', '2s']", "rto_max"},
 		{both + "sweep.'raft.election_timeout' = ['1s-2s', '2s-4s']", "timeouts rto_max"},
@@ -37,10 +37,10 @@ func TestTheShorthandSetsWhatTheUserLeavesOpenAndTheSystemsCanFollow(t *testing.
 		{both + load + far + "zab.first_leader = 'node:1'", ofLoad},
 		{both + load + far + "cluster.regions = ['a', 'b', 'b']; clients.region = 'a'", "timeouts attach monotonic leader rto_max"},
 		{both + load + "link = [{from = [1], to = [9], delay = '1ms'}]", "error"},
-		{live("'raft', 'zab'", "") + load + far, "timeouts attach monotonic leader delay"},
+		{live("'raft', 'zab'", "") + load + far, "timeouts attach monotonic leader delay rto_max"},
 		{live("'raft', 'zookeeper'", ", loopback = true") + load + "fault = [{at = '2s', kind = 'crash', target = 'node:1'}]",
 			"timeouts attach"},
-		{live("'etcd-server', 'zookeeper'", "") + load + "clients.library = 'stock'", "timeouts delay"},
+		{live("'etcd-server', 'zookeeper'", "") + load + "clients.library = 'stock'", "timeouts delay rto_max"},
 	} {
 		text := "cluster.voters = 3\n" + strings.ReplaceAll(c.keys, "; ", "\n")
 		s, err := LoadText("x.toml", []byte(text), Options{Set: []string{"conditions=equal"}})
@@ -75,5 +75,42 @@ sweep = {conditions = ["equal", "given"], "raft.election_timeout" = ["1s-2s", "2
 	}
 	if got, want := strings.Join(ticks, " "), "300ms 600ms 2s 2s"; got != want {
 		t.Errorf("the ticks are %s, want %s", got, want)
+	}
+}
+
+func TestOnlyTheFileDecidesWhetherTheShorthandDrawsALeader(t *testing.T) {
+	const (
+		keys = "conditions = 'equal'\ncluster.voters = 3\nfault = [{at = '2s', kind = 'crash', target = 'node:1'}]\n"
+		zab  = "[[run]]\nmode = 'sim'\nsystems = ['zab']\ntrials = 1\n"
+		live = "[[run]]\nmode = 'live'\ntrials = 1\nquick = 0\n"
+	)
+	for runs, draws := range map[string]bool{
+		zab: false, zab + live + "systems = ['zab']": false, zab + live + "systems = ['raft']": true,
+	} {
+		for _, o := range []Options{{}, {Systems: []string{"zab"}}, {Tier: Quick}, {Set: []string{"run[0].systems=['raft']"}}} {
+			s := load(t, keys+runs, o)
+			if got := strings.Join(Conditions(s, &s.Cells[0]), ", "); strings.Contains(got, "cluster.leader") != draws {
+				t.Errorf("%s\nwith %+v gets %s", runs, o, got)
+			}
+		}
+	}
+}
+
+func TestLiveCellsGetTheBackoffCapOfTheScenario(t *testing.T) {
+	const runs = "run = [{mode = 'sim', systems = ['zab'], trials = 1}, {mode = 'live', systems = ['zab'], trials = 1}]\n"
+	for keys, want := range map[string]string{
+		"":                         "2m0s 1s",
+		"conditions = 'equal'":     "2m0s 2m0s",
+		"network.rto_max = '120s'": "2m0s 2m0s",
+		"conditions = 'equal'\nnetwork.rto_max = '3s'": "3s 3s",
+		"sweep.'network.rto_max' = ['2s', '4s']":       "2s 4s 2s 4s",
+	} {
+		var caps []string
+		for _, c := range load(t, runs+"cluster.voters = 3\n"+keys, Options{}).Cells {
+			caps = append(caps, c.Settings.Network.RTOMax.String())
+		}
+		if got := strings.Join(caps, " "); got != want {
+			t.Errorf("%q gives the caps %s, want %s", keys, got, want)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
@@ -32,6 +33,8 @@ type expansion struct {
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	allCells []verdict.Cell  // all cells, including those that flags exclude
 	requests []columnRequest
+
+	hasOneSystem func() bool // of the file as written, before any flag
 
 	programs map[string]*declared.Program // the valid [[system]] sections, by name
 	declared map[string]*run.System       // their systems; nil for an invalid section
@@ -59,6 +62,7 @@ type sweepSpec struct {
 // expand decodes the file and builds its cells.
 func (f *source) expand(sets []assignment, o Options) {
 	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
+	x.hasOneSystem = sync.OnceValue(func() bool { return outline.HasOneSystem(string(f.text)) })
 	root := f.root.value.(*table)
 	x.base = &node{at: f.root.at, value: newTable()}
 	for i, s := range sets {

@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -165,6 +166,9 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	requested := cell.Settings.Columns
 	s.Complete(&cell.Settings)
 	x.resolveSharedCores(cell)
+	if cell.Mode == run.Live && !v.isSet("network.rto_max") {
+		cell.Settings.Network.RTOMax = run.Duration(sysctl.LimitedRTO)
+	}
 	if e.Loopback {
 		cell.Settings.Network, cell.Settings.Links = run.Network{}, nil
 		cell.Settings.Clients.Delay, cell.Settings.Clients.Region = nil, ""

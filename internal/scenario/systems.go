@@ -50,7 +50,7 @@ func productSections() (all []field) {
 }
 
 // simOnlyKeys lists the keys of [network] that do not apply to a real network.
-var simOnlyKeys = []string{"network.channel", "network.rto_min", "network.rto_max"}
+var simOnlyKeys = []string{"network.channel", "network.rto_min"}
 
 // affects reports whether a key affects a system in a [[run]]. The section of a protocol or product affects
 // only that protocol or product. Network settings have no effect on the loopback interface. The simulated

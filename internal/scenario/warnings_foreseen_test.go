@@ -27,6 +27,6 @@ func TestCheckForeseesAWarningOnlyWhereItMatters(t *testing.T) {
 		{returns + "; columns = ['follow_ms']§", "; zab.init_limit = 10", "", "[init-limit]"},
 		{returns + "§", "", "; columns = ['follow_ms']", "[init-limit]"},
 		{bothModes + faultsOf("at = '2s', kind = 'isolate', target = 'follower', for = '§'"), "1s", "30s", "[unequal-retransmission]"},
-		{bothModes + faultsOf("at = '2s', kind = 'isolate', target = 'follower', for = '30s'") + "; network.rto_max = '§'", "1s", "120s", "[unequal-retransmission]"},
+		{bothModes + faultsOf("at = '2s', kind = 'isolate', target = 'follower', for = '30s'") + "; conditions = '§'", "equal", "given", "[unequal-retransmission]"},
 	})
 }

@@ -26,7 +26,7 @@ func MatchesTimeouts(isWritten func(key string) bool) bool {
 
 // EqualConditions returns the keys that the shorthand adds to some settings, whose workload must have its defaults.
 // The caller must drop the keys that one of its systems cannot follow.
-func EqualConditions(s *Settings, isWritten func(key string) bool) (all []Condition) {
+func EqualConditions(s *Settings, hasOneSystem bool, isWritten func(key string) bool) (all []Condition) {
 	addIf := func(applies bool, key string, value any) {
 		if applies && !isWritten(key) {
 			all = append(all, Condition{key, value})
@@ -41,7 +41,7 @@ func EqualConditions(s *Settings, isWritten func(key string) bool) (all []Condit
 	hasOwnClients := w.Clients > 0 && !s.Clients.IsStock()
 	placesWriters := isWritten("workload.attach") || w.Stay || w.FindLeader != "known"
 	hasClients := w.Clients > 0 || s.Probe.Interval > 0 || len(s.Requests) > 0
-	isLeaderRelevant := Asymmetry(s) != "" || HasUnevenReaders(s)
+	isLeaderRelevant := !hasOneSystem && (Asymmetry(s) != "" || HasUnevenReaders(s))
 
 	addIf(isMatched, "timeouts", "matched")
 	addIf(s.Timeouts != "defaults" && ticks > int64(s.Zab.InitLimit), "zab.init_limit", ticks)
@@ -49,7 +49,7 @@ func EqualConditions(s *Settings, isWritten func(key string) bool) (all []Condit
 	addIf(hasOwnClients && w.Reads > 0, "workload.monotonic", false)
 	addIf(isLeaderRelevant && leavesLeaderOpen(s) && !isWritten("zab.first_leader"), "cluster.leader", "random")
 	addIf(hasClients && !isWritten("clients.region"), "clients.delay", "200us")
-	addIf(time.Duration(s.Network.RTOMin) <= sysctl.LimitedRTO, "network.rto_max", sysctl.LimitedRTO.String())
+	addIf(true, "network.rto_max", fmt.Sprintf("%gs", sysctl.DefaultRTO.Seconds())) // live cells have another default
 	return all
 }
 

@@ -72,7 +72,7 @@ type Network struct {
 	Bandwidth float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"bits per second in each direction of each link between servers, and to clients unless [clients] has a delay. Up to 256 KiB of packets (simulated: datagrams) wait, and more are lost. 0: no limit."`
 	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"[file](files.md) with the round-trip times between the regions of cluster.regions. Each direction takes half. Where the file has no value, delay applies."`
 	RTOMin    Duration            `toml:"rto_min" default:"200ms" least:"1us" doc:"the retransmission timeout of a stream is at least this much longer than a round trip; it doubles with each consecutive timeout"`
-	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"maximum retransmission timeout"`
+	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"cap on TCP's retransmission back-off. [Live runs](../live.md#tcps-back-off) use 1s unless this key or equal conditions set it."`
 }
 
 // Link overrides the network settings for all links from a server in From to a server in To.

@@ -14,7 +14,6 @@ import (
 
 	"raftzab/bench/live/clock"
 	"raftzab/bench/network"
-	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/model/tcp"
 	"raftzab/protocols"
 )
@@ -40,6 +39,7 @@ type Config struct {
 	Machines int
 	Targets  map[netip.AddrPort]NodeID // the only destinations that the relay connects to, with their machines
 	Links    Links
+	RTOMax   Time           // caps TCP's back-off
 	Late     func(ns int64) // receives the lateness of each delivery
 }
 
@@ -78,7 +78,7 @@ func New(cfg Config) (_ *Relay, err error) {
 		cfg: cfg, epoll: noSocket, alarm: noSocket, stopped: make(chan struct{}),
 		listeners: map[int]NodeID{}, endpoints: map[int]*endpoint{},
 		off: make([]bool, cfg.Machines), scratch: make([]byte, 64<<10),
-		tcp: tcp.New[segment](network.Config{RTOMin: Time(200 * time.Millisecond), RTOMax: Time(sysctl.LimitedRTO)}),
+		tcp: tcp.New[segment](network.Config{RTOMin: Time(200 * time.Millisecond), RTOMax: cfg.RTOMax}),
 	}
 	r.tcp.Deliver, r.tcp.Drop = segment.arrive, segment.drop
 	if err := r.open(); err != nil {

@@ -98,9 +98,9 @@ func sysctlFact() Fact {
 }
 
 func backoffFact() Fact {
-	f := Fact{Name: "tcp_rto_max_ms", State: "available", Meaning: "limits the time until TCP retransmits after a partition to 1 s; without it the limit is two minutes"}
+	f := Fact{Name: "tcp_rto_max_ms", State: "available", Meaning: "lets the switch apply network.rto_max"}
 	if _, err := os.Stat("/proc/sys/net/ipv4/tcp_rto_max_ms"); err != nil {
-		f.State, f.Remedy = "not available", "use Linux 6.15 or later, or only short partitions: after a long one, connections may need many seconds to recover"
+		f.State, f.Remedy = "not available", "use Linux 6.15 or later, unless you want Linux's default of 120 s"
 	}
 	return f
 }

@@ -171,7 +171,7 @@ func Tap(n Network, see func(packet []byte)) bool {
 // A Config describes a LAN or a relay.
 type Config struct {
 	// Network gives the number of nodes and the quality of each direction of each link. A LAN ignores
-	// Network.Channel and the retransmission timeouts, because it uses the kernel's TCP.
+	// Network.Channel and RTOMin, because it uses the kernel's TCP. An RTOMax of zero means 1 s.
 	Network network.Config
 
 	// Seed is the seed for the random decisions of each link, such as packet loss. The links use the random

@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -13,6 +14,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/internal/catalog"
+	"raftzab/internal/machine/sysctl"
 )
 
 // Node i has the address 10.77.0.i, and the default client machine has 10.77.1.1. The machines of other
@@ -48,6 +50,10 @@ type lan struct {
 	closed  bool
 }
 
+func rtoMax(cfg *network.Config) time.Duration {
+	return cmp.Or(time.Duration(cfg.RTOMax), sysctl.LimitedRTO)
+}
+
 // New creates a LAN with its machines and its switch.
 func New(cfg Config) (Network, error) {
 	if err := cfg.Validate(); err != nil {
@@ -59,7 +65,7 @@ func New(cfg Config) (Network, error) {
 	}
 	l := &lan{sw: sw, network: cfg.Network}
 	for id := range sw.ports {
-		m, err := boot(l.Address(NodeID(id)))
+		m, err := boot(l.Address(NodeID(id)), rtoMax(&l.network))
 		if err != nil {
 			return nil, errors.Join(err, l.Close())
 		}
@@ -171,7 +177,7 @@ func (l *lan) PowerOn(id NodeID) error {
 	if err := l.unplug(id); err != nil {
 		return err
 	}
-	m, err = boot(l.Address(id))
+	m, err = boot(l.Address(id), rtoMax(&l.network))
 	if err != nil {
 		return err
 	}

@@ -162,7 +162,7 @@ func TestEveryMachineIsSetUpAlike(t *testing.T) {
 			if err := unix.IoctlIfreq(s, unix.SIOCGIFTXQLEN, r); err != nil || r.Uint32() != queueLength {
 				t.Errorf("queue length %d, %v", r.Uint32(), err)
 			}
-			for _, set := range []sysctl.Setting{sysctl.Congestion, sysctl.RTOMax, sysctl.Retries} {
+			for _, set := range []sysctl.Setting{sysctl.Congestion, sysctl.RTOMax(sysctl.LimitedRTO), sysctl.Retries} {
 				text, _ := os.ReadFile("/proc/sys/" + strings.ReplaceAll(set.Name, ".", "/"))
 				got := strings.TrimSpace(string(text))
 				if isKnown, isMissing := set.In(m.settings); !isKnown || isMissing != (got != set.Value) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -35,20 +36,20 @@ const device = "tun0"
 const queueLength = 20_000
 
 // boot creates a machine with the given address. An error names the step that failed.
-func boot(address netip.Addr) (*machine, error) {
+func boot(address netip.Addr, rtoMax time.Duration) (*machine, error) {
 	m := &machine{thread: newThread(), tun: -1, ended: make(chan struct{})}
-	if err := m.thread.runWithError(func() error { return m.setup(address) }); err != nil {
+	if err := m.thread.runWithError(func() error { return m.setup(address, rtoMax) }); err != nil {
 		m.close()
 		return nil, fmt.Errorf("lan: machine %v: %w", address, err)
 	}
 	return m, nil
 }
 
-func (m *machine) setup(address netip.Addr) error {
+func (m *machine) setup(address netip.Addr, rtoMax time.Duration) error {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("new network namespace: %w", err)
 	}
-	m.settings = sysctl.Apply("/proc/sys") // before creating the device, so that it never uses IPv6
+	m.settings = sysctl.Apply("/proc/sys", rtoMax) // before creating the device, so that it never uses IPv6
 	var err error
 	m.tun, err = openTUN()
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/netip"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -154,4 +155,16 @@ func countEntries(t *testing.T, dir string) int {
 		t.Fatal(err)
 	}
 	return len(names)
+}
+
+func TestMachinesGetTheConfiguredBackoffCapAtEachBoot(t *testing.T) {
+	l := newTestLANWithConfig(t, Config{Network: network.Config{Nodes: 2, RTOMax: 7000 * ms}})
+	if err := errors.Join(l.PowerOff(1), l.PowerOn(1)); err != nil {
+		t.Fatal(err)
+	}
+	for id := range NodeID(3) {
+		if m, _ := l.lookupMachine(id); !strings.Contains(strings.Join(m.settings, " "), "7000") {
+			t.Errorf("machine %d has the settings %q", id, m.settings)
+		}
+	}
 }

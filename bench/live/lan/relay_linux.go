@@ -57,6 +57,7 @@ func NewRelay(cfg Config, ports ...uint16) (RelayNetwork, error) {
 	}
 	n.relay, err = relay.New(relay.Config{
 		Address: n.Address(Clients), Machines: n.links.machines, Targets: targets, Links: relayLinks{n.links}, Late: n.late.add,
+		RTOMax: Time(rtoMax(&cfg.Network)),
 	})
 	if err != nil {
 		return nil, errors.Join(err, n.loopback.Close())

@@ -22,7 +22,7 @@ type cell struct {
 	origin   results.Origin
 
 	writing func() writing
-	written map[string]bool // nil until it is needed
+	written map[string]any // nil until it is needed
 
 	unreadable error // names the first setting whose value is unknown
 

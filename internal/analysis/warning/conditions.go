@@ -17,7 +17,7 @@ const writeEqual = `Write conditions = "equal"`
 // equalRemedy returns the shorthand as a remedy, if it would set a key in all the cells. Otherwise it returns "".
 func (g groups) equalRemedy(key string) (remedy string) {
 	for _, c := range g.all() {
-		all := settings.EqualConditions(c.Settings, c.wrote)
+		all := settings.EqualConditions(c.Settings, c.writing().hasOneSystem, c.wrote)
 		i := slices.IndexFunc(all, func(x settings.Condition) bool { return x.Key == key })
 		if i < 0 || c.wrote("conditions") {
 			return ""

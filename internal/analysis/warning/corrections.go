@@ -266,4 +266,13 @@ var corrections = []correction{
 		was: "simulated TCP mistook a sudden rise in delay for packet loss"},
 	{number: 12, name: "closed-backlog", columns: allColumns, applies: mayCloseWithBacklog,
 		was: "a simulated connection delivered its whole backlog after it was closed"},
+	{number: 12, name: "equal-backoff", columns: allColumns, applies: shorthandCappedBackoff,
+		was: "equal conditions capped TCP's back-off at 1 s"},
+	{number: 12, name: "live-backoff", columns: allColumns, applies: ignoredBackoffCap,
+		was: "live runs ignored the scenario's cap on TCP's back-off"},
+	{number: 12, name: "equal-leader", columns: allColumns, applies: shorthandDrewLeader,
+		was: "equal conditions drew a random first leader although the scenario has only one system"},
+	{number: 12, name: "late-reconnects", columns: speed.and(outage, resume, staleness, recovery, named("down_ms", "up")),
+		was:     "clients reconnected late to a machine that had regained power",
+		applies: reconnectedLate},
 }

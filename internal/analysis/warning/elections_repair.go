@@ -1,6 +1,7 @@
 package warning
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"time"
@@ -25,29 +26,27 @@ var backoff = &kind{
 	columns: named("elect_ms", "vote_ms", "paper_ms", "down_ms", "up", "follow_ms", "recover_ms", "level_ms").and(outage, resume, staleness),
 	class: where(func(c *cell) bool {
 		backsOffLong := c.Network.Channel != settings.Datagram && c.rtoMax() > boundedRTO
-		return backsOffLong && !c.sweeps("rto_max") && c.longestCut() > boundedRTO
+		return backsOffLong && (!c.sweeps("rto_max") || c.missedCap()) && c.longestCut() > boundedRTO
 	}),
 	affects: func(c *cell, column string) bool {
 		cut := c.longestCut()
 		return c.hasRow(func(t *results.Trial) bool { return c.afterRepairMS(t, column, cut) > notableWaitMS })
 	},
-	sentence:  says("Times include the wait for TCP's next retransmission after a partition, which can be as long as the partition"),
-	remedy:    limitBackoff,
-	condition: "network.rto_max",
-	needless:  func(c, _ *cell, _ string) bool { return c.isSimulated() && c.wrote("network.rto_max") },
+	sentence: says("Times include the wait for TCP's next retransmission after a partition, which can be as long as the partition"),
+	remedy:   `Real deployments wait as long; to accept Linux's default, write network.rto_max = "120s"`,
+	needless: func(c, _ *cell, _ string) bool {
+		return !c.missedCap() && (c.wrote("network.rto_max") || c.hasEqualConditions())
+	},
 	remedyFor: func(g groups) string {
-		const ofLive = "The real machines did not obtain TCP's limit of 1 s for this wait; " + obtainSettings
-		switch {
-		case g.inMode("live").isSimulated():
-			return ""
-		case g.inMode("sim").isSimulated():
-			return limitBackoff + ". " + ofLive
+		for _, c := range g.all() {
+			if c.missedCap() {
+				const text = "The real machines did not obtain TCP's limit of %g s for this wait (Linux accepts 1 s to 120 s); %s"
+				return fmt.Sprintf(text, c.requestedCap().Seconds(), obtainSettings)
+			}
 		}
-		return ofLive
+		return ""
 	},
 }
-
-const limitBackoff = `To limit this wait in the simulator, write network.rto_max = "1s"`
 
 // afterRepairMS returns the part of a time that lies after the repair of a cut with the given length.
 func (c *cell) afterRepairMS(t *results.Trial, column string, cut time.Duration) float64 {

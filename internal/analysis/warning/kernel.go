@@ -2,11 +2,13 @@ package warning
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/analysis"
 	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -28,7 +30,7 @@ var congestionControl = &kind{
 	remedy:   obtainSettings,
 }
 
-// Linux closes a connection after this silence, unless it has sysctl.Retries. The first time applies with sysctl.RTOMax.
+// Linux closes a connection after this silence, unless it has sysctl.Retries. The first time applies with sysctl.LimitedRTO.
 const (
 	shortPatience = 15 * time.Second
 	longPatience  = 15 * time.Minute
@@ -43,7 +45,7 @@ var brokenConnections = &kind{
 		if cut < shortPatience || !c.lacks(sysctl.Retries) {
 			return false
 		}
-		return cut >= longPatience || !c.lacks(sysctl.RTOMax)
+		return cut >= min(longPatience, shortPatience*(c.effectiveCap()/sysctl.LimitedRTO))
 	}),
 	sentence: says("The real machines could close connections during a long partition, unlike the simulator"),
 	remedy:   obtainSettings,
@@ -56,18 +58,41 @@ func (c *cell) limitsBandwidth() bool {
 	return c.Network.Bandwidth > 0 || slices.ContainsFunc(c.Links, ofLink) || c.countFaults(ofFault) > 0
 }
 
-// rtoMax returns TCP's longest retransmission timeout.
+// rtoMax returns the longest wait for a retransmission after a cut.
 func (c *cell) rtoMax() time.Duration {
+	if c.System == "etcd-server" && c.longestCut() >= settings.EtcdReadTimeout {
+		return min(c.effectiveCap(), time.Second) // etcd dials again
+	}
+	return c.effectiveCap()
+}
+
+// BackoffCap returns the cap on TCP's back-off that a cell's trials asked for, and the one that they ran with.
+func (f *Finder) BackoffCap(id analysis.ID) (requested, effective time.Duration) {
+	if c := f.byKey[id.Key()]; c != nil && !c.OnLoopback() {
+		return c.requestedCap(), c.effectiveCap()
+	}
+	return 0, 0
+}
+
+func (c *cell) requestedCap() time.Duration {
+	if !c.isSimulated() && c.corrections <= release15 { // these versions recorded the key, but ignored it
+		return sysctl.LimitedRTO
+	}
+	return time.Duration(c.Network.RTOMax)
+}
+
+func (c *cell) effectiveCap() time.Duration {
 	switch {
-	case c.isSimulated() && c.System == "etcd-server" && c.longestCut() >= settings.EtcdReadTimeout:
-		return min(time.Duration(c.Network.RTOMax), time.Second) // the model dials again
-	case c.isSimulated():
-		return time.Duration(c.Network.RTOMax)
-	case c.lacks(sysctl.RTOMax):
+	case c.origin.RTOMaxMS > 0:
+		return time.Duration(math.Round(c.origin.RTOMaxMS * float64(time.Millisecond)))
+	case c.lacks(sysctl.RTOMax(c.requestedCap())):
 		return sysctl.DefaultRTO
 	}
-	return sysctl.LimitedRTO
+	return c.requestedCap()
 }
+
+// missedCap reports whether the kernel could not apply the cell's cap.
+func (c *cell) missedCap() bool { return c.effectiveCap() != c.requestedCap() }
 
 // lacks reports whether the machines of a live cell ran without a kernel setting.
 //
@@ -82,7 +107,7 @@ func (c *cell) lacks(s sysctl.Setting) bool {
 			return isMissing
 		}
 	}
-	return s == sysctl.RTOMax && predatesRTOMax(c.origin.Machine)
+	return s == sysctl.RTOMax(c.requestedCap()) && predatesRTOMax(c.origin.Machine)
 }
 
 // ownNotes returns the notes of run.json that begin with the name of the cell.

@@ -104,24 +104,19 @@ var retransmission = &kind{
 		if c.Network.Channel == settings.Datagram || settings.LongestFault(c.Settings, cutsLinks) == 0 {
 			return ""
 		}
-		return c.rtoMax().String()
+		return c.effectiveCap().String()
 	},
 	peers: otherSystems,
 	differ: func(a, b *cell) bool {
-		return a.Mode != b.Mode && settings.LongestFault(a.Settings, cutsLinks) > min(a.rtoMax(), b.rtoMax())*3/2
+		x, y := a.rtoMax(), b.rtoMax()
+		return a.Mode != b.Mode && x != y && settings.LongestFault(a.Settings, cutsLinks) > min(x, y)*3/2
 	},
 	sentence: func(g groups) string {
 		return fmt.Sprintf("After a partition, TCP waits up to %g s in the simulator, but up to %g s on the real machines",
-			g.inMode("sim").rtoMax().Seconds(), g.inMode("live").rtoMax().Seconds())
+			g.inMode("sim").effectiveCap().Seconds(), g.inMode("live").effectiveCap().Seconds())
 	},
-	remedy:    `Write network.rto_max = "1s"`,
+	remedy:    `Write network.rto_max = "120s"`,
 	condition: "network.rto_max",
-	remedyFor: func(g groups) string {
-		if limit := g.inMode("live").rtoMax(); limit != boundedRTO {
-			return fmt.Sprintf("Write network.rto_max = %q", limit)
-		}
-		return ""
-	},
 }
 
 func (g groups) inMode(mode string) *cell {

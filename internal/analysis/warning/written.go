@@ -13,15 +13,16 @@ import (
 
 // A writing is a scenario as its user wrote it.
 type writing struct {
-	tree  map[string]any
-	flags []string
+	tree         map[string]any
+	flags        []string
+	hasOneSystem bool
 }
 
 // writingOf parses the text only when a warning asks for it, because most results have no warning that does.
 func writingOf(m *results.Manifest) func() writing {
 	return sync.OnceValue(func() writing {
-		tree, _, _ := outline.Parse(m.Text) // in a damaged text nothing counts as written, so all warnings stay
-		return writing{tree, m.Flags}
+		tree, _, err := outline.Parse(m.Text) // in a damaged text nothing counts as written, so all warnings stay
+		return writing{tree, m.Flags, err == nil && outline.HasOneSystem(m.Text)}
 	})
 }
 
@@ -31,7 +32,13 @@ func (c *cell) wrote(key string) bool {
 		c.written = c.writing().keysOf(c.Cell)
 	}
 	section, name, _ := strings.Cut(key, ".")
-	return c.written[key] || section == c.Protocol() && c.written[c.System+"."+name]
+	return c.written[key] != nil || section == c.Protocol() && c.written[c.System+"."+name] != nil
+}
+
+// hasEqualConditions reports whether the cell was expanded with conditions = "equal".
+func (c *cell) hasEqualConditions() bool {
+	isSwept := slices.Contains(c.Swept, results.Setting{Key: "conditions", Value: "equal"})
+	return isSwept || c.wrote("conditions") && c.written["conditions"] == "equal"
 }
 
 // ifWritten returns a function for the field needless.
@@ -39,10 +46,9 @@ func ifWritten(key string) func(c, peer *cell, column string) bool {
 	return func(c, peer *cell, _ string) bool { return c.wrote(key) || peer.wrote(key) }
 }
 
-func (w writing) keysOf(c *results.Cell) map[string]bool {
-	keys := map[string]bool{}
+func (w writing) keysOf(c *results.Cell) map[string]any {
+	keys := map[string]any{}
 	addKeys(keys, "", w.tree)
-	addKeys(keys, "", w.tree["sweep"])
 	for _, section := range sectionsIn(w.tree["case"]) {
 		if section["name"] == c.Case {
 			addKeys(keys, "", section)
@@ -57,20 +63,21 @@ func (w writing) keysOf(c *results.Cell) map[string]bool {
 			addKeys(keys, "", section["set"])
 		}
 	}
+	addKeys(keys, "", w.tree["sweep"])
 	for _, flag := range w.flags {
 		if assignment, ok := strings.CutPrefix(flag, "--set "); ok {
-			key, _, _ := strings.Cut(assignment, "=")
-			keys[strings.TrimSpace(key)] = true
+			key, value, _ := strings.Cut(assignment, "=")
+			keys[strings.TrimSpace(key)] = strings.Trim(value, ` "'`)
 		}
 	}
 	return keys
 }
 
-// addKeys adds the dotted names of all keys in a table.
-func addKeys(keys map[string]bool, prefix string, value any) {
+// addKeys adds all values of a table under their dotted names.
+func addKeys(keys map[string]any, prefix string, value any) {
 	table, _ := value.(map[string]any)
 	for name, inner := range table {
-		keys[prefix+name] = true
+		keys[prefix+name] = inner
 		addKeys(keys, prefix+name+".", inner)
 	}
 }

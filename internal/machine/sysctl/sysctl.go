@@ -1,5 +1,5 @@
 // Package sysctl says which kernel settings the machines of a live run need, and which of them a run has obtained. The notes
-// in run.json are the only record of that, so this package both writes and reads them.
+// in run.json record that, so this package both writes and reads them.
 package sysctl
 
 import (
@@ -15,20 +15,22 @@ import (
 // A Setting is a kernel setting with the value that each machine needs.
 type Setting struct{ Name, Value string }
 
-// The longest retransmission timeout of TCP, with and without the setting RTOMax.
+// Caps on TCP's retransmission timeout.
 const (
-	LimitedRTO = time.Second
-	DefaultRTO = 2 * time.Minute
+	LimitedRTO = time.Second     // of live cells that do not set network.rto_max
+	DefaultRTO = 2 * time.Minute // of Linux
 )
+
+// RTOMax caps TCP's back-off. Linux accepts 1 s to 120 s, and a machine that lacks the setting has DefaultRTO.
+func RTOMax(limit time.Duration) Setting {
+	return Setting{"net.ipv4.tcp_rto_max_ms", fmt.Sprint(limit.Milliseconds())}
+}
 
 // Warnings depend on these settings.
 var (
 	Congestion = Setting{"net.ipv4.tcp_congestion_control", "reno"} // every kernel has reno; the default varies
 
-	// RTOMax keeps the back-off from outlasting a cut.
-	RTOMax = Setting{"net.ipv4.tcp_rto_max_ms", fmt.Sprint(LimitedRTO.Milliseconds())}
-
-	// Retries keeps silent connections open, as in the simulator. With RTOMax alone they break after 15 s.
+	// Retries keeps silent connections open, as in the simulator. With LimitedRTO alone they break after 15 s.
 	Retries = Setting{"net.ipv4.tcp_retries2", "255"}
 )
 
@@ -38,7 +40,6 @@ var all = []Setting{
 	{"net.ipv6.conf.all.disable_ipv6", "1"}, // avoid neighbor discovery traffic
 	{"net.ipv6.conf.default.disable_ipv6", "1"},
 	Congestion,
-	RTOMax,
 	Retries,
 	{"net.ipv4.tcp_syn_retries", "127"},   // keep retrying connection attempts during a cut
 	{"net.ipv4.tcp_no_metrics_save", "1"}, // do not carry metrics over to later connections
@@ -55,9 +56,9 @@ const (
 
 // Apply writes the settings into the folder /proc/sys, or into a copy of it. They apply to the network namespace of the
 // calling thread. The result has notes on what the namespace has obtained.
-func Apply(dir string) (notes []string) {
+func Apply(dir string, rtoMax time.Duration) (notes []string) {
 	var took []string
-	for _, s := range all {
+	for _, s := range append([]Setting{RTOMax(rtoMax)}, all...) {
 		switch err := s.write(dir); {
 		case err == nil:
 			took = append(took, s.Name+"="+s.Value)

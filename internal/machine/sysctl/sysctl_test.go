@@ -15,8 +15,8 @@ func TestNotesSayWhatAMachineObtained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	notes := Apply(dir)
-	for s, want := range map[Setting]bool{Congestion: false, RTOMax: true, Retries: true} {
+	notes := Apply(dir, LimitedRTO)
+	for s, want := range map[Setting]bool{Congestion: false, RTOMax(LimitedRTO): true, Retries: true} {
 		if isKnown, isMissing := s.In(notes); !isKnown || isMissing != want {
 			t.Errorf("%s: known %v, missing %v, want missing %v in %q", s.Name, isKnown, isMissing, want, notes)
 		}
@@ -24,7 +24,7 @@ func TestNotesSayWhatAMachineObtained(t *testing.T) {
 	if text, _ := os.ReadFile(filepath.Join(ipv4, "tcp_congestion_control")); string(text) != "reno" {
 		t.Errorf("the congestion control is %q", text)
 	}
-	if isKnown, _ := RTOMax.In([]string{"network: loopback"}); isKnown {
+	if isKnown, _ := Retries.In([]string{"network: loopback"}); isKnown {
 		t.Error("a note without settings tells a setting")
 	}
 }

@@ -151,16 +151,29 @@ func RuleSum(holds, limited, refuted string) string {
 	return hex.EncodeToString(sum[:6])
 }
 
+type runSection struct {
+	Mode    string
+	Systems []string
+}
+
+func runsIn(text string) []runSection {
+	var file struct{ Run []runSection }
+	toml.Decode(text, &file) // a text that cannot be decoded has no runs
+	return file.Run
+}
+
+// HasOneSystem reports whether all [[run]] sections of a scenario together name a single system.
+func HasOneSystem(text string) bool {
+	var names []string
+	for _, r := range runsIn(text) {
+		names = append(names, r.Systems...)
+	}
+	return len(slices.Compact(names)) == 1
+}
+
 // RunsLive reports whether a scenario has a live [[run]] of a system.
 func RunsLive(text, system string) bool {
-	var file struct {
-		Run []struct {
-			Mode    string
-			Systems []string
-		}
-	}
-	toml.Decode(text, &file) // a text that cannot be decoded has no runs
-	for _, r := range file.Run {
+	for _, r := range runsIn(text) {
 		if r.Mode == "live" && slices.Contains(r.Systems, system) {
 			return true
 		}

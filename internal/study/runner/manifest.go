@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
+	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/scenario"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/exit"
@@ -52,7 +54,30 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 		s.Cells = slices.DeleteFunc(s.Cells, func(cell run.Cell) bool { return cell.Mode == run.Live && !stored[keyOf(&cell)] })
 	}
 	keepSharedCores(s, m)
+	keepEqualConditions(s, m)
 	return s, shard, nil
+}
+
+// keepEqualConditions gives cells the back-off cap and the random leader of their stored trials. Version 1.5 expanded
+// conditions = "equal" differently, so its results would not reproduce otherwise.
+func keepEqualConditions(s *scenario.Scenario, m *results.Manifest) {
+	stored := map[string]json.RawMessage{}
+	for _, c := range m.Cells {
+		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
+	}
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		if !scenario.HasEqualConditions(s, cell) {
+			continue
+		}
+		was := settings.Of(stored[keyOf(cell)])
+		if was.Network.RTOMax == run.Duration(sysctl.LimitedRTO) {
+			cell.Settings.Network.RTOMax = was.Network.RTOMax
+		}
+		if was.Cluster.Leader.Who == fault.Random {
+			cell.Settings.Cluster.Leader = was.Cluster.Leader
+		}
+	}
 }
 
 // keepSharedCores gives the cells of ZooKeeper's model the cores that their stored trials had. Earlier versions always

@@ -10,8 +10,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/store"
@@ -73,7 +76,29 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		y, _ := parseShard(b.Manifest.Shard)
 		return x[0] - y[0]
 	})
-	return shards, cmp.Or(checkComplete(shards, part[1]), checkSameNetwork(shards))
+	return shards, cmp.Or(checkComplete(shards, part[1]), checkSameNetwork(shards), checkSameBackoffCap(shards))
+}
+
+// checkSameBackoffCap returns an error if the shards of a cell capped TCP's back-off differently, as on different kernels.
+func checkSameBackoffCap(shards []shard) error {
+	capOf, dirOf := map[string]time.Duration{}, map[string]string{}
+	for _, s := range shards {
+		cells := warning.WithTrials(s.Data, nil)
+		for _, c := range s.Run.Cells {
+			if c.Rows == 0 {
+				continue
+			}
+			id := analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}
+			_, limit := cells.BackoffCap(id)
+			if other, ok := capOf[id.Key()]; ok && other != limit {
+				return exit.Errorf(exit.Usage, "merge: TCP's back-off in %s was capped at %g s in %s, but at %g s in %s; "+
+					"run all shards with --set network.rto_max=120s, which works on every kernel",
+					id, other.Seconds(), dirOf[id.Key()], limit.Seconds(), s.dir)
+			}
+			capOf[id.Key()], dirOf[id.Key()] = limit, s.dir
+		}
+	}
+	return nil
 }
 
 // checkSameNetwork returns an error if a cell ran on the switch in one shard and on the relay in another, which happens when

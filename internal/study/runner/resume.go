@@ -132,6 +132,7 @@ func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
 		origin.Versions[v.Of] = v.Is
 	}
 	if c.cell.Mode == run.Live {
+		origin.RTOMaxMS = float64(c.cell.RTOMaxHere()) / float64(time.Millisecond)
 		for _, r := range sr.s.Rules {
 			origin.Rules = append(origin.Rules, outline.RuleSum(r.Holds, r.Limited, r.Refuted))
 		}

@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
+	"raftzab/internal/settings"
 	"raftzab/internal/study/store"
 	"raftzab/results"
 )
@@ -101,8 +103,24 @@ func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool 
 			return false
 		}
 	}
-	now := jsonTree(cell.Settings)
-	return reflect.DeepEqual(jsonTree(was.Settings), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
+	before, wanted := was.Settings, cell.Settings
+	if cell.Mode == run.Live {
+		if !o.sameBackoffCap(cell) {
+			return false
+		}
+		recorded := settings.Of(o.settings[keyOf(cell)]).Network.RTOMax // not always the cap that the trials had
+		before.Network.RTOMax, wanted.Network.RTOMax = recorded, recorded
+	}
+	now := jsonTree(wanted)
+	return reflect.DeepEqual(jsonTree(before), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
+}
+
+// sameBackoffCap reports whether stored live trials ran with the cell's cap on TCP's back-off. Trials whose kernel rejected that
+// same cap count too, because running them again there would change nothing. They keep their warning.
+func (o *storedResults) sameBackoffCap(cell *run.Cell) bool {
+	requested, effective := o.warnings().BackoffCap(IDOf(cell))
+	wanted := time.Duration(cell.Settings.Network.RTOMax)
+	return wanted == effective || wanted == requested
 }
 
 func jsonTree(v any) (tree any) {

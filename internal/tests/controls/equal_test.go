@@ -10,11 +10,12 @@ import (
 const histogramError = 0.002
 
 // newSteadyFile returns a scenario without faults, and with constant delays. Only the shorthand gives all systems the same
-// writers, and the same leader if the servers differ in place.
+// writers.
 func (d *draw) newSteadyFile() file {
 	f := d.newFile().with(file{"observe": pick(d, time.Second, 2*time.Second), "conditions": "equal"})
 	if d.chance(25) {
 		f["link"] = f.slowLinks(1+d.IntN(f.voters()), 20*ms)
+		f["cluster.leader"] = "random" // each file has one system, so the shorthand draws no leader
 		if d.chance(30) {
 			f["cluster.leader"] = node(1 + d.IntN(f.voters()))
 		}
