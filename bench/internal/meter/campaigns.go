@@ -1,8 +1,6 @@
 package meter
 
 import (
-	"slices"
-
 	"raftzab/internal/machine/reuse"
 	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
@@ -19,8 +17,6 @@ type campaignLog struct {
 	faults  *faultstate.State
 	servers []campaigner // indexed by NodeID
 
-	terms []uint64 // those that count; they can be older than the fault, because lost heartbeats also start elections
-
 	preVotes []bool // for each pre-vote of this failover that counts, whether it has found a majority
 
 	sawRound, sawPreVote bool // whether the system has reported such an event
@@ -34,23 +30,16 @@ type campaigner struct {
 }
 
 func (l *campaignLog) reset(members *protocols.Members, faults *faultstate.State, servers int) {
-	*l = campaignLog{members: members, faults: faults, servers: reuse.Zeroed(l.servers, servers+1), terms: l.terms[:0],
-		preVotes: l.preVotes[:0]}
+	*l = campaignLog{members: members, faults: faults, servers: reuse.Zeroed(l.servers, servers+1), preVotes: l.preVotes[:0]}
 }
 
-// begin starts a failover after the leader of the given term.
-func (l *campaignLog) begin(oldTerm uint64) {
-	l.forget(oldTerm)
+// begin starts a failover.
+func (l *campaignLog) begin() {
 	l.preVotes = l.preVotes[:0]
 	for i := range l.servers {
 		l.servers[i].asks = false
 		l.servers[i].attempt = 0
 	}
-}
-
-// forget removes the terms up to the given one.
-func (l *campaignLog) forget(term uint64) {
-	l.terms = slices.DeleteFunc(l.terms, func(t uint64) bool { return t <= term })
 }
 
 // observe returns the server whose campaign in the term of the event counts from now on, or None.
@@ -73,9 +62,6 @@ func (l *campaignLog) observe(node NodeID, e *protocols.Event) (candidate NodeID
 		candidate = l.onRound(node, e.Epoch)
 	case protocols.VoteCast, protocols.VoteRefused:
 		candidate = l.onAnswer(node, e.Peer, e.Epoch)
-	}
-	if candidate != protocols.None && !slices.Contains(l.terms, e.Epoch) {
-		l.terms = append(l.terms, e.Epoch)
 	}
 	return candidate
 }
@@ -123,17 +109,6 @@ func (l *campaignLog) reachesMajority(id NodeID) bool {
 		}
 	}
 	return reached >= l.faults.Quorums.ElectionSize(l.members)
-}
-
-// roundsUpTo returns the number of rounds if the new leader wins the given term.
-func (l *campaignLog) roundsUpTo(last uint64) int {
-	rounds := 1
-	for _, term := range l.terms {
-		if term < last {
-			rounds++
-		}
-	}
-	return rounds
 }
 
 // failedPreVotes counts the pre-votes without a majority that began before the successful attempt of the new leader. A later

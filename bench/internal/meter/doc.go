@@ -40,6 +40,8 @@
 //
 // # Rounds
 //
+// All round columns start where elect_ms starts, and ignore terms up to the old leader's.
+//
 // A term counts if a server began it while the faults let that server reach a majority, even if its requests were lost.
 // So the terms that an isolated server spends alone do not count. After the repair, TCP's back-off can keep that server
 // alone for seconds. Until it has contact again, only a term in which another server answers it counts.

@@ -42,8 +42,7 @@ type failoverMeter struct {
 	waitRestarts   int
 	retries        electionRetries
 	campaigns      campaignLog // Raft: it also gets the events outside a measurement
-	neededRounds   int         // Raft: the result of raftRounds when the winner became active
-	failedPreVotes int         // the same for campaignLog.failedPreVotes
+	failedPreVotes int         // Raft: the result of campaignLog.failedPreVotes when the winner became active
 	rounds         []round     // election rounds since t0
 	nodes          []nodeState // indexed by NodeID
 }
@@ -113,7 +112,7 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
 		m.nodes[id].separated = true
 	}
 	m.retries.begin(v)
-	m.campaigns.begin(m.oldEpoch)
+	m.campaigns.begin()
 }
 
 // beginFirstElection starts the measurement of a trial without faults. A first leader counts only if its term is at least
@@ -187,7 +186,6 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 		if anyEpochCounts || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
 			m.best = m.bestWon()
-			m.neededRounds = m.raftRounds(ev.Epoch)
 			m.failedPreVotes = m.campaigns.failedPreVotes(node)
 			m.quorum = m.faults.Quorums.ElectionSize(m.members)
 			m.retries.finish(v)

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"raftzab/internal/column/states"
-	"raftzab/results"
 )
 
 // This file says what is certain about a failover when its trial ends too early. A count is a bound only if no later
@@ -113,9 +112,6 @@ func (m *failoverMeter) reportLeastRounds(row *Row, roundsMayFall bool) {
 	first := m.firstOpenRound()
 	var over Row
 	m.countRounds(&over, first)
-	if m.system.Protocol == "raft" {
-		over.Rounds = results.Number(m.raftRounds(first))
-	}
 	for i := range m.rounds { // a late vote can still decide a round that a server has not left
 		r := &m.rounds[i]
 		isInRound := func(s nodeState) bool { return s.round == r.number }

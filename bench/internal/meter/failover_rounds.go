@@ -36,17 +36,14 @@ func (m *failoverMeter) observeCandidates(node NodeID, ev *protocols.Event) {
 	candidate := protocols.None
 	if m.system.Protocol == "raft" {
 		candidate = m.campaigns.observe(node, ev)
-		if candidate != protocols.None && m.oldLeader != protocols.None {
-			m.campaigns.forget(m.oldEpoch) // a server that lags can campaign in a term that is already decided
+		if m.oldLeader != protocols.None && ev.Epoch <= m.oldEpoch {
+			return // a lagging server can campaign in a term that is already decided
 		}
 	} else if ev.Kind == protocols.RoundBegan { // a lone server of Zab stays in its round
 		candidate = node
 	}
 	switch {
 	case !m.inProgress():
-		if ev.Kind == protocols.Activated {
-			m.campaigns.forget(ev.Epoch)
-		}
 	case candidate != protocols.None:
 		r := m.findOrAddRound(ev.Epoch)
 		r.hadCandidate = true
@@ -56,21 +53,12 @@ func (m *failoverMeter) observeCandidates(node NodeID, ev *protocols.Event) {
 	}
 }
 
-// raftRounds returns the number of rounds if the new leader wins the given term.
-func (m *failoverMeter) raftRounds(last uint64) int {
-	if !m.campaigns.sawRound && last > m.oldEpoch { // the system reports nothing but its terms
-		return int(last - m.oldEpoch)
-	}
-	return m.campaigns.roundsUpTo(last)
-}
-
 // showsPreVotes reports false for a registered system that uses PreVote, but has no event for it.
 func (m *failoverMeter) showsPreVotes() bool {
 	return !m.system.MayHidePreVotes || m.campaigns.sawPreVote
 }
 
-// countRounds fills the columns that count election rounds. last is the round that the new leader won. In Raft, the caller
-// replaces the column rounds, which includes the terms that began before the fault.
+// countRounds fills the columns that count election rounds. last is the round that the new leader won.
 func (m *failoverMeter) countRounds(row *Row, last uint64) {
 	row.Rounds = 1
 	row.SplitVotes = 0
@@ -93,12 +81,14 @@ func (m *failoverMeter) countRounds(row *Row, last uint64) {
 		}
 	}
 	row.SplitRounds = row.SplitVotes + row.RefusedRounds
+	if reportsOnlyTerms := m.system.Protocol == "raft" && !m.campaigns.sawRound; reportsOnlyTerms && last > m.oldEpoch {
+		row.Rounds = results.Number(last - m.oldEpoch)
+	}
 }
 
 // reportRaftRounds fills the columns on the rounds and pre-votes of an election that has a winner.
 func (m *failoverMeter) reportRaftRounds(row *Row) {
 	m.countRounds(row, m.newEpoch)
-	row.Rounds = results.Number(m.neededRounds)
 	if m.showsPreVotes() {
 		row.FailedPreVotes = results.Number(m.failedPreVotes)
 	}

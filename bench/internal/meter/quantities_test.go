@@ -40,6 +40,21 @@ func TestRoundsAreTheFailedRoundsPlusTheSuccessfulOne(t *testing.T) {
 	}
 }
 
+// The leader of term 1 crashes at 3 s. Only one failed round belongs to the election that follows.
+func TestRoundsExcludeTermsOutsideTheElection(t *testing.T) {
+	crash := []schedule.Spec{faultAt("3s", fault.Crash, 1, 0)}
+	for name, outside := range map[string][]timedEvent{
+		"before the fault": slices.Concat(campaign(second, 2, 3), campaign(2*second, 3, 3)),
+		"already decided":  campaign(3*second, 1, 3),
+	} {
+		events := slices.Concat(outside, campaign(4*second, 4, 3), campaign(5*second, 5, 2), victory(5*second, 5, 2))
+		row := rowAtLimit(Config{System: System{Protocol: "raft"}}, crash, events)
+		if row.Rounds != 2 || row.SplitVotes != 0 || row.RefusedRounds != 1 {
+			t.Errorf("%s: got %v rounds, %v split and %v refused; want 2, 0 and 1", name, row.Rounds, row.SplitVotes, row.RefusedRounds)
+		}
+	}
+}
+
 // A probe writes every 100 ms. The write of 100 ms succeeds at 130, and the next one to succeed does so at 540. A client that
 // wrote just after 100 ms has therefore waited for 440 ms, although the two replies are only 410 ms apart.
 func TestTheLongestWriteStallBeginsWhenTheLastSuccessfulWriteWasSent(t *testing.T) {

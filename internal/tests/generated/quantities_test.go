@@ -173,11 +173,11 @@ func (x *election) countsSince(i int) Time {
 	return never
 }
 
-// raftColumns returns the values of the columns on rounds.
-func (x *election) raftColumns() map[string]float64 {
-	terms, sinceFault, lone := map[uint64]bool{}, map[uint64]bool{}, map[uint64]set{}
+// raftColumns returns the values of the columns on rounds, and how many rounds before the last one had a winner.
+func (x *election) raftColumns() (want map[string]float64, wonEarlier int) {
+	terms, lone := map[uint64]bool{}, map[uint64]set{}
 	for i, e := range x.events {
-		if !is(&e, protocols.RoundBegan) || e.Epoch >= x.winner.Epoch {
+		if !is(&e, protocols.RoundBegan) || e.Epoch <= x.oldEpoch || e.Epoch >= x.winner.Epoch {
 			continue
 		}
 		switch since := x.countsSince(i); {
@@ -185,33 +185,35 @@ func (x *election) raftColumns() map[string]float64 {
 			lone[e.Epoch] |= setOf(e.Node)
 		case since == never:
 		case since >= x.from:
-			sinceFault[e.Epoch] = true
-			fallthrough
-		default:
-			if e.Epoch > x.oldEpoch {
-				terms[e.Epoch] = true
-			}
+			terms[e.Epoch] = true
 		}
 	}
-	want := map[string]float64{"rounds": float64(1 + len(terms)), "split_votes": 0, "refused_rounds": 0}
-	for term := range sinceFault {
+	want = map[string]float64{"rounds": float64(1 + len(terms)), "split_votes": 0, "refused_rounds": 0}
+	for term := range terms {
 		var candidates set
-		wasWon := false
 		for _, e := range x.events {
 			if e.At >= x.from && e.Epoch == term && is(&e, protocols.VoteCast) && x.votersAt(e.At).has(e.Node) {
 				candidates |= setOf(e.Peer) &^ lone[term]
 			}
-			wasWon = wasWon || e.At >= x.from && e.Epoch == term && is(&e, protocols.Elected)
 		}
-		if !wasWon && candidates.size() > 1 {
+		switch {
+		case x.wasWon(term):
+			wonEarlier++
+		case candidates.size() > 1:
 			want["split_votes"]++
-		} else if !wasWon {
+		default:
 			want["refused_rounds"]++
 		}
 	}
 	want["split_rounds"] = want["split_votes"] + want["refused_rounds"]
 	want["failed_prevotes"] = x.failedPreVotes()
-	return want
+	return want, wonEarlier
+}
+
+func (x *election) wasWon(round uint64) bool {
+	return slices.ContainsFunc(x.events, func(e trace.Event) bool {
+		return e.At >= x.from && e.Epoch == round && is(&e, protocols.Elected)
+	})
 }
 
 // failedPreVotes counts the pre-votes before the winner's last one, after which their server does not begin a round.
@@ -247,7 +249,7 @@ func (x *election) failedPreVotes() float64 {
 }
 
 // zabColumns counts the rounds in which a majority voted, before the one that the new leader won.
-func (x *election) zabColumns() map[string]float64 {
+func (x *election) zabColumns() (want map[string]float64, wonEarlier int) {
 	var won uint64
 	began, voted := map[uint64]bool{}, map[uint64]set{}
 	for _, e := range x.events {
@@ -262,15 +264,18 @@ func (x *election) zabColumns() map[string]float64 {
 		}
 	}
 	if won == 0 || x.ChangesMembers() { // a removed leader can name its successor
-		return nil
+		return nil, 0
 	}
 	rounds := 1.0
 	for round := range began {
 		if round < won && voted[round].size() > x.voters.size()/2 {
 			rounds++
+			if x.wasWon(round) {
+				wonEarlier++
+			}
 		}
 	}
-	return map[string]float64{"rounds": rounds}
+	return map[string]float64{"rounds": rounds}, wonEarlier
 }
 
 // check compares a row with the election. It skips the columns that an earlier version lacks.
@@ -279,7 +284,12 @@ func (x *election) check(row *results.Trial) (err error) {
 	if x.cell.System == "zab" {
 		columns = x.zabColumns
 	}
-	for name, want := range columns() {
+	values, wonEarlier := columns()
+	if values != nil && row.Rounds != 1+row.SplitVotes+row.RefusedRounds+results.Number(wonEarlier) {
+		return fmt.Errorf("rounds is %v, but the last one followed %v split, %v refused and %d won rounds",
+			row.Rounds, row.SplitVotes, row.RefusedRounds, wonEarlier)
+	}
+	for name, want := range values {
 		if got, ok := row.Value(name).(results.Number); ok && float64(got) != want {
 			err = cmp.Or(err, fmt.Errorf("%s is %v, but the trace gives %v", name, got, want))
 		}
