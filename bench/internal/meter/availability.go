@@ -24,6 +24,7 @@ type availabilityMeter struct {
 	epoch       uint64 // highest epoch of any server at t0
 	terms       uint64 // increase of the highest epoch during the window
 	leaderEpoch uint64 // highest epoch that has had an active leader
+	leader      NodeID // the leader of that epoch
 	changes     int    // number of new active leaders
 	ackedAt     Time   // time of the last acknowledged write, or t0
 	down        Time   // downtime, which is the sum of all gaps; see gapIntervals
@@ -41,6 +42,8 @@ type availabilityMeter struct {
 
 	level int    // number of servers that have committed the target entry at the end
 	round uint64 // highest election round that any server has begun
+
+	lostQuorum bool // whether the window has ended in an outage from which the faults allow no recovery
 
 	// These fields cover the last third of the window.
 	lateChanges, lateAcks, lateRounds int
@@ -64,6 +67,9 @@ const (
 // A fault that slows a disk raises the usual latency, and would hide its own gaps. In such a trial, a latency that has grown
 // since the first fault excuses pauses only up to slowDiskPatience. A slightly slower disk is still no outage.
 const slowDiskPatience = Time(100_000_000)
+
+// maxHiccup is the longest gap that is ordinary under a working leader. It allows for one TCP retransmission after 200 ms.
+const maxHiccup = Time(250_000_000)
 
 // catchUpTime is the time limit for a committed entry to reach every server.
 const catchUpTime = Time(1_000_000_000)
@@ -130,6 +136,8 @@ func (m *availabilityMeter) poll(now Time, servers int, v fault.View) {
 	}
 	if m.begun && !m.ended && now >= m.end {
 		m.ended = true
+		m.endsInOutage = m.isOutage(m.end - m.ackedAt)
+		m.lostQuorum = m.endsInOutage && m.faults.Next() == 0 && !slices.ContainsFunc(m.members().Voters, m.reachesQuorum)
 		m.closeGap(m.end)
 		m.terms = max(maxEpoch(servers, v), m.epoch) - m.epoch
 		for id := NodeID(1); int(id) <= servers; id++ {
@@ -169,7 +177,7 @@ func (m *availabilityMeter) observe(now Time, node NodeID, e *protocols.Event) {
 			m.lateRounds++
 		}
 	case e.Kind == protocols.Activated && e.Epoch > m.leaderEpoch:
-		m.leaderEpoch = e.Epoch
+		m.leader, m.leaderEpoch = node, e.Epoch
 		if watched {
 			m.changes++
 			if m.inLastThird(now) {
@@ -220,6 +228,20 @@ func (m *availabilityMeter) downtime(d Time) Time {
 	return 0
 }
 
+// isOutage reports whether the time since the last acknowledgement shows that the service is down, rather than that writes are
+// in flight. Counting every gap would let jitter in one trial turn the mean of its cell into a bound.
+func (m *availabilityMeter) isOutage(silence Time) bool {
+	if m.interval == 0 || m.downtime(silence) == 0 {
+		return false
+	}
+	lostLeader := m.leader != protocols.None && !m.reachesQuorum(m.leader)
+	return lostLeader || silence > max(maxHiccup, 2*m.usualLatency())
+}
+
+func (m *availabilityMeter) reachesQuorum(id NodeID) bool {
+	return m.faults.State.ReachesQuorum(id, nil)
+}
+
 // usualLatency returns the median latency of the recent writes, or 0 if there are none.
 func (m *availabilityMeter) usualLatency() Time {
 	sorted, n := m.latencies, min(m.acked, recentWrites)
@@ -246,11 +268,13 @@ func (m *availabilityMeter) report(row *Row) {
 	if m.interval == 0 {
 		return
 	}
-	switch {
-	case m.lateChanges >= livelockThreshold, m.lateAcks == 0 && m.lateRounds >= livelockThreshold:
+	switch isStuck := m.lateAcks == 0 || m.lostQuorum; {
+	case m.lateChanges >= livelockThreshold, isStuck && m.lateRounds >= livelockThreshold:
 		row.Settled = results.Livelock
-	case m.lateAcks == 0:
+	case isStuck:
 		row.Settled = results.Deadlock
+	case m.endsInOutage: // only a longer window can tell a failover from a deadlock
+		lacks(row, states.Unfinished, "settled")
 	default:
 		row.Settled = results.Stable
 	}

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -72,13 +74,46 @@ func TestAGapIsLongerThanTwoIntervalsAndThanTwiceTheUsualLatency(t *testing.T) {
 	}
 }
 
-func TestOnlyAWriteInTheLastThirdMakesAClusterStable(t *testing.T) {
-	for at, want := range map[Time]string{120 * second: results.Deadlock, 120*second + 1: results.Stable} {
+func TestOnlyARecentWriteMakesAClusterStable(t *testing.T) {
+	for at, want := range map[Time]string{
+		120 * second: results.Deadlock, 120*second + 1: "", 129750*ms - 1: "", 129750 * ms: results.Stable,
+	} {
 		w := newWindowMeter(&epochSystem{})
 		w.acknowledgeWrites(at, at)
 		w.poll(130*second, 3, &epochSystem{})
 		if got := w.row().Settled; got != want {
 			t.Errorf("settled after one write at %v = %q, want %q", at, got, want)
+		}
+	}
+}
+
+// An earlier stall has lasted 2 s, which is longer than the silence at the end. Server 1 leads.
+func TestAnOutageAtTheEndIsNeitherExactNorStable(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		crashed []NodeID
+		silence Time
+		settled string
+	}{
+		{"a write in flight", nil, 90 * ms, results.Stable},
+		{"a retransmission", []NodeID{2}, 220 * ms, results.Stable},
+		{"a stalled leader", nil, 800 * ms, ""},
+		{"a failover", []NodeID{1}, 220 * ms, ""},
+		{"no quorum", []NodeID{1, 2}, 800 * ms, results.Deadlock},
+	} {
+		w := newWindowMeter(&epochSystem{})
+		last := w.end - c.silence
+		w.acknowledgeWrites(last-second, last)
+		w.faults.State.Reset(w.members(), 3, 1)
+		w.faults.State.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: c.crashed}}, nil)
+		w.now = w.end
+		w.poll(w.end, 3, &epochSystem{})
+		waits := waitMeter{baseMeter: w.baseMeter, window: w.length, events: 1, t0: w.t0, oldest: last, longest: 2 * second}
+		row := NewRow()
+		waits.report(&row)
+		wait := new(row.Encode()).State("longest_wait_ms")
+		if got := w.row().Settled; got != c.settled || wait.Low != 2000 || (wait.High == 2000) != (c.settled == results.Stable) {
+			t.Errorf("%s: settled is %q, want %q; the longest write stall is %v", c.name, got, c.settled, wait)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func TestDowntimeIsTheSumOfGapsLongerThanTwoIntervals(t *testing.T) {
 	w.onWrite(121*second, &bench.Reply{Outcome: bench.Refused}, -1)
 	w.acknowledgeWrites(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
 	w.poll(130*second, 3, sys)
-	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
+	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != "" || r.Terms != 0 || r.LeaderChanges != 0 {
 		t.Errorf("%v ms, up %v, %s, %v terms, %v leaders", r.DownMS, r.Up, r.Settled, r.Terms, r.LeaderChanges)
 	}
 }
@@ -88,11 +88,11 @@ func TestTheLastThirdDeterminesTheSettledColumn(t *testing.T) {
 		name, want string
 		happens    func(w *availabilityMeter)
 	}{
-		{"served all the while", results.Stable, func(w *availabilityMeter) { w.acknowledgeWrites(101*second, 129*second) }},
-		{"served in the end", results.Stable, func(w *availabilityMeter) { leader(w, early, 9); w.acknowledgeWrites(late, 129*second) }},
-		{"one more leader", results.Stable, func(w *availabilityMeter) { leader(w, late, 1); w.acknowledgeWrites(late, 129*second) }},
-		{"two more leaders", results.Livelock, func(w *availabilityMeter) { leader(w, late, 2); w.acknowledgeWrites(late, 129*second) }},
-		{"votes beside a leader who serves", results.Stable, func(w *availabilityMeter) { rounds(w, late, 9); w.acknowledgeWrites(late, 129*second) }},
+		{"served all the while", results.Stable, func(w *availabilityMeter) { w.acknowledgeWrites(101*second, 130*second) }},
+		{"served in the end", results.Stable, func(w *availabilityMeter) { leader(w, early, 9); w.acknowledgeWrites(late, 130*second) }},
+		{"one more leader", results.Stable, func(w *availabilityMeter) { leader(w, late, 1); w.acknowledgeWrites(late, 130*second) }},
+		{"two more leaders", results.Livelock, func(w *availabilityMeter) { leader(w, late, 2); w.acknowledgeWrites(late, 130*second) }},
+		{"votes beside a leader who serves", results.Stable, func(w *availabilityMeter) { rounds(w, late, 9); w.acknowledgeWrites(late, 130*second) }},
 		{"votes in vain", results.Livelock, func(w *availabilityMeter) { w.acknowledgeWrites(101*second, early); rounds(w, late, 2) }},
 		{"votes in vain before", results.Deadlock, func(w *availabilityMeter) {
 			w.acknowledgeWrites(101*second, early)

@@ -72,7 +72,7 @@ func (m *waitMeter) report(row *Row) {
 		return
 	}
 	open := m.until(m.now) - m.oldest
-	if m.sawAllWaits() && open <= m.longest && m.longest > 0 {
+	if m.sawAllWaits() && !m.endsInOutage && open <= m.longest && m.longest > 0 {
 		row.LongestWait = Milliseconds(m.longest)
 	} else {
 		atLeast(row, "longest_wait_ms", Milliseconds(max(open, m.longest)))

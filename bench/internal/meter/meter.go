@@ -54,6 +54,8 @@ type cluster struct {
 	probes *Probes
 	from   Time // the end of the warm-up; it can move until it is reached
 	now    Time // how far the trial had run at the last Set.Poll; in report, this is the end of the trial
+
+	endsInOutage bool // whether writes were unavailable when the observed window ended; the availabilityMeter sets it
 }
 
 func (c *cluster) members() *protocols.Members { return &c.faults.Members }

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/column/states"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
@@ -20,7 +21,9 @@ import (
 func HasPartitions(m *runner.Measurement) bool {
 	return m.Scenario.AllPartitions != "" && m.Data != nil && len(m.Cells) > 0 && !slices.ContainsFunc(m.Cells, func(c runner.Cell) bool {
 		incomplete := func(t *results.Trial) bool {
-			return t.Outcome == results.Violated || t.State("settled").Reason != "" || t.State("up").Reason != ""
+			// A complete window that ends in an outage leaves the final state open. Such a trial has not ended stable.
+			lacksState := t.Settled == "" && t.State("settled").Reason != states.Unfinished
+			return t.Outcome == results.Violated || lacksState || t.State("up").Reason != ""
 		}
 		return len(c.Rows) == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
 	})

@@ -80,9 +80,17 @@ func (h *history) checkLongestWait(row *results.Trial, firstFault Time, killsLea
 	if h.Observe == 0 {
 		slack = max(slack, inMilliseconds(open+h.timeout()+h.Probe.Interval.Time())-want)
 	}
-	mustBeOpen := !isComplete || open > ended
-	mayBeOpen := mustBeOpen || got.Low > want || row.Outcome == results.Censored
+	silence, slowest := end-firstFault, Time(0)
+	for _, w := range writes {
+		silence, slowest = min(silence, end-w.acknowledged), max(slowest, w.acknowledged-w.sent)
+	}
+	endsInGap := h.Observe > 0 && silence > 2*h.Probe.Interval.Time()
+	endsInOutage := endsInGap && silence > max(Time(250*ms), 2*slowest)
+	mustBeOpen := !isComplete || open > ended || endsInOutage
+	mayBeOpen := mustBeOpen || endsInGap || got.Low > want || row.Outcome == results.Censored
 	switch {
+	case endsInOutage && row.Settled == results.Stable:
+		return fmt.Errorf("settled is stable, but no write succeeded in the last %v", silence)
 	case !(got.Low >= want-0.0011 && got.Low <= want+slack):
 		return fmt.Errorf("longest_wait_ms is %v, but the trace gives %v", got, want)
 	case isOpen(got) && !mayBeOpen, !isOpen(got) && (mustBeOpen || got.Low > want+0.0011):
