@@ -37,10 +37,11 @@ type Data struct {
 
 	cells   map[string]*analysis.Cell
 	reads   map[string][]results.Reads
-	regions map[string][]row
+	regions map[string][]*results.Region
 
 	latencies  map[trialID][]results.Latencies
-	roundCosts map[string]float64 // see analysis.RoundCost
+	roundCosts map[string]float64       // see analysis.RoundCost
+	described  map[string]*results.Cell // as in the manifest
 }
 
 // DataOf returns the rows of a results folder.
@@ -58,9 +59,11 @@ func DataOf(stored *results.Data) *Data {
 func (d *Data) AddCells(cells ...results.Cell) {
 	if d.roundCosts == nil {
 		d.roundCosts = map[string]float64{}
+		d.described = map[string]*results.Cell{}
 	}
-	for i, c := range cells {
-		d.roundCosts[(&Cell{c.Mode, c.Case, c.System, c.Swept}).String()] = analysis.RoundCost(&cells[i])
+	for _, c := range cells {
+		id := (&Cell{c.Mode, c.Case, c.System, c.Swept}).String()
+		d.roundCosts[id], d.described[id] = analysis.RoundCost(&c), &c
 	}
 }
 
@@ -93,7 +96,7 @@ func (d *Data) AddReads(rows ...results.Reads) {
 // AddRegions adds rows of regions files in any order.
 func (d *Data) AddRegions(rows ...results.Region) {
 	if d.regions == nil {
-		d.regions = map[string][]row{}
+		d.regions = map[string][]*results.Region{}
 	}
 	for _, r := range rows {
 		id := (&Cell{r.Mode, r.Case, r.System, r.Swept}).String()
@@ -105,15 +108,8 @@ func (d *Data) AddRegions(rows ...results.Region) {
 // and without probing clients. Both rows of these trials are returned if a condition uses the column
 // "probed".
 func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
-	if r.byRegion() {
-		return d.regions[c.String()]
-	}
-	if r.reads {
-		reads := d.reads[c.String()]
-		for i := range reads {
-			rows = append(rows, &reads[i])
-		}
-		return rows
+	if r.byRegion() || r.byRole() {
+		return d.partsOf(c, r)
 	}
 	cell := d.trialsOf(c)
 	trials := cell.Rows

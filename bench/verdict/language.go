@@ -44,26 +44,6 @@ type rowSelector struct {
 	operation string   // "read" or "write" if the column has a value for each such request
 }
 
-// byRegion reports whether a condition names a region. The rows then come from the regions file.
-func (r *rowSelector) byRegion() bool {
-	return slices.ContainsFunc(r.where, func(w Condition) bool { return slices.Contains(w.columns, "region") })
-}
-
-// checkRegions returns an error if r needs a column that is not measured for each region.
-func (r *rowSelector) checkRegions() error {
-	if !r.byRegion() {
-		return nil
-	}
-	names := r.columns
-	for _, w := range r.where {
-		names = slices.Concat(names, w.columns)
-	}
-	if r.reads || slices.ContainsFunc(names, func(name string) bool { return new(results.Region).Value(name) == nil }) {
-		return fmt.Errorf("%s is not measured by region; use reads, reads_failed, read_p50_ms, read_p99_ms, stale, k_max, t_p99_ms or t_max_ms", r.text)
-	}
-	return nil
-}
-
 // A Column is a numeric measure of a system's trials.
 type Column struct {
 	rowSelector
@@ -335,6 +315,9 @@ func joinLogical(a, b any, sign string, both func(a, b float64) float64) (any, e
 	switch a := a.(type) {
 	case Condition:
 		b, of := b.(Condition), a.truth
+		if a.exclusive != "" && b.exclusive != "" && a.reads != b.reads {
+			return nil, fmt.Errorf("no file has both %s and %s; remove one of these conditions", a.exclusive, b.exclusive)
+		}
 		if b.exclusive != "" {
 			a.exclusive, a.reads = b.exclusive, b.reads
 		}

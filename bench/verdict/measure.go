@@ -31,7 +31,8 @@ type Measure struct {
 	program *vm.Program
 	kind    any // result of a dry run; only its type matters
 
-	operands []Operand
+	operands   []Operand
+	usesByRole bool
 }
 
 // A Series selects the trials on which a Measure is evaluated. They are the trials of one system that match
@@ -111,7 +112,8 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if err != nil {
 		return nil, errors.New(explainError(err, text, s, env))
 	}
-	return &Measure{text: text, scope: s.usedBy(text), program: program, kind: kind, operands: e.operands}, nil
+	return &Measure{text: text, scope: s.usedBy(text), program: program, kind: kind,
+		operands: e.operands, usesByRole: e.usesByRole}, nil
 }
 
 // systemsOf returns the systems of a scope. A model counts as a system of its own.
@@ -137,7 +139,8 @@ func (m *Measure) Fits(column bool) error {
 			return fmt.Errorf("%s is a number, not a column; write for instance elect_ms", m.text)
 		}
 	case Field, Condition:
-		return errors.New(cmp.Or(explainBareNames(m.text, m.dryEnvironment()), m.text+" only selects trials; use it in where"))
+		env := newEnvironment(m.scope, m.dryEvaluation())
+		return errors.New(cmp.Or(explainBareNames(m.text, env), m.text+" only selects trials; use it in where"))
 	case Words:
 		return fmt.Errorf(`%s is a column of texts; write for instance share(%[1]s != "")`, m.text)
 	case Truth:
@@ -148,26 +151,9 @@ func (m *Measure) Fits(column bool) error {
 	return nil
 }
 
-// FitsRegions returns an error if the measure cannot be split by region.
-func (m *Measure) FitsRegions() error {
-	if !m.scope.Regions {
-		return errors.New("a split by region needs cluster.regions, and reads in [workload]")
-	}
-	env := m.dryEnvironment(results.Setting{Key: "region"})
-	got, err := expr.Run(m.program, env)
-	if err != nil {
-		return errors.New(explainError(err, m.text, m.scope, env))
-	}
-	if column, ok := got.(Column); ok {
-		return column.checkRegions()
-	}
-	return nil
-}
-
-// dryEnvironment returns the names of the measure, for a series without data.
-func (m *Measure) dryEnvironment(settings ...results.Setting) map[string]any {
-	series := &Series{System: m.scope.Cells[0].System, Settings: settings}
-	return newEnvironment(m.scope, &evaluation{scope: m.scope, dry: true, series: series})
+// dryEvaluation returns an evaluation for a series without data.
+func (m *Measure) dryEvaluation() *evaluation {
+	return &evaluation{scope: m.scope, dry: true, series: &Series{System: m.scope.Cells[0].System}, usesByRole: m.usesByRole}
 }
 
 // runProgram evaluates the expression for a series.
@@ -175,7 +161,7 @@ func (m *Measure) runProgram(d *Data, s *Series) (any, error) {
 	if m.program == nil {
 		return nil, ErrAbsent
 	}
-	e := &evaluation{scope: m.scope, data: d, repeat: results.Bytes, series: s, operands: m.operands}
+	e := &evaluation{scope: m.scope, data: d, repeat: results.Bytes, series: s, operands: m.operands, usesByRole: m.usesByRole}
 	for _, x := range s.Settings {
 		if s.isCellKey(x.Key, m.scope) {
 			e.combination = append(e.combination, x)
@@ -313,29 +299,22 @@ func (s *Series) addColumns(env map[string]any, scope Scope, e *evaluation) {
 		for _, name := range slices.Sorted(maps.Keys(columns)) {
 			if byRole, ok := columns[name].(map[string]any); ok {
 				for column, x := range byRole {
-					s.addColumn(subMap(env, name), column, x, scope, system)
+					s.addColumn(subMap(env, name), column, x, system)
 				}
 				continue
 			}
-			s.addColumn(env, name, columns[name], scope, system)
+			s.addColumn(env, name, columns[name], system)
 		}
 	}
 	s.addFormulas(env, e)
 }
 
-func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, system string) {
+func (s *Series) addColumn(env map[string]any, name string, x any, system string) {
 	if _, taken := env[name].(Column); taken && system != s.System {
 		return
 	}
 	bare := func(r *rowSelector) {
 		r.system, r.bare, r.text, r.probed = s.System, true, name, r.probed || s.Probed
-		for _, set := range s.Settings {
-			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
-			if !s.isCellKey(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials || set.Key == "region") {
-				isEqual := func(v any) bool { return fmt.Sprint(v) == set.Value }
-				r.where = append(r.where, Field(set.Key).condition("==", set.Value, isEqual))
-			}
-		}
 	}
 	switch x := x.(type) {
 	case Column:

@@ -44,6 +44,7 @@ func (e *evaluation) recordOperand(r rowSelector, format func(column string) str
 	if !e.dry || e.series == nil {
 		return
 	}
+	e.usesByRole = e.usesByRole || r.reads
 	cells := e.selectCells(r)
 	if len(cells) == 0 {
 		return

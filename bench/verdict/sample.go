@@ -72,7 +72,8 @@ func (l leftOut) total() int { return l.unfinished + l.withoutFault + l.absent }
 
 // collectSample collects the values of a column from the rows that r selects.
 func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range) (analysis.Sample, error) {
-	if err := r.checkRegions(); err != nil {
+	r, err := e.split(r)
+	if err != nil {
 		return analysis.Sample{}, err
 	}
 	cells := e.selectCells(r)
@@ -152,7 +153,7 @@ func (r *rowSelector) selectsByRounds() bool {
 
 // isMeasuredIn applies analysis.Measures to the numeric columns that r reads, in the rows that it selects.
 func (r *rowSelector) isMeasuredIn(rows []row) bool {
-	if r.reads || r.byRegion() { // one role or region can have enough requests, while another has too few
+	if r.byRole() || r.byRegion() { // one role or region can have enough requests, while another has too few
 		rows = slices.DeleteFunc(slices.Clone(rows), func(t row) bool { return r.selects(t) == analysis.False })
 	}
 	return len(rows) == 0 || !slices.ContainsFunc(r.columns, func(column string) bool {

@@ -49,6 +49,8 @@ type evaluation struct {
 	firstDecides bool
 	failed       bool           // some comparison was false
 	repeat       results.Repeat // lowest reproducibility among the data read so far
+
+	usesByRole bool // whether the measure has an operand from by_role
 }
 
 // A Statistic is a number that is computed from samples.

@@ -52,7 +52,11 @@ func (f *source) compileRules(o Options) {
 		Latencies: x.f.scenario.Latencies(), Watched: !slices.ContainsFunc(cells, func(c run.Cell) bool { return c.Settings.Observe == 0 })}
 	for i, fig := range x.doc.Figures {
 		path := element("figure", i)
-		for _, p := range fig.Check(scope) {
+		check := fig.Check
+		if f.fromManifest {
+			check = fig.CheckStored
+		}
+		for _, p := range check(scope) {
 			f.r.add(x.originOf(path+"."+p.Key, -1), "%s", p.Text) // the key can have an index
 		}
 		for _, p := range fig.Ignored() {

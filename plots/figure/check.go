@@ -16,7 +16,24 @@ type Problem struct{ Key, Text string }
 var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]*$`)
 
 // Check returns the settings of f that do not fit its mark or the scenario.
-func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
+func (f *Figure) Check(s verdict.Scope) []Problem {
+	var splits []string
+	for _, d := range f.dimensions() {
+		if slices.Contains(splitKeys, d.Value) {
+			splits = append(splits, d.Value)
+		}
+	}
+	return f.check(s, splits)
+}
+
+// CheckStored is like Check, for a figure in stored results. It accepts every split, because earlier versions ignored the
+// impossible ones, and their results must still open.
+func (f *Figure) CheckStored(s verdict.Scope) []Problem { return f.check(s, nil) }
+
+// splitKeys are the dimensions that vary within a cell.
+var splitKeys = []string{"leader", "role", "region"}
+
+func (f *Figure) check(s verdict.Scope, splits []string) (problems []Problem) {
 	addProblem := func(key, format string, args ...any) {
 		problems = append(problems, Problem{key, fmt.Sprintf(format, args...)})
 	}
@@ -32,10 +49,8 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	} else if (f.Y == "") == (f.Measures == nil) {
 		addProblem("y", `needs either y or measures; write for instance y = "median(elect_ms)", or measures for several numbers`)
 	}
-	varied := append([]string{"system", "mode", "case", "leader", "role", "region"}, sweptKeys(s)...)
-	var used []string
+	varied := slices.Concat([]string{"system", "mode", "case"}, splitKeys, sweptKeys(s))
 	for _, d := range f.dimensions() {
-		used = append(used, d.Value)
 		if slices.Contains(varied, d.Value) {
 			continue
 		}
@@ -51,7 +66,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		}
 		addProblem(d.Key, "%q does not vary in this scenario; %s", d.Value, remedy)
 	}
-	if f.hasOwnData() && slices.Contains(used, "region") {
+	if f.hasOwnData() && slices.Contains(splits, "region") {
 		addProblem("mark", "%s cannot be split by region; use another mark", f.Mark)
 	}
 	stacksColumns := f.Mark == Phases && !f.StacksShares()
@@ -63,8 +78,8 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		if err == nil && stacksColumns {
 			_, err = verdict.CompileMeasure(meanOfPart(text, text), s)
 		}
-		if err == nil && slices.Contains(used, "region") {
-			err = m.FitsRegions()
+		if err == nil && splits != nil {
+			err = m.FitsSplit(splits...)
 		}
 		if err != nil {
 			addProblem(key, "%v", err)
@@ -94,7 +109,11 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		problems = append(problems, f.checkMap(s)...)
 	}
 	if f.Expected != "" {
-		if _, err := verdict.CompileMeasure(f.Expected, s); err != nil {
+		m, err := verdict.CompileMeasure(f.Expected, s)
+		if err == nil && splits != nil {
+			err = m.FitsSplit(splits...)
+		}
+		if err != nil {
 			addProblem("expected", "%v", err)
 		}
 	}
@@ -150,6 +169,12 @@ func (f *Figure) Ignored() (problems []Problem) {
 		fits := slices.Contains(k.marks, f.Mark) || (k.key == "y_scale" && f.ShowsLatencyOverTime())
 		if k.value != "" && !fits {
 			problems = append(problems, Problem{k.key, fmt.Sprintf("has no effect on the mark %s; remove it, or choose one of %s", f.Mark, strings.Join(k.marks, ", "))})
+		}
+	}
+	for _, d := range f.dimensions() {
+		if f.hasOwnData() && d.Key != "x" && (d.Value == "role" || d.Value == "leader") {
+			text := fmt.Sprintf("%s has no effect on the mark %s; remove it, or use another mark", d.Value, f.Mark)
+			problems = append(problems, Problem{d.Key, text})
 		}
 	}
 	if f.Panel != "" && f.Panel == f.X && f.Mark != CDF {

@@ -226,6 +226,7 @@ func TestWrongFiguresAreRefusedWithTheirKey(t *testing.T) {
 		{Figure{Name: "x", Mark: Dots, Measures: []string{"median(elect_ms)", "elect_ms"}}, "measures[1]", "not a number"},
 		{Figure{Name: "x", Mark: Dots, Y: "median(elect_ms)", Where: "rounds > 1"}, "where", "chooses cells"},
 		{Figure{Name: "x", Mark: Dots, Y: "median(elect_ms)", Labels: []string{"a", "b"}}, "labels", "2 names for 1"},
+		{Figure{Name: "x", Mark: Dots, By: []string{"role"}, Y: "median(elect_ms)"}, "y", "by role"},
 		{Figure{Name: "x", Mark: Timeline, Y: "median(elect_ms)"}, "mark", "needs no numbers"},
 	} {
 		p := c.f.Check(scope)

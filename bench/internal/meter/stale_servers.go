@@ -3,6 +3,7 @@ package meter
 import (
 	"raftzab/bench/check"
 	"raftzab/bench/workload"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -36,10 +37,7 @@ type staleGap struct {
 }
 
 func (m *staleServerMeter) reset(c *Config) {
-	*m = staleServerMeter{observe: c.Observe, usualAge: c.Observe / 4, servers: m.servers[:0]}
-	if c.Timeout > 0 {
-		m.usualAge = min(m.usualAge, c.Timeout)
-	}
+	*m = staleServerMeter{observe: c.Observe, usualAge: settings.UsualStaleness(c.Observe, c.Timeout), servers: m.servers[:0]}
 }
 
 // record counts an answered read. The end of the measured period is 0 until it is known.
