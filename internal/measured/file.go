@@ -91,6 +91,8 @@ type file struct {
 	stamped         string // the same lines with their timestamps
 	notes, warnings []string
 	censored        float64 // see Samples.Censored
+	sparse          bool    // see Samples.Sparse
+	stored          bool    // whether results already depend on the file
 }
 
 // lines iterates over the lines and their numbers, which start at 1. It removes the surrounding space.

@@ -20,6 +20,7 @@ var (
 	fioJob         = regexp.MustCompile(`^(.+?): \(groupid=\d+`)
 	fioOperation   = regexp.MustCompile(`^(read|write|trim|mixed) ?: (IOPS|io)=`)
 	fioRange       = regexp.MustCompile(`^(sync|clat|lat) \(([num]sec)\): min= *([\d.]+[kKM]?) *, max= *([\d.]+[kKM]?)`)
+	fioMean        = regexp.MustCompile(`avg= *(\d[\d.]*[kKM]?)`)
 	fioPercentiles = regexp.MustCompile(`^(sync|clat|lat) percentiles \(([num]sec)\):`)
 	fioPercentile  = regexp.MustCompile(`([\d.]+)th=\[ *([\d.]+[kKM]?)\]`)
 	fioIssued      = regexp.MustCompile(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?(?:,? short=(\d+))?`)
@@ -38,6 +39,7 @@ type fioResult struct {
 	unit           time.Duration
 	count          int64
 	low, high      time.Duration // high is 0 if the file lacks the range
+	mean           time.Duration // 0 if the file lacks it
 	percentiles    []point
 	spans          []span
 }
@@ -49,7 +51,7 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 	run, ended := 1, false
 	var current *fioResult                  // owner of the percentiles that follow
 	ofJob := map[string]*fioResult{}        // by operation
-	ranges := map[string][2]time.Duration{} // by the kind of latency
+	ranges := map[string][3]time.Duration{} // minimum, maximum and mean, by the kind of latency
 	for number, line := range f.lines {
 		if strings.HasPrefix(line, "Run status") || strings.HasPrefix(line, "Starting ") {
 			ended = len(results) > 0
@@ -66,9 +68,14 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 			if err := cmp.Or(errLow, errHigh); err != nil {
 				return reading{}, err
 			}
-			ranges[m[1]] = [2]time.Duration{low, high}
+			var average time.Duration
+			if stated := fioMean.FindStringSubmatch(line); stated != nil {
+				average, _ = f.timeAt(number, stated[1], unitNames[m[2]]) // a damaged mean counts as missing
+			}
+			ranges[m[1]] = [3]time.Duration{low, high, average}
 		} else if m := fioPercentiles.FindStringSubmatch(line); m != nil {
-			current = &fioResult{job: job, operation: cmp.Or(operation, "io"), unit: unitNames[m[2]], low: ranges[m[1]][0], high: ranges[m[1]][1]}
+			current = &fioResult{job: job, operation: cmp.Or(operation, "io"), unit: unitNames[m[2]]}
+			current.low, current.high, current.mean = ranges[m[1]][0], ranges[m[1]][1], ranges[m[1]][2]
 			if m[1] == "sync" {
 				current.operation = "sync"
 			}
@@ -113,8 +120,8 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 
 // fioLatency is a latency in the JSON output of fio.
 type fioLatency struct {
-	Min, Max, N      float64
-	Percentile, Bins map[string]float64
+	Min, Max, Mean, N float64
+	Percentile, Bins  map[string]float64
 }
 
 // fioJSONOperation is an operation in the JSON output of fio. Version 2 has only Old, in microseconds.
@@ -178,7 +185,7 @@ func (r *fioResult) fill(l fioLatency, line int) bool {
 		valid = valid && ok
 		return t
 	}
-	r.low, r.high = convert(l.Min), convert(l.Max)
+	r.low, r.high, r.mean = convert(l.Min), convert(l.Max), convert(l.Mean)
 	for _, key := range slices.Sorted(maps.Keys(l.Percentile)) {
 		if percent, _ := strconv.ParseFloat(key, 64); percent > 0 { // version 2 fills the list with zeros
 			r.percentiles = append(r.percentiles, point{convert(l.Percentile[key]), percent / 100, line})
@@ -310,5 +317,5 @@ func (f *file) fioSpans(r *fioResult, weight float64) ([]span, error) {
 	if r.high > 0 && last < 1 {
 		points = append(points, point{high, 1, points[0].line})
 	}
-	return f.fromQuantiles(points, weight)
+	return f.fromQuantiles(points, weight, r.mean)
 }

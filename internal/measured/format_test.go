@@ -62,7 +62,7 @@ var formatExamples = []example{
 	{name: "srvr", text: "Mode: leader\nReceived: 12\nSent: 11\nConnections: 1\nOutstanding: 0\n", want: unknown},
 	{name: "a configuration", text: "tickTime=2000\nsyncLimit=5\n", want: unknown},
 
-	{name: "fio, cut off", text: fioSyncs[:strings.Index(fioSyncs, "| 99.00")], want: "fio, sync, times in µs, median 2 ms, 99th percentile 29.44 ms",
+	{name: "fio, cut off", text: fioSyncs[:strings.Index(fioSyncs, "| 99.00")], want: "fio, sync, times in µs, median 2 ms, 99th percentile 21.55 ms",
 		warning: "no percentile between 50 % and the maximum"},
 	{name: "fio with fdatasync", text: fioWrites + fioSyncs + " issued rwts: total=0,1000,0,0 short=999,0,0,0\n",
 		want: "fio, wal sync, 999 times in µs, median 2 ms, 99th percentile 8 ms"},

@@ -214,5 +214,5 @@ func (s *sheet) fromPercentiles(points []point) ([]span, error) {
 			points[i].value /= 100
 		}
 	}
-	return s.fromQuantiles(points, 1)
+	return s.fromQuantiles(points, 1, 0)
 }

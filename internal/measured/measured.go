@@ -70,6 +70,7 @@ type Samples struct {
 	Lost        int64         // number of probes without an answer, or of rows without a time
 	Loss        float64       // share of Lost in all probes or rows
 	Censored    float64       // share of the longest times, of which the file has only a lower bound
+	Sparse      bool          // the percentiles are too far apart to spread the times evenly between them
 	Period      time.Duration // how long the measurement lasted; 0 if the file does not say
 
 	Interruptions []time.Duration      // of ping: the times in which all probes were lost
@@ -95,10 +96,15 @@ type reading struct {
 
 // Read returns the times in text, which is the content of the file that r names.
 func Read(r Reference, text string, p Purpose) (*Samples, error) {
+	return readSamples(r, text, p, false)
+}
+
+func readSamples(r Reference, text string, p Purpose, stored bool) (*Samples, error) {
 	f, err := clean(r.File, text)
 	if err != nil {
 		return nil, err
 	}
+	f.stored = stored
 	x, err := f.recognize().parse(f, r.Names, p)
 	if err != nil {
 		return nil, err
@@ -108,7 +114,7 @@ func Read(r Reference, text string, p Purpose) (*Samples, error) {
 	}
 	s := &Samples{Name: printable(x.name), Count: x.count, Lost: x.lost, Halved: r.Half || x.roundTrip && p == Delay}
 	s.Format, s.Period, s.Interruptions, s.Values, s.Censored = x.format, x.period, x.interruptions, x.values, f.censored
-	s.Servers = x.servers
+	s.Servers, s.Sparse = x.servers, f.sparse
 	if slices.ContainsFunc(x.spans, func(s span) bool { return s.low < s.high }) {
 		s.ranges = x.spans
 	}

@@ -335,9 +335,9 @@ func (p *page) spansOf(s *series, unit time.Duration) ([]span, error) {
 		points = append(points, point{t, q.key, q.line})
 	}
 	if s.count.line == 0 {
-		return p.fromQuantiles(points, 1)
+		return p.fromQuantiles(points, 1, 0)
 	}
-	return p.fromQuantiles(points, s.count.value)
+	return p.fromQuantiles(points, s.count.value, 0) // the sum covers the life of the process, but the quantiles only recent times
 }
 
 // isCount reports whether x can be the number or the share of some measurements.

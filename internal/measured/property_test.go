@@ -147,7 +147,7 @@ func TestNoTimeAndNoCountIsDropped(t *testing.T) {
 				counts = append(counts, 1+r.IntN(pick(r, 9, 9999, 9999999)))
 			}
 			text, sums := generators[name](drawStyle(r), times, counts)
-			s, err := Read(Reference{File: "x_lat.1.log"}, text, Other)
+			s, err := readSamples(Reference{File: "x_lat.1.log"}, text, Other, true) // random percentiles can skip the median
 			if err != nil {
 				t.Fatalf("%s: cannot read the generated text: %v\n%s", name, err, text)
 			}

@@ -145,38 +145,3 @@ func (f *file) closeBuckets(spans []span) []span {
 	}
 	return spans
 }
-
-// fromQuantiles returns spans with the given quantiles and total weight. The values of the points are from 0
-// to 1.
-func (f *file) fromQuantiles(points []point, weight float64) ([]span, error) {
-	slices.SortStableFunc(points, func(a, b point) int { return cmp.Compare(a.value, b.value) })
-	first, last := points[0], points[len(points)-1]
-	if last.value > 1 {
-		return nil, f.errorf(last.line, "a percentile is above 100; write percentiles from 0 to 100")
-	}
-	spans := []span{{first.time, first.time, first.value * weight}, {last.time, last.time, (1 - last.value) * weight}}
-	for i, p := range points[1:] {
-		previous := points[i]
-		switch {
-		case p.value == previous.value:
-			return nil, f.severalf(p.line, "repeats the percentile of line %d", previous.line)
-		case p.time < previous.time:
-			return nil, f.errorf(p.line, "the time is below that of the lower percentile in line %d; export the percentiles again", previous.line)
-		}
-		spans = append(spans, span{previous.time, p.time, (p.value - previous.value) * weight})
-	}
-	f.note("the times are spread evenly between the percentiles")
-	if first.value > 0 {
-		f.note("the shortest %v %% are unknown, and count as %s", Significant(100*first.value, 6), Milliseconds(first.time))
-	}
-	if known := points[max(0, len(points)-2)]; last.value == 1 && known.value < 0.99 && known.time < last.time {
-		f.warn("has no percentile between %v %% and the maximum, so the 99th percentile is a guess, and probably too long",
-			Significant(100*known.value, 6))
-	}
-	if last.value < 1 {
-		f.censored = max(f.censored, 1-last.value)
-		f.warn("lacks the longest %v %% of the times; they count as %s, which is too short",
-			Significant(100*(1-last.value), 6), Milliseconds(last.time))
-	}
-	return spans, nil
-}

@@ -16,7 +16,7 @@ import (
 // ReadStored is like Read, for a file that is stored with results. If Read refuses the file, ReadStored reads
 // it literally, and the refusal becomes a warning.
 func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
-	s, refusal := Read(r, text, p)
+	s, refusal := readSamples(r, text, p, true)
 	if refusal == nil {
 		return s, nil
 	}
