@@ -24,7 +24,8 @@ type cell struct {
 	writing func() writing
 	written map[string]any // nil until it is needed
 
-	unreadable error // names the first setting whose value is unknown
+	unreadable    error // names the first setting whose value is unknown
+	hasSparseFile bool  // see measured.Samples.Sparse
 
 	latencies []*results.Latencies
 	stalled   map[string]float64 // results of stalledShare

@@ -11,9 +11,9 @@ import (
 var mean = settings.Mean
 
 // samplesIn returns a reader for the files of a manifest. All cells can name the same large file, so it parses each only once.
-func samplesIn(files map[string]string) settings.SampleReader {
-	parsed := map[string]random.Distribution{}
-	return func(key, text string) (random.Distribution, error) {
+func samplesIn(files map[string]string) sampleFiles {
+	parsed := map[string]*measured.Samples{}
+	return func(key, text string) (*measured.Samples, error) {
 		purpose := measured.PurposeOf(key) // it decides which times of a file count
 		id := fmt.Sprint(purpose, text)
 		if d, ok := parsed[id]; ok {
@@ -21,15 +21,29 @@ func samplesIn(files map[string]string) settings.SampleReader {
 		}
 		r, _, err := measured.ParseReference(text)
 		if err != nil {
-			return random.Distribution{}, err
+			return nil, err
 		}
 		samples, err := measured.ReadStored(r, files[r.File], purpose)
 		if err != nil {
-			return random.Distribution{}, fmt.Errorf("the manifest has no readable copy of %s", r.File)
+			return nil, fmt.Errorf("the manifest has no readable copy of %s", r.File)
 		}
-		parsed[id] = samples.Distribution
-		return samples.Distribution, nil
+		parsed[id] = samples
+		return samples, nil
 	}
+}
+
+type sampleFiles func(key, text string) (*measured.Samples, error)
+
+// decodeSettings fills the settings of the cell, including the distributions from its files.
+func (c *cell) decodeSettings(read sampleFiles) {
+	c.Settings, c.unreadable = settings.Decode(c.Cell.Settings, func(key, text string) (random.Distribution, error) {
+		samples, err := read(key, text)
+		if err != nil {
+			return random.Distribution{}, err
+		}
+		c.hasSparseFile = c.hasSparseFile || samples.Sparse
+		return samples.Distribution, nil
+	})
 }
 
 // The trials of such a cell are right, so its results still open. But the conditions of the other warnings read the setting as 0.

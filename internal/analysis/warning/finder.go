@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -31,9 +30,10 @@ func WithTrials(d *results.Data, trials []*analysis.Cell) *Finder {
 	samples, writing := samplesIn(d.Manifest.Tables), writingOf(&d.Manifest)
 	for i := range d.Manifest.Cells {
 		m := &d.Manifest.Cells[i]
-		s, err := settings.Decode(m.Settings, samples)
-		f.add(&cell{Cell: m, Settings: s, unreadable: err, data: d, writing: writing, stalled: map[string]float64{},
-			trials: &analysis.Cell{ID: IDOf(m)}, corrections: correctionsWithoutRun(d)})
+		c := &cell{Cell: m, data: d, writing: writing, stalled: map[string]float64{},
+			trials: &analysis.Cell{ID: IDOf(m)}, corrections: correctionsWithoutRun(d)}
+		c.decodeSettings(samples)
+		f.add(c)
 	}
 	for _, rows := range trials {
 		if c := f.byKey[rows.Key()]; c != nil {

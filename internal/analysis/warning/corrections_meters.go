@@ -1,0 +1,109 @@
+package warning
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/analysis"
+	"raftzab/internal/settings"
+	"raftzab/results"
+)
+
+// surplusRounds returns how many rounds of a Raft failover were neither the successful round nor a failed one.
+func (c *cell) surplusRounds(t *results.Trial) float64 {
+	if c.Protocol() != "raft" || len(c.Faults) == 0 || !(analysis.RangeOf(t, "votes").Low > 0) {
+		return 0
+	}
+	rounds := analysis.RangeOf(t, "rounds")
+	surplus := rounds.Low - 1 - analysis.RangeOf(t, "split_rounds").Low
+	if rounds.IsOpen() { // the bound of split_rounds omits a round that a late vote can still decide
+		return max(0, surplus-1)
+	}
+	return surplus
+}
+
+// countedEarlyTerms also holds if a winner never became active, because a row cannot tell such a round from an early one.
+func countedEarlyTerms(c *cell) bool {
+	return c.hasRow(func(t *results.Trial) bool { return c.surplusRounds(t) > 0 })
+}
+
+func countedDecidedTerms(c *cell) bool {
+	return c.hasRow(func(t *results.Trial) bool { return c.surplusRounds(t) < 0 })
+}
+
+// mayEndInOutage reports whether a row can hide an outage at the end of its window.
+func mayEndInOutage(c *cell) bool {
+	const hiccupMS = 200 // a shorter gap is an outage only if a fault has just disabled the leader
+	return c.hasRow(func(t *results.Trial) bool {
+		most := t.DownMS // the longest possible gap at the end: the downtime without a gap that is known to have ended
+		switch wait := analysis.RangeOf(t, analysis.LongestWait); {
+		case wait.Low == wait.High:
+			most = min(most-t.LongestWait, t.LongestWait)
+		case t.Settled != results.Stable:
+			return false
+		case t.OutageMS > 0:
+			most -= t.OutageMS
+		}
+		strikesOnce := len(c.Faults) == 1 && !c.Faults[0].Kind.Has(fault.Repeats)
+		if !(most > 0) || strikesOnce && most < hiccupMS {
+			return false
+		}
+		if len(c.Faults) == 1 && c.hasFault(fault.Rolling) { // a row with a downtime has seen the last server return
+			return false
+		}
+		electsSpuriously := int(t.LeaderChanges) > len(c.Faults) && !c.hasFault(fault.Chaotic, fault.Rolling)
+		return electsSpuriously || c.disturbedFor()+float64(most) >= settings.Milliseconds(c.Observe)
+	})
+}
+
+// disturbedFor returns for how many ms of the observed window the scenario can start an outage.
+func (c *cell) disturbedFor() float64 {
+	if len(c.Faults) == 0 || c.Network.Loss > 0 {
+		return math.Inf(1)
+	}
+	first, last := math.Inf(1), 0.0
+	for _, f := range c.Faults {
+		latest, isBounded := f.At.Most()
+		actsOnce := f.Kind.Has(fault.Stops|fault.Changes) ||
+			slices.Contains([]fault.Kind{fault.Pause, fault.Isolate, fault.Transfer, fault.Restart, fault.Resume}, f.Kind)
+		if !isBounded || awaitsServers(f) || f.For == 0 && !actsOnce {
+			return math.Inf(1)
+		}
+		length := f.For + f.Spread
+		if cutsLinks(f) {
+			length *= 2 // TCP's back-off
+		}
+		first = min(first, settings.Milliseconds(f.At.Least()))
+		last = max(last, settings.Milliseconds(latest)+settings.Milliseconds(length))
+	}
+	return last - first
+}
+
+var (
+	figureSplit  = regexp.MustCompile(`\b(?:by|x|panel|across)\s*=\s*(?:\[[^\]]*)?["'](role|region|leader)["']`)
+	systemPrefix = regexp.MustCompile(`(\(|\by\s*=\s*["'])(\w+)\.[a-z]`)
+	namesPart    = regexp.MustCompile(`by_role\.|\bregion\s*[=!]=|["'](role|region)["']`)
+)
+
+// ignoredSplit reports whether a figure splits a column that has a system prefix, or whose file lacks the dimension.
+func ignoredSplit(c *cell) bool {
+	for figure := range strings.SplitSeq(c.data.Manifest.Text, "\n[[") {
+		if !strings.Contains(figure, "figure") {
+			continue
+		}
+		for _, split := range figureSplit.FindAllStringSubmatch(figure, -1) {
+			inOtherFile := (split[1] == "role") != strings.Contains(figure, "by_role.")
+			if inOtherFile || systemPrefix.MatchString(strings.ReplaceAll(figure, "by_role.", "")) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func splitsOpenStaleness(c *cell) bool {
+	return hasState("t_max_ms>=")(c) && namesPart.MatchString(c.data.Manifest.Text)
+}
