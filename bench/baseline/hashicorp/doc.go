@@ -3,7 +3,7 @@
 //
 // The library consists of goroutines and timers. Each trial runs in a bubble of testing/synctest (bubble.go).
 // The goroutines in a bubble use a virtual clock, which advances when all of them are blocked. The network is
-// a model of TCP, and a write takes the same simulated fsync time as in all systems. The type Cluster
+// a model of TCP, and an fsync takes the same simulated time as in all systems. The type Cluster
 // implements bench.System in these files:
 //
 //	cluster.go    Run, clients and Status, all in the handler's goroutine
@@ -11,7 +11,8 @@
 //	node.go       start and stop of a server
 //	machine.go    the state machine, and what it reports to the witness
 //	watch.go      events and status, derived from the library's observations
-//	store.go      log and stable store with fsync
+//	store.go      log and stable store
+//	fsync.go      the fsyncs of each write
 //	log.go        the entries on the disk
 //	snapshot.go   snapshots on the disk
 //	download.go   snapshots on the network
@@ -40,7 +41,7 @@ var Notes = []string{
 	"timeouts are drawn from [T, 2T); a follower's timer is not set again at a heartbeat: it looks every U[T, 2T) whether the last contact is older than T",
 	"a server that believes in a leader refuses votes and pre-votes, so a majority must miss the leader itself",
 	"a heartbeat goes to each peer every U[T/10, T/5), and waits for the answer before the next; at most two AppendEntries with entries are in flight to a peer, as in the product",
-	"a vote costs candidate and voter three fsyncs one after the other, as the library orders them, where our Raft has one; the write of its term at boot takes no time",
+	"a vote costs candidate and voter six sequential fsyncs, as with the live node's raft-wal, where our Raft needs one",
 	"a leader writes before it sends: its first AppendEntries mostly leaves empty, so activation takes two round trips",
 	"an RPC into silence ends after the product's 10 s; each RPC has a connection of its own, from a pool of three or after a handshake; no snapshots",
 	"reproducible in distribution only",

@@ -168,7 +168,7 @@ func TestWriteIsAcknowledgedAndRead(t *testing.T) {
 	}
 }
 
-// Each vote waits for three fsyncs. A leader sends its first AppendEntries before its no-op is on disk, so
+// Each vote waits for six fsyncs. A leader sends its first AppendEntries before its no-op is on disk, so
 // committing the no-op takes two round trips.
 func TestElectionWaitsForDisks(t *testing.T) {
 	alone := 0
@@ -201,10 +201,10 @@ func TestElectionWaitsForDisks(t *testing.T) {
 			if len(known) < 3 || elected.at != known[2] {
 				t.Errorf("votes known at %v, elected at %d ns; three of five elect", known, elected.at)
 			}
-			// The pre-vote takes a handshake and a round trip, and the new term takes an fsync. A vote takes two
-			// message delays and three fsyncs. If the candidate stores its own vote before it sends a
-			// request, that request is two more fsyncs late.
-			if d := elected.at - began.at; d != (20+2+16)*ms && d != (20+2+4+16)*ms {
+			// The pre-vote takes a handshake and a round trip, and the new term takes two fsyncs. A vote takes two
+			// message delays and six fsyncs. If the candidate stores its own vote before it sends a
+			// request, that request is four more fsyncs late.
+			if d := elected.at - began.at; d != (20+4+22)*ms && d != (20+4+8+22)*ms {
 				t.Errorf("elected %d ns after it began", d)
 			}
 			activated, _ := s.firstEvent(protocols.Activated, 0, 0)

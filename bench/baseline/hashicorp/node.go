@@ -39,6 +39,8 @@ type incarnation struct {
 	stopped bool
 	writes  []*pendingWrite
 
+	restarted chan struct{} // closed when a restarted process can serve its peers; nil for the first process
+
 	transfers int // number of leadership transfers that were requested
 
 	// The field lastRead is the image of the snapshotReader that was read last. It needs no lock, because the
@@ -60,6 +62,9 @@ func (n *node) bootstrap() {
 func (n *node) boot() error {
 	n.incarnations++
 	inc := &incarnation{n: n, number: n.incarnations, done: make(chan struct{})}
+	if inc.number > 1 {
+		inc.restarted = make(chan struct{})
+	}
 	inc.watch.Emit = inc.emit
 	inc.trans = newTransport(inc)
 	inc.store = &store{n.store, n.log, inc}
@@ -79,6 +84,12 @@ func (n *node) boot() error {
 	n.c.clients.Start(n.c.now(), n.id)
 	n.c.mu.Unlock()
 	r.RegisterObserver(raft.NewObserver(nil, false, inc.observe))
+	if inc.restarted != nil {
+		go func() { // NewRaft has rewritten the term in no time, so wait for its fsyncs now
+			_ = inc.store.write(metadataFsyncs, func() {})
+			close(inc.restarted)
+		}()
+	}
 	return nil
 }
 

@@ -21,10 +21,7 @@ type snapshot struct {
 	image *kv.Image
 }
 
-const (
-	retainedSnapshots = 2 // as in live runs
-	snapshotFsyncs    = 3 // as for the other simulated systems
-)
+const retainedSnapshots = 2 // as in live runs
 
 // A snapshotStore gives one run of a node's process access to the node's snapshots. It implements
 // raft.SnapshotStore.
@@ -89,13 +86,13 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 
 // Close makes the snapshot durable and removes old ones. It orders snapshots as raft.FileSnapshotStore does.
 func (s *snapshotSink) Close() error {
-	for range snapshotFsyncs - 1 {
-		if err := s.inc.store.write(func() {}); err != nil {
+	for range snapshotFsyncs - 1 { // one by one, so that appends get their turns in between
+		if err := s.inc.store.write(1, func() {}); err != nil {
 			return err
 		}
 	}
 	s.meta.Size = int64(s.image.Snapshot().Size)
-	return s.inc.store.write(func() {
+	return s.inc.store.write(1, func() {
 		files := slices.Insert(s.inc.n.snapshots, 0, s.snapshot)
 		slices.SortStableFunc(files, func(a, b snapshot) int {
 			return cmp.Or(cmp.Compare(b.meta.Term, a.meta.Term), cmp.Compare(b.meta.Index, a.meta.Index))

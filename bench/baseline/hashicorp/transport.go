@@ -156,6 +156,9 @@ func (k *call) serveRequest(kind uint8, request any) {
 	if k.pipeline != nil {
 		defer close(k.served)
 	}
+	if inc.restarted != nil {
+		<-inc.restarted
+	}
 	if k.previousServed != nil {
 		select {
 		case <-k.previousServed:

@@ -66,7 +66,11 @@ func (c *cell) whyNoLeader() string {
 
 // voteTime returns how long a candidate waits for its votes. Both the candidate and the voters write to their disks.
 func (c *cell) voteTime() time.Duration {
-	return settings.QuorumRoundTrip(c.Settings) + 2*mean(&c.Disk.Fsync)
+	fsyncs := time.Duration(2)
+	if c.System == "hashicorp" { // six for the candidate, and then six for the voter
+		fsyncs = 12
+	}
+	return settings.QuorumRoundTrip(c.Settings) + fsyncs*mean(&c.Disk.Fsync)
 }
 
 // votesTooSlowly reports whether a candidate can give up before its votes arrive. Each new round then fails in the same way.
