@@ -25,6 +25,7 @@ type Replica struct {
 
 	tasks []task // delayed work, ordered by time
 	peers []peer // indexed by NodeID
+	disk  disk
 
 	listenAt   Time // time from which a leader accepts connections
 	sessionsAt Time // time from which an active server has its clients back
@@ -181,8 +182,12 @@ func (r *Replica) perform(now Time, t *task, out *Output) {
 		r.zab.Disconnected(now, t.peer, r.begin(out))
 		r.end(now, out)
 	case !r.timedOut || t.msg.Learner != r.id:
+		first := len(out.Writes)
 		r.zab.Receive(now, t.peer, t.msg, r.begin(out))
 		r.end(now, out)
+		if t.msg.Type == zab.NewLeader {
+			r.disk.holdEpoch(first, out)
+		}
 	}
 }
 
@@ -215,6 +220,7 @@ func (r *Replica) refuse(id protocols.RequestID, out *Output) {
 
 // Persisted passes the call to Zab.
 func (r *Replica) Persisted(now Time, seq uint64, out *Output) {
+	r.disk.release(seq, out)
 	r.zab.Persisted(now, seq, r.begin(out))
 	r.end(now, out)
 }
@@ -236,7 +242,11 @@ func (r *Replica) begin(out *Output) *zab.Output {
 
 // end moves Zab's output to out, and starts the costs of a new role.
 func (r *Replica) end(now Time, out *Output) {
+	first := len(out.Writes)
 	out.Effects = r.out.Effects
+	if len(r.disk.held) > 0 { // writes stay in order
+		r.disk.hold(first, out)
+	}
 	before := r.status
 	r.status = r.zab.Status()
 	switch {
