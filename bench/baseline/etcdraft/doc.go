@@ -85,7 +85,9 @@
 //   - Log (raftNode.start): During an fsync, a server sends nothing and passes on no committed entry. So a leader
 //     cannot use its followers' disks to answer sooner.
 //   - Backend (backend.run): etcd commits the applied entries to its database 100 ms after the last commit. A commit
-//     has two fsyncs. Meanwhile the server answers no write and no read, not even a local one.
+//     has two fsyncs. Meanwhile the server answers no write and no read, not even a local one. The blocked reads
+//     then return the state from before the commit (store.Read).
+//   - Restart (NewServer): A server commits to its database six times before it serves peers or clients.
 //   - Writes (processInternalRaftRequestOnce): Any server accepts a write, and keeps it while it knows no leader. A
 //     lost write fails after 5 s and two election timeouts. Later writes do not wait for it.
 //   - ReadIndex (LinearizableReadLoop): Any server asks the leader, for one batch of reads at a time. It asks again
@@ -102,7 +104,8 @@
 //     then makes a write last about three fsyncs. A real disk may overlap the fsyncs of two files, and then needs about
 //     half as long.
 //   - The members cannot change, and there are no snapshots.
-//   - A process starts and exits at once, and computing takes no time unless the scenario sets costs.
+//   - A process starts and exits at once, except for the fsyncs of a restart. Computing takes no time unless the
+//     scenario sets costs.
 //   - A leader refuses writes during a transfer. Real etcd returns an error, which live runs count as unknown.
 //
 // This package is part of the harness. docs/own-system.md lists the packages for other programs.

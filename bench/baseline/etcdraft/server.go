@@ -25,7 +25,7 @@ type Server struct {
 	r   *Replica // the library, and the mirror of its state
 	cfg ServerConfig
 
-	tickAt    Time // next tick; 0 before the first Wake
+	tickAt    Time // next tick; 0 until the server has started
 	tickWaits bool // a tick came during an fsync; a time.Ticker keeps only one
 	lookAt    Time // next look at the peers after the start, or 0; see adjustTicks
 	lookUntil Time
@@ -57,19 +57,20 @@ type proposal struct {
 // NewServer returns server c.ID, with the state that was recovered from its disk.
 func NewServer(c ServerConfig, recovered protocols.Recovered, rng *rand.Rand) *Server {
 	c.Forward = true
-	return &Server{r: newReplica(c.Config, false, recovered, rng), cfg: c,
+	s := &Server{r: newReplica(c.Config, false, recovered, rng), cfg: c,
 		disk: serverDisk{registers: recovered.Registers}, reads: serverReads{process: rng.Uint64()}}
+	if len(recovered.Entries) > 0 {
+		s.disk.syncs = slices.Repeat([]syncKind{restartSync}, restartSyncs)
+	}
+	return s
 }
 
 // Wake handles the ticker, and the timers of the backend and of reads.
 func (s *Server) Wake(now Time, out *Output) {
-	if s.tickAt == 0 {
-		s.start(now)
-	}
 	if s.lookAt != 0 && now >= s.lookAt {
 		s.adjustTicks(now, out)
 	}
-	if now >= s.tickAt {
+	if s.tickAt != 0 && now >= s.tickAt {
 		s.tickAt += (now-s.tickAt)/s.cfg.Heartbeat*s.cfg.Heartbeat + s.cfg.Heartbeat // the ticks of a pause are lost
 		s.tickWaits = true
 	}
@@ -129,6 +130,10 @@ func (s *Server) tick(now Time, out *Output) {
 // Receive passes a message to the library, even during an fsync.
 func (s *Server) Receive(now Time, _ NodeID, m Message, out *Output) {
 	r := s.r
+	if s.disk.isRestarting() {
+		s.loop(now, out)
+		return
+	}
 	if m.GetType() == pb.MsgProp {
 		s.proposals = append(s.proposals, proposal{entries: m.Entries})
 		s.loop(now, out)
@@ -162,6 +167,13 @@ func (s *Server) Disconnected(now Time, peer NodeID, out *Output) {
 // Propose accepts writes at any server. A write that is lost on its way gets no result, not even after an election. So the
 // driver must give it up after ServerConfig.RequestTimeout.
 func (s *Server) Propose(now Time, commands []protocols.Command, out *Output) {
+	if s.disk.isRestarting() {
+		for i := range commands {
+			out.Refused = append(out.Refused, protocols.Refusal{ID: commands[i].ID})
+		}
+		s.loop(now, out)
+		return
+	}
 	commands = protocols.EscapeCommands(commands)
 	p := proposal{deadline: now + s.cfg.RequestTimeout}
 	for i := range commands {
@@ -210,6 +222,14 @@ func (s *Server) Status() protocols.Status { return s.r.Status() }
 
 // loop runs after each input. It works until there is nothing to do, or until it must wait for the disk.
 func (s *Server) loop(now Time, out *Output) {
+	if s.tickAt == 0 {
+		if s.disk.isRestarting() {
+			s.startSync(out)
+			out.Wake = 0
+			return
+		}
+		s.start(now)
+	}
 	s.stepProposals(now, out)
 	if s.saving == nil && s.tickWaits {
 		s.tickWaits = false

@@ -11,6 +11,7 @@ type serverDisk struct {
 	commitAt   Time // when the backend next looks for changes
 	changed    bool // entries were applied since the last commit of the backend
 	committing bool // the backend holds its locks, so no entry is applied and no read is served
+	applyAt    Time // when entries are applied again after a commit that has blocked reads, or 0
 }
 
 type syncKind uint8
@@ -20,15 +21,22 @@ const (
 	logSync syncKind = iota
 	pagesSync
 	metaSync
+	restartSync
 )
+
+// restartSyncs counts the fsyncs of the six backend commits with which a restarted server opens its stores.
+const restartSyncs = 6 * 2
+
+// isRestarting reports whether the server still waits for these fsyncs, and so serves neither peers nor clients.
+func (d *serverDisk) isRestarting() bool { return len(d.syncs) > 0 && d.syncs[0] == restartSync }
 
 // batchInterval is the time from the end of a commit of the backend to the next one (backend.run).
 const batchInterval = Time(100_000_000)
 
-// wakeAt returns the time of the next commit, or 0. An idle backend needs no timer, because apply keeps its phase.
+// wakeAt returns the backend's next deadline, or 0. An idle backend needs no timer, because apply keeps its phase.
 func (d *serverDisk) wakeAt() Time {
 	if !d.changed {
-		return 0
+		return d.applyAt
 	}
 	return d.commitAt
 }
@@ -44,9 +52,10 @@ func (s *Server) wakeBackend(now Time) {
 // apply delivers the committed entries, unless the backend is locked.
 func (s *Server) apply(now Time, out *Output) {
 	r, d := s.r, &s.disk
-	if d.committing || r.delivered == r.commit {
+	if d.committing || r.delivered == r.commit || now < d.applyAt {
 		return
 	}
+	d.applyAt = 0
 	before := len(out.Committed)
 	out.Committed = protocols.AppendDelivered(out.Committed, r.undelivered(r.commit))
 	r.delivered = r.commit
@@ -69,6 +78,7 @@ func (s *Server) startSync(out *Output) {
 // Persisted ends one fsync. The driver may have covered later writes too, but their callers still wait for their own turn.
 func (s *Server) Persisted(now Time, seq uint64, out *Output) {
 	d := &s.disk
+	s.wakeBackend(now) // a commit that is due now wins the lock, because new entries must first pass several goroutines
 	s.r.durable = seq
 	ended := d.syncs[0]
 	d.syncs = append(d.syncs[:0], d.syncs[1:]...)
@@ -80,6 +90,11 @@ func (s *Server) Persisted(now Time, seq uint64, out *Output) {
 	case metaSync:
 		d.committing, d.commitAt = false, now+batchInterval
 		*s.cfg.Backend = s.r.delivered
+		// A blocked read holds the revision lock (store.Read), so it returns the state from before the commit. The driver
+		// applies entries before it answers reads, so the blocked entries must follow in a later call.
+		if len(s.reads.permitted) > 0 && s.r.delivered < s.r.commit {
+			d.applyAt = now + 1
+		}
 	}
 	s.loop(now, out)
 }
