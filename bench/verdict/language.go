@@ -36,6 +36,7 @@ type rowSelector struct {
 	bare   bool   // the expression names no system, so the series alone chooses between model and product
 	model  bool   // whether to select the model of the system instead of the system itself
 	text   string // the expression, without its conditions
+	sign   string // the outermost arithmetic operator in text, or ""
 	where  []Condition
 	probed bool // whether to use the run with probing clients if a trial ran twice
 	reads  bool // whether to use the reads file instead of the trials file

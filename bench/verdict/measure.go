@@ -75,6 +75,8 @@ type Value struct {
 	// These describe a statistic of single requests: their number, and the share of them that failed.
 	Requests int     `json:",omitempty"`
 	Failed   float64 `json:",omitempty"`
+
+	inference *analysis.Inference
 }
 
 // LeftOut returns the number of trials that ran, but are not in N.
@@ -204,7 +206,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	}
 	if x.hasInterval() {
 		inferred := x.infer()
-		v.Interval = &inferred.Interval
+		v.Interval, v.inference = &inferred.Interval, &inferred
 		v.Needs = inferred.Needs
 	}
 	return v, nil
@@ -213,12 +215,8 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 // Infer returns the statistic of a series in the form that can be compared with that of another series. It reports false if
 // the Value has no interval.
 func (m *Measure) Infer(d *Data, s *Series) (analysis.Inference, bool) {
-	got, _ := m.runProgram(d, s) // the method Value reports the error
-	x, ok := got.(Statistic)
-	if !ok || x.undefined != "" || !x.hasInterval() {
-		return analysis.Inference{}, false
-	}
-	return x.infer(), true
+	v, _ := m.Value(d, s, 0) // a value with an error has no interval
+	return v.Inference()
 }
 
 func (s Statistic) hasInterval() bool { return !s.noInterval && s.n >= results.LeastForInterval }

@@ -12,6 +12,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/results"
 )
 
@@ -337,7 +338,8 @@ func (c Column) combine(d Column, o *operation) (any, error) {
 		}
 		return o.onRanges(x, y)
 	}
-	c.text, c.columns = c.text+" "+o.sign+" "+d.text, slices.Concat(c.columns, d.columns)
+	c.text, c.sign = expression.Join(c.text, c.sign, o.sign, d.text, d.sign), o.sign
+	c.columns = slices.Concat(c.columns, d.columns)
 	return c, nil
 }
 

@@ -2,19 +2,18 @@ package analysis
 
 import (
 	"cmp"
-	"regexp"
-	"strconv"
 	"strings"
 
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
-// statisticExpr splits an expression into a factor, a statistic, a column, and the rest of the argument.
-var statisticExpr = regexp.MustCompile(`^(?:([\d.]+) ?\* ?)?(\w+)\( *([\w.]+)([^()]*)\)$`)
-
-// IsOneStatistic reports whether an expression is one statistic of a column, with at most a factor before it.
-func IsOneStatistic(expression string) bool { return statisticExpr.MatchString(expression) }
+// IsOneStatistic reports whether an expression is one statistic of all trials, with at most a constant factor.
+func IsOneStatistic(text string) bool {
+	s := expression.Parse(text).Statistic()
+	return s.Name != "" && !s.Filtered && !s.Of.Uses("where") && s.Of.Columns() != nil
+}
 
 // statisticWords holds the words that stand before the label of a column.
 var statisticWords = map[string]string{"min": "least", "max": "greatest", "sum": "total", "n": "trials with", "share": "share of trials with"}
@@ -29,20 +28,16 @@ var shareHeadings = map[string]string{
 	"share(failed_prevotes > 0)": "share with a failed pre-vote",
 }
 
-var (
-	wordPattern   = regexp.MustCompile(`\w+`)
-	operatorWords = strings.NewReplacer("==", "=", "!=", "other than", "&&", "and", "||", "or", "'", "", `"`, "")
-)
+var operatorWords = strings.NewReplacer("==", "=", "!=", "other than", "&&", "and", "||", "or", "'", "", `"`, "")
 
 // Heading translates an expression into words. For example, "max(t_max_ms)" becomes "greatest age of the stalest
 // read (ms)". It says whether a statistic is of all requests, or of a percentile of each trial.
-func Heading(expression string) string {
-	heading := ShortHeading(expression)
-	m := statisticExpr.FindStringSubmatch(expression)
-	if m == nil {
+func Heading(text string) string {
+	heading := ShortHeading(text)
+	if !IsOneStatistic(text) {
 		return heading
 	}
-	column := m[3][strings.LastIndex(m[3], ".")+1:]
+	column := expression.Parse(text).Columns()[0]
 	label := Label(column)
 	if operation, ok := strings.CutSuffix(column, "_latency_ms"); ok {
 		return strings.Replace(heading, label, "latency of all "+operation+"s (ms)", 1)
@@ -63,21 +58,17 @@ func Heading(expression string) string {
 // OfMedians stands between a statistic and the label of a column that has the median of each trial.
 const OfMedians = "of per-trial median "
 
-var (
-	percentileColumn = regexp.MustCompile(`^(?:\w+\()*[\w.]+_(p\d+)_ms`)
-	ofRequests       = regexp.MustCompile(`^(median|mean|quantile)\((?:where\()?[\w.]+_latency_ms.*?(?:, *([\d.]+))?\)$`)
-)
-
 // StatisticOfTrial returns the statistic, such as "median" or "p99", that gives a trial its one value in an expression.
 // It returns "" if the value is a single measurement.
-func StatisticOfTrial(expression string) (name string) {
-	if m := percentileColumn.FindStringSubmatch(expression); m != nil {
-		name = m[1]
-	} else if m := ofRequests.FindStringSubmatch(expression); m != nil {
-		name = m[1]
-		if m[2] != "" {
-			name = "p" + number.Setting(100*number.Parse(m[2]))
-		}
+func StatisticOfTrial(text string) (name string) {
+	s := expression.Parse(text).Leading()
+	switch {
+	case !s.OfRequests():
+		name = percentileOf(s.Of.Leading().Column)
+	case s.Name == "quantile":
+		name = "p" + number.Setting(100*s.Q)
+	case s.Name == "median" || s.Name == "mean":
+		name = s.Name
 	}
 	if name == "p50" {
 		return "median"
@@ -85,31 +76,49 @@ func StatisticOfTrial(expression string) (name string) {
 	return name
 }
 
+// percentileOf returns "p99" for a column such as read_p99_ms, and "" for a column that is no percentile.
+func percentileOf(column string) string {
+	stem, isTime := strings.CutSuffix(column, "_ms")
+	last := stem[strings.LastIndex(stem, "_")+1:]
+	if !isTime || last == "p" || strings.TrimRight(last, "0123456789") != "p" {
+		return ""
+	}
+	return last
+}
+
 // ShortHeading is like Heading, but does not say of what a latency's statistic is. CSV files and macros have these names.
-func ShortHeading(expression string) string {
-	m := statisticExpr.FindStringSubmatch(expression)
-	if m == nil {
-		return wordPattern.ReplaceAllStringFunc(expression, Label)
+func ShortHeading(text string) string {
+	tree := expression.Parse(text)
+	if !IsOneStatistic(text) {
+		return tree.Format(labelOfPath)
 	}
-	factor, statistic, subject, rest := m[1], m[2], strings.ReplaceAll(m[3], ".", ": "), m[4]
-	if p, err := strconv.ParseFloat(strings.Trim(rest, ", "), 64); err == nil && statistic == "quantile" {
-		statistic, rest = "p"+number.Setting(100*p)+" of", ""
+	s := tree.Statistic()
+	statistic := cmp.Or(statisticWords[s.Name], s.Name)
+	if s.Name == "quantile" {
+		statistic = "p" + number.Setting(100*s.Q) + " of"
 	}
-	if rest != " > 0" {
-		subject += rest
+	subject := s.Of.Format(func(path string) string { return strings.ReplaceAll(labelOfPath(path), ".", ": ") })
+	if tree.RisesWith() != "" {
+		subject = strings.TrimSuffix(subject, " > 0")
 	}
-	heading := cmp.Or(statisticWords[statistic], statistic) + " " + operatorWords.Replace(wordPattern.ReplaceAllStringFunc(subject, Label))
-	if factor != "" {
-		heading = factor + " × " + heading
+	heading := statistic + " " + operatorWords.Replace(subject)
+	if s.Factor != 1 {
+		heading = number.Setting(s.Factor) + " × " + heading
 	}
-	return cmp.Or(shareHeadings[expression], heading)
+	return cmp.Or(shareHeadings[tree.String()], heading)
+}
+
+// labelOfPath labels the column in a name such as raft.elect_ms.
+func labelOfPath(path string) string {
+	i := strings.LastIndex(path, ".") + 1
+	return path[:i] + Label(path[i:])
 }
 
 // LabelledHeading returns the heading of an expression that has a label in a figure.
-func LabelledHeading(expression, label string) string {
-	m := statisticExpr.FindStringSubmatch(expression)
-	if m != nil && (m[2] == "median" || m[2] == "mean") && !strings.Contains(label, m[2]) {
-		return m[2] + " " + label
+func LabelledHeading(text, label string) string {
+	name := expression.Parse(text).Statistic().Name
+	if IsOneStatistic(text) && (name == "median" || name == "mean") && !strings.Contains(label, name) {
+		return name + " " + label
 	}
 	return label
 }

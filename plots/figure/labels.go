@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
 	"raftzab/results"
@@ -59,11 +60,9 @@ func SystemName(system string) string { return catalog.Of(system).Title }
 // Governs reports whether a key applies to a built-in system. For any system, see [results.Cell.Uses].
 func Governs(key, system string) bool { return (&results.Cell{System: system}).Uses(key) }
 
-var timeExpression = regexp.MustCompile(`^((median|mean|min|max|quantile|where)\()*[a-z0-9_.]+_ms\b[^*/]*$`)
-
 // isMilliseconds reports whether an expression with the given label gives a time in milliseconds.
-func isMilliseconds(expression, label string) bool {
-	return strings.HasSuffix(label, "(ms)") || timeExpression.MatchString(expression)
+func isMilliseconds(text, label string) bool {
+	return strings.HasSuffix(label, "(ms)") || expression.Parse(text).Unit() == "ms"
 }
 
 // valueName returns the label of a dimension's value for a legend, a row or a panel title.

@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/scenario/partition"
 	"raftzab/internal/settings"
 )
@@ -29,10 +30,7 @@ type Partition struct {
 	HasObservers bool // The cluster has observers, which the graph lacks.
 }
 
-var (
-	groupsKey   = regexp.MustCompile(`^fault\[(\d+)\]\.groups$`)
-	shareOfTime = regexp.MustCompile(`^\s*(share\(.*|(mean|median|min|max|quantile)\((where\()?up\b.*)\)\s*$`)
-)
+var groupsKey = regexp.MustCompile(`^fault\[(\d+)\]\.groups$`)
 
 // partitionKey returns the first swept key whose values are partitions, or "".
 func partitionKey(s verdict.Scope) string {
@@ -53,10 +51,16 @@ func (f *Figure) checkMap(s verdict.Scope) (problems []Problem) {
 	}
 	if all := f.expressions(); len(all) > 1 {
 		problems = append(problems, Problem{"measures", `a map shows one number; write for instance y = "mean(up)"`})
-	} else if len(all) == 1 && !shareOfTime.MatchString(all[0]) {
+	} else if len(all) == 1 && !isShareOfService(all[0]) {
 		problems = append(problems, Problem{"y", `a map shows a share; write for instance "mean(up)" or 'share(settled == "stable")'`})
 	}
 	return problems
+}
+
+func isShareOfService(text string) bool {
+	tree := expression.Parse(text)
+	s := tree.Leading()
+	return tree.Statistic().Factor == 1 && (s.Name == "share" || s.Summarizes() && s.Of.Leading().Column == "up")
 }
 
 // misfitOfMap returns why a style key that all other pictures accept has no effect on a map, or "".

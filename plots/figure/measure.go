@@ -129,7 +129,7 @@ func (m *measurer) measure(p placement, series *Series, name string) (point Poin
 	if m.f.Mark == CDF {
 		return point, m.distribution(p, series, name)
 	}
-	point.Disturbed = p.disturbed
+	point.Disturbed, point.Cell = p.disturbed, p.series.Cell
 	point.Values, err = m.values(p, name)
 	if err != nil {
 		return point, err
@@ -298,7 +298,7 @@ func (m *measurer) singleTrials(series *verdict.Series, n int) []float64 {
 // isWide reports whether an interval of requests would surprise a reader who knows the values of the trials. If each trial has
 // its own level, its requests count as about one value, and the interval reaches from the fastest request to the slowest.
 func (m *measurer) isWide(v verdict.Value, series *verdict.Series) bool {
-	if v.Requests == 0 || v.Interval == nil || !m.numbers[0].Spreads() || strings.HasPrefix(m.numbers[0].text, "mean") {
+	if v.Requests == 0 || v.Interval == nil || !m.numbers[0].Spreads() || m.numbers[0].Tree().Function() == "mean" {
 		return false
 	}
 	width := v.Interval.High - v.Interval.Low

@@ -1,12 +1,14 @@
 package figure
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/results"
 )
 
@@ -34,9 +36,9 @@ func (m *measurer) labelsWithStatistics() []string {
 	labels := slices.Clone(m.labels)
 	for i, x := range m.numbers {
 		for _, o := range m.s.operandsOf(x.text) {
-			name, _, _ := strings.Cut(o.Statistic, "(")
-			statistics = appendNew(statistics, name)
-			if singleColumn.MatchString(o.Statistic) && !strings.Contains(o.Statistic, "_latency_ms") {
+			s := expression.Parse(o.Statistic).Statistic()
+			statistics = appendNew(statistics, cmp.Or(s.Name, o.Statistic))
+			if hasColumnLabel(s) {
 				labels[i] = m.s.measureLabel(m.f, x.text, analysis.Heading)
 			}
 		}
@@ -70,28 +72,31 @@ func (s *Source) measureLabel(f *Figure, text string, inWords func(statistic str
 	return unit.ReplaceAllString(inWords(first.Statistic), "") + ", " + s.inNames(f, text, keys)
 }
 
-var (
-	unit         = regexp.MustCompile(` \((ms|bytes)\)$`)
-	singleColumn = regexp.MustCompile(`^(?:(median|mean|min|max)\()?([a-z0-9_]+)\)?$`)
-)
+var unit = regexp.MustCompile(` \((ms|bytes)\)$`)
 
 // shortLabel returns the label of a statistic or a column. It leaves out the name of a statistic that captions state.
 func shortLabel(text string) string {
-	m := singleColumn.FindStringSubmatch(text)
+	tree := expression.Parse(text)
+	s := tree.Statistic()
 	switch {
-	case m == nil && strings.Contains(text, "where("):
+	case tree.Uses("where"):
 		return text
-	case m == nil, strings.HasSuffix(m[2], "_latency_ms"):
+	case !hasColumnLabel(s):
 		return analysis.ShortHeading(text)
 	}
-	label := results.ColumnOf(m[2]).Label
+	label := results.ColumnOf(s.Column).Label
 	switch {
 	case label == "":
 		return text
-	case !strings.HasSuffix(m[2], "_p50_ms"), strings.Contains(label, "median"):
+	case !strings.HasSuffix(s.Column, "_p50_ms"), strings.Contains(label, "median"):
 		return label
-	case m[1] == "median" || m[1] == "mean":
+	case s.Name == "median" || s.Name == "mean":
 		return "median " + label
 	}
 	return "median " + strings.TrimSuffix(label, " (ms)") + " of a trial (ms)"
+}
+
+// hasColumnLabel reports whether the label of its column can stand for a statistic.
+func hasColumnLabel(s expression.Statistic) bool {
+	return s.IsBare() && !s.OfRequests() && (s.Name == "" || s.Summarizes() && s.Name != "quantile")
 }

@@ -3,13 +3,13 @@ package figure
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/expr-lang/expr"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )
@@ -62,9 +62,6 @@ func valueWith(m *verdict.Measure, pairs ...string) float64 {
 	return math.NaN()
 }
 
-// summarizedColumn matches a statistic that has the unit of its column.
-var summarizedColumn = regexp.MustCompile(`^(?:median|mean|min|max|quantile)\((?:where\()?([\w.]+)[,)]`)
-
 // winnersOf says in words what the values below and above the neutral one mean. The texts are empty unless the measure
 // compares one statistic between two systems or settings.
 func (s *Source) winnersOf(f *Figure, m *verdict.Measure) (winners [2]string) {
@@ -75,11 +72,11 @@ func (s *Source) winnersOf(f *Figure, m *verdict.Measure) (winners [2]string) {
 		return winners
 	}
 	better, worse, good, bad := "lower", "higher", "1.5", "2.5"
-	switch column := summarizedColumn.FindStringSubmatch(o[0].Statistic); {
-	case column == nil:
-	case strings.HasSuffix(column[1], "_ms"):
+	switch x := expression.Parse(o[0].Statistic).Statistic(); {
+	case !x.Summarizes():
+	case expression.FactsOf(x.Column).Unit == "ms":
 		better, worse = "faster", "slower"
-	case results.ColumnOf(column[1]).Good:
+	case results.ColumnOf(x.Column).Good:
 		better, worse, good, bad = worse, better, bad, good
 	}
 	keys := s.compare(o).keys

@@ -3,20 +3,18 @@ package figure
 import (
 	"errors"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/analysis/warning"
 	"raftzab/results"
 )
 
 // ShowsLatencyOverTime reports whether a figure needs the latencies of each time window.
 func (f *Figure) ShowsLatencyOverTime() bool { return f.Mark == Rate && len(f.expressions()) > 0 }
-
-var ofRequests = regexp.MustCompile(`^\w+\((where\()?(read|write)_latency_ms\b`)
 
 // checkOverTime returns the problems of a figure with latencies over time.
 func (f *Figure) checkOverTime(s verdict.Scope) (problems []Problem) {
@@ -26,7 +24,9 @@ func (f *Figure) checkOverTime(s verdict.Scope) (problems []Problem) {
 	if f.Y != "" && f.Measures != nil {
 		problems = append(problems, Problem{"y", "cannot be combined with measures; remove one of them"})
 	}
-	isOther := func(o verdict.Operand) bool { return len(o.Fixed) > 0 || !ofRequests.MatchString(o.Statistic) }
+	isOther := func(o verdict.Operand) bool {
+		return len(o.Fixed) > 0 || !expression.Parse(o.Statistic).Statistic().OfRequests()
+	}
 	for i, text := range f.expressions() {
 		m, err := verdict.CompileMeasure(text, s)
 		if err == nil && m.Fits(false) == nil && (len(m.Operands()) == 0 || slices.ContainsFunc(m.Operands(), isOther)) {

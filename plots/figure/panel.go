@@ -2,6 +2,7 @@ package figure
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"image/color"
 	"maps"
@@ -87,6 +88,8 @@ type Point struct {
 	Along     string         `json:",omitempty"`
 
 	Disturbed int `json:",omitempty"` // number of trials that other work on the machine disturbed
+
+	Cell json.RawMessage `json:"-"` // settings of the point's first cell
 }
 
 // Numbers has the panels of a figure, and sentences about what they lack.

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/results"
 )
 
@@ -61,13 +62,13 @@ func (f *Figure) StacksTimes() bool {
 	if f.StacksShares() {
 		return false
 	}
-	columns := columnsIn(strings.Join(f.expressions(), " "))
+	columns := columnsIn(strings.Join(f.expressions(), " + "))
 	return len(columns) == 0 || slices.ContainsFunc(columns, func(name string) bool { return results.ColumnOf(name).Unit == "ms" })
 }
 
 // StacksShares reports whether the parts of a bar are shares of the trials, such as the shares that each server wins.
 func (f *Figure) StacksShares() bool {
-	isOther := func(text string) bool { return !strings.HasPrefix(text, "share(") }
+	isOther := func(text string) bool { return expression.Parse(text).Leading().Name != "share" }
 	return f.Mark == Phases && len(f.expressions()) > 0 && !slices.ContainsFunc(f.expressions(), isOther)
 }
 
@@ -79,6 +80,6 @@ func (s *Source) sumLabel(f *Figure) string {
 	if len(f.expressions()) == 1 {
 		return s.measureLabels(f)[0]
 	}
-	first := results.ColumnOf(columnsIn(strings.Join(f.expressions(), " "))[0])
+	first := results.ColumnOf(columnsIn(strings.Join(f.expressions(), " + "))[0])
 	return cmp.Or(results.ColumnOf(first.PartOf).Label, first.Unit, "number")
 }

@@ -1,12 +1,12 @@
 package figure
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 )
 
 // With measureKey in the key by, the measures of a cdf or a line are series of one panel.
@@ -16,8 +16,11 @@ func (f *Figure) sharesPanel() bool {
 	return (f.Mark == CDF || f.Mark == Line) && slices.Contains(f.By, measureKey)
 }
 
-// statisticOfTime matches the measures that can share the panel of a line. Their unit is known.
-var statisticOfTime = regexp.MustCompile(`^(median|mean|min|max|quantile)\( *[\w.]+_ms *(,[\d. ]+)?\)$`)
+// isStatisticOfTime reports whether a measure can share the panel of a line, because its unit is known.
+func isStatisticOfTime(text string) bool {
+	s := expression.Parse(text).Statistic()
+	return s.Summarizes() && !s.Filtered && expression.FactsOf(s.Column).Unit == "ms"
+}
 
 // sharedAxisOf returns the label of the axis that a column can share with others.
 func sharedAxisOf(column verdict.Operand) string {
@@ -26,7 +29,7 @@ func sharedAxisOf(column verdict.Operand) string {
 		name = names[0]
 	}
 	switch {
-	case strings.Contains(column.Statistic, "_latency_ms"):
+	case expression.Parse(column.Statistic).Statistic().OfRequests():
 		return "latency (ms)"
 	case strings.HasSuffix(name, "_ms"):
 		return "time (ms)"
@@ -41,7 +44,7 @@ func (f *Figure) checkSharedPanel(s verdict.Scope) []Problem {
 	}
 	var axes []string
 	for _, text := range f.expressions() {
-		if f.Mark == Line && !statisticOfTime.MatchString(text) {
+		if f.Mark == Line && !isStatisticOfTime(text) {
 			return []Problem{{"by", `lines in one panel must be statistics of times, such as "median(elect_ms)"; remove "measure"`}}
 		}
 		if m, err := verdict.CompileMeasure(text, s); err == nil && len(m.Operands()) > 0 {

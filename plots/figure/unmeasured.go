@@ -3,11 +3,11 @@ package figure
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -51,11 +51,8 @@ func (s *Source) UnmeasuredInRule(text string) []string {
 	return s.unmeasured(slices.Concat(s.operandsOf(text), alternatives), cells)
 }
 
-// nameOrText matches a name in an expression, or a whole quoted text.
-var nameOrText = regexp.MustCompile(`"[^"]*"|\w+`)
-
 func columnsIn(text string) []string {
-	return slices.DeleteFunc(nameOrText.FindAllString(text, -1), func(name string) bool { return !results.ColumnOf(name).Numeric })
+	return slices.DeleteFunc(expression.Parse(text).Columns(), func(name string) bool { return !results.ColumnOf(name).Numeric })
 }
 
 func (s *Source) unmeasured(operands []verdict.Operand, cells []*verdict.Cell) (sentences []string) {

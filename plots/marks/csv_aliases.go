@@ -1,11 +1,11 @@
 package marks
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
@@ -35,9 +35,9 @@ func (p *chart) releasedParts() []string {
 	first := &p.panels[0]
 	parts := slices.Clone(p.withFullHeadings().panels[0].Parts)
 	for j, text := range first.Expressions {
-		switch m := statisticOfColumn.FindStringSubmatch(text); {
+		switch s := expression.Parse(text).Statistic(); {
 		case len(parts) == 1 || p.f.Labels != nil:
-		case strings.HasPrefix(text, "median(") && m != nil && analysis.StatisticOfTrial(m[1]) == "median":
+		case s.Name == "median" && s.IsBare() && analysis.StatisticOfTrial(s.Column) == "median":
 			parts[j] = strings.Replace(parts[j], "median ", "median of trials' median ", 1)
 		default:
 			parts[j] = strings.Replace(parts[j], analysis.OfMedians, "of trials' median ", 1)
@@ -45,8 +45,6 @@ func (p *chart) releasedParts() []string {
 	}
 	return parts
 }
-
-var statisticOfColumn = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)\)?$`)
 
 // aliases returns the further headings of a table whose scenario sets no labels: the expressions, and their columns' labels.
 func (p *chart) aliases() (all []alias) {
@@ -59,8 +57,8 @@ func (p *chart) aliases() (all []alias) {
 	}
 	for j, text := range expressions {
 		names := []string{text}
-		if m := statisticOfColumn.FindStringSubmatch(text); m != nil {
-			names = append(names, results.ColumnOf(m[1]).Label, releasedLabels[m[1]])
+		if s := expression.Parse(text).Statistic(); s.IsBare() && s.Name != "quantile" {
+			names = append(names, results.ColumnOf(s.Column).Label, releasedLabels[s.Column])
 		}
 		for _, column := range warning.ColumnsIn(text) { // a heading can also name its statistic
 			for _, heading := range []string{headings[j], analysis.Heading(text)} {

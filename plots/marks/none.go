@@ -2,8 +2,7 @@ package marks
 
 import (
 	"cmp"
-	"regexp"
-	"strings"
+	"slices"
 
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
@@ -11,6 +10,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 )
@@ -18,8 +18,13 @@ import (
 // If no trial has an event, the interval only says how many further trials could have it. Ten trials without a stale read give
 // 0 to 0.28. On an axis of reads, that whisker would make the safest system look worst. So only the CSV file has it.
 
-// shareWithinTrial matches the shares of a trial's requests or time, and the ratios of two columns.
-var shareWithinTrial = regexp.MustCompile(`\b(stale|own_write_missed|up|cpu_pressure)\b|\([^()]*/`)
+// isShareWithinTrial reports whether a statistic is of a share of a trial's requests or time, or of a ratio of two columns.
+func isShareWithinTrial(s expression.Statistic) bool {
+	isShare := func(name string) bool {
+		return slices.Contains([]string{"stale", "own_write_missed", "up", "cpu_pressure"}, name)
+	}
+	return s.Of.Uses("/") || slices.ContainsFunc(s.Of.Columns(), isShare)
+}
 
 // hideIntervals removes the intervals that are not shown. The CSV file must be complete before that.
 func (p *chart) hideIntervals() {
@@ -40,14 +45,17 @@ func (p *chart) hideIntervals() {
 	}
 }
 
-func (p *chart) hideInterval(expression string, v *verdict.Value) {
-	isOtherUnit := shareWithinTrial.MatchString(expression) && !strings.Contains(expression, "share(")
-	isNone, isTable := estimate.NoneSeen(expression, *v), p.f.Mark == figure.Table
+func (p *chart) hideInterval(measure string, v *verdict.Value) {
+	tree := expression.Parse(measure)
+	isOtherUnit := slices.ContainsFunc(tree.Statistics(), isShareWithinTrial) && !tree.Uses("share")
+	isNone, isTable := estimate.NoneSeen(measure, *v), p.f.Mark == figure.Table
 	isAtTop := v.Interval != nil && v.Interval.High == v.X && v.Interval.Low < v.X
-	isAll := isOtherUnit && isAtTop && strings.Contains(expression, "mean(") // such as service all the time
+	isAll := isOtherUnit && isAtTop && tree.Uses("mean") // such as service all the time
 	switch {
 	case !p.f.ShowsIntervals(), isNone && isTable:
 		v.Interval = nil
+	case estimate.AllEqual(measure, *v) && !isNone:
+		p.remarks.Unanimous = true
 	case v.Interval == nil || isTable:
 	case isAll || isNone && (isOtherUnit || hasOpenEnd(*v)):
 		v.Interval, p.remarks.Unanimous = nil, true

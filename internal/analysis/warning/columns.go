@@ -3,10 +3,9 @@ package warning
 import (
 	"cmp"
 	"reflect"
-	"regexp"
 	"slices"
-	"strings"
 
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/column"
 	"raftzab/results"
 )
@@ -67,14 +66,13 @@ func measuredColumns() []string {
 // wholeOf returns the column whose warnings a column has. A type of message has those of the sum over all types.
 func wholeOf(column string) string { return cmp.Or(results.ColumnOf(column).PartOf, column) }
 
-// word matches a quoted text, or a name with the dot that can follow it.
-var word = regexp.MustCompile(`"[^"]*"|'[^']*'|workload\.\w+|cluster\.\w+|\w+\.?`)
-
 // ColumnsIn returns the columns that some expressions name.
 func ColumnsIn(expressions ...string) (columns []string) {
-	for _, name := range word.FindAllString(strings.Join(expressions, " "), -1) {
-		if allColumns.has(wholeOf(name)) && !slices.Contains(columns, name) {
-			columns = append(columns, name)
+	for _, text := range expressions {
+		for _, name := range expression.Parse(text).Columns() {
+			if allColumns.has(wholeOf(name)) && !slices.Contains(columns, name) {
+				columns = append(columns, name)
+			}
 		}
 	}
 	return columns

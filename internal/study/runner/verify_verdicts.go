@@ -24,6 +24,7 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 		a, b := stored.Verdict, fresh[i].Verdict
 		before, now := stored.Numbers, fresh[i].Numbers
 		if t.fromOtherProgram() {
+			before = withBracketsOf(now, before)
 			switch revised := revisedNumbers(before, now); {
 			case t.damaged || t.differs:
 			case revised != nil:
@@ -42,6 +43,19 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 		}
 		v.addCheck(what, &t.stored.Manifest, a, b)
 	}
+}
+
+// withBracketsOf restores the brackets in stored evidence. Earlier versions computed a / (b + a), but stored "a / b + a".
+func withBracketsOf(now, stored []results.Evidence) []results.Evidence {
+	bare := strings.NewReplacer("(", "", ")", "").Replace
+	restored := slices.Clone(stored)
+	added := withoutNumbers(now, stored)
+	for i, e := range stored {
+		if j := slices.IndexFunc(added, func(o results.Evidence) bool { return bare(o.Of) == bare(e.Of) }); j >= 0 {
+			restored[i].Of = added[j].Of
+		}
+	}
+	return restored
 }
 
 // revisedNumbers returns the new numbers that the rule for unfinished trials has changed. Versions up to 1.3 gave no

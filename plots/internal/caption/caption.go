@@ -16,12 +16,12 @@ package caption
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
@@ -126,12 +126,18 @@ func (c *draft) addKey(applies bool, sentence string) {
 
 func (c *draft) String() string { return strings.Join(c.sentences, " ") + "\n" }
 
-// shows reports whether an expression of the figure's values matches a pattern.
-func (c *draft) shows(pattern *regexp.Regexp) bool {
-	return pattern.MatchString(c.Figure.Y) || slices.ContainsFunc(c.Figure.Measures, pattern.MatchString)
+// shows reports whether an expression of the figure's values reads one of the columns.
+func (c *draft) shows(columns []string) bool {
+	return readsAny(columns, c.Figure.Y) || readsAny(columns, c.Figure.Measures...)
 }
 
 // showsOnAnyAxis is like shows, but includes the key x.
-func (c *draft) showsOnAnyAxis(pattern *regexp.Regexp) bool {
-	return c.shows(pattern) || pattern.MatchString(c.Figure.X)
+func (c *draft) showsOnAnyAxis(columns []string) bool {
+	return c.shows(columns) || readsAny(columns, c.Figure.X)
+}
+
+func readsAny(columns []string, texts ...string) bool {
+	isListed := func(name string) bool { return slices.Contains(columns, name) }
+	reads := func(text string) bool { return slices.ContainsFunc(expression.Parse(text).Columns(), isListed) }
+	return slices.ContainsFunc(texts, reads)
 }

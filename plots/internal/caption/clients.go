@@ -2,7 +2,6 @@ package caption
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,8 +12,9 @@ import (
 	"raftzab/results"
 )
 
-// dependsOnClients matches the columns that depend on how soon a client connects again.
-var dependsOnClients = regexp.MustCompile(`\b(outage_ms|longest_wait_ms|recover_ms|resume_\w+|down_ms|up|writes_failed|reads_failed)\b`)
+// dependsOnClients lists the columns that depend on how soon a client connects again.
+var dependsOnClients = []string{"outage_ms", "longest_wait_ms", "recover_ms", "resume_p50_ms", "resume_max_ms",
+	"down_ms", "up", "writes_failed", "reads_failed"}
 
 // addClients says which clients the real servers of products had, and with which keys the servers started.
 func (c *draft) addClients() {

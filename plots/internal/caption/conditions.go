@@ -3,7 +3,6 @@ package caption
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// shareOfStale matches the column whose value depends most on the number of keys.
-var shareOfStale = regexp.MustCompile(`\bstale\b`)
+// shareOfStale lists the column whose value depends most on the number of keys.
+var shareOfStale = []string{"stale"}
 
 // addConditions adds the title and caption from the scenario, and the conditions that all cells share.
 func (c *draft) addConditions() {

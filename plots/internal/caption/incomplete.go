@@ -2,7 +2,6 @@ package caption
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,7 +10,8 @@ import (
 	"raftzab/plots/figure"
 )
 
-var latencyColumn = regexp.MustCompile(`\b(commit|read|t)_p\d+_ms\b`)
+// requestPercentiles lists the percentiles of a trial's requests.
+var requestPercentiles = []string{"commit_p50_ms", "commit_p99_ms", "read_p50_ms", "read_p99_ms", "t_p99_ms"}
 
 const arrowsAndSpans = "These trials leave some values open, so only their bounds are drawn"
 
@@ -34,7 +34,7 @@ func (c *draft) addUnfinished(t *tally) {
 		which = "Up to " + number.Share(t.censored) + " of trials"
 	}
 	why := "ended before the measurement was complete"
-	if c.shows(latencyColumn) {
+	if c.shows(requestPercentiles) {
 		why = "had too few requests or too many failed requests"
 	}
 	c.addIf(t.censored > 0, which+t.ofSeries(t.censoredSeries)+" "+why)

@@ -2,7 +2,6 @@ package caption
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +13,9 @@ import (
 	"raftzab/results"
 )
 
-// dependsOnLoad matches the columns of throughput and latency, and the counts of requests.
-var dependsOnLoad = regexp.MustCompile(`throughput_ops_s|_latency_ms|(commit|read)_p\d+_ms|(^|[^.\w])(reads|writes)(_failed)?\b`)
+// dependsOnLoad lists the columns of throughput and latency, and the counts of requests.
+var dependsOnLoad = append([]string{"read_latency_ms", "read_p50_ms", "read_p99_ms", "reads", "reads_failed", "writes_failed"},
+	dependsOnDisk...)
 
 // addLoad adds the load and the limits that all cells share, if the figure depends on them.
 func (c *draft) addLoad() {
@@ -53,8 +53,8 @@ func (c *draft) addLoad() {
 	c.addf("%s", strings.Join(parts, ", "))
 }
 
-// dependsOnDisk matches the columns that include the time of a write.
-var dependsOnDisk = regexp.MustCompile(`throughput_ops_s|write_latency_ms|commit_p\d+_ms|(^|[^.\w])writes\b`)
+// dependsOnDisk lists the columns that include the time of a write.
+var dependsOnDisk = []string{"throughput_ops_s", "write_latency_ms", "commit_p50_ms", "commit_p99_ms", "writes"}
 
 // instantFsync returns the words for simulated disks that take no time, because readers would assume real ones. It returns ""
 // if the figure shows no such writes.

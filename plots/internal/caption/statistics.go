@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -57,16 +58,20 @@ func whyOpenEnd(v verdict.Value) string {
 	return noLimit
 }
 
-var medianOfTrial = regexp.MustCompile(`(commit|read|apply_lag)_p50_ms`)
+// medianOfTrial lists the columns that contain a median.
+var medianOfTrial = []string{"commit_p50_ms", "read_p50_ms", "apply_lag_p50_ms"}
 
-var meanLatency = regexp.MustCompile(`mean\((where\()?[\w.]*_latency_ms`)
+func hasMeanLatency(text string) bool {
+	isMean := func(s expression.Statistic) bool { return s.Name == "mean" && s.OfRequests() }
+	return slices.ContainsFunc(expression.Parse(text).Statistics(), isMean)
+}
 
 // addFailures says how the statistics treat failed requests.
 func (c *draft) addFailures(t *tally) {
 	if t.failed == 0 {
 		return
 	}
-	hasMean := c.showsOnAnyAxis(meanLatency)
+	hasMean := slices.ContainsFunc(append([]string{c.Figure.X, c.Figure.Y}, c.Figure.Measures...), hasMeanLatency)
 	text := fmt.Sprintf("up to %s of the requests%s failed", number.Share(t.failed), t.ofSeries(t.failedSeries))
 	if hasMean {
 		text += "; means leave them out"
@@ -130,8 +135,6 @@ func (t *tally) exceptions() string {
 	return " (none for " + strings.Join(names, " and ") + ")"
 }
 
-var statistic = regexp.MustCompile(`^(median|mean|share|max|min|quantile)\(`)
-
 var statistics = map[string]string{
 	"median": "medians", "mean": "means", "share": "shares", "max": "maxima", "min": "minima", "quantile": "percentiles",
 }
@@ -140,8 +143,8 @@ var statistics = map[string]string{
 func statisticsOf(f *figure.Figure, panels []figure.Panel) string {
 	var kinds []string
 	for _, text := range append(slices.Clip(f.Measures), f.Y) {
-		if m := statistic.FindStringSubmatch(text); m != nil && !slices.Contains(kinds, statistics[m[1]]) {
-			kinds = append(kinds, statistics[m[1]])
+		if kind := statistics[expression.Parse(text).Leading().Name]; kind != "" && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
 		}
 	}
 	if len(kinds) == 0 {
