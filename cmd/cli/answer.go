@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis/conclusion"
+	"raftzab/internal/analysis/winner"
 	"raftzab/internal/scenario"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -69,7 +70,7 @@ const answerLegend = `
 Raft and Zab are our two implementations. hashicorp/raft also uses Raft, and ZooKeeper uses Zab.
 Lower numbers are better. "real" means real processes on this machine, and "-" means not measured.
 Brackets hold 95 % intervals, which need six trials. n is the number of trials.
-We call a protocol better only if the two intervals do not overlap.
+We call a protocol better only if the interval of the difference excludes 0.
 
 `
 
@@ -151,12 +152,12 @@ func compareProtocols(p *conclusion.Panel, positions []float64) string {
 			continue
 		}
 		finding := "neither is clearly better"
-		switch {
-		case raft.Values[0].Bounds != nil || zab.Values[0].Bounds != nil:
+		switch p.RaftAgainstZab(string(run.Sim), x) {
+		case winner.NotCompared:
 			finding = "unfinished trials leave the order open"
-		case conclusion.IsLower(raft, zab):
+		case winner.Better:
 			finding = "Raft is better"
-		case conclusion.IsLower(zab, raft):
+		case winner.Worse:
 			finding = "Zab is better"
 		}
 		if values[finding] == nil {

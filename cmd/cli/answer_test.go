@@ -17,7 +17,7 @@ import (
 	"raftzab/plots/report"
 )
 
-func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
+func TestAnAnswerCallsAProtocolBetterOnlyIfTheDifferenceExcludesZero(t *testing.T) {
 	point := func(x, y float64, n int) figure.Point {
 		v := verdict.Value{X: y, N: n}
 		if n > 5 {
@@ -26,17 +26,18 @@ func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
 		return figure.Point{X: x, Values: []verdict.Value{v}}
 	}
 	var out bytes.Buffer
-	printPanel(&out, &conclusion.Panel{Panel: figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true, Series: []figure.Series{
-		{System: "raft", Mode: "sim", Points: []figure.Point{point(100, 150, 50), point(200, 250, 50), point(400, 315, 50), point(900, 990, 50)}},
-		{System: "raft", Mode: "live", Points: []figure.Point{point(400, 555, 3)}},
-		{System: "zab", Mode: "sim", Points: []figure.Point{point(100, 300, 90), point(400, 300, 50), point(900, 300, 50)}},
-		{System: "zookeeper", Mode: "live", Points: []figure.Point{point(400, 777, 3)}},
-	}}}, "Time (ms): crash", 400)
+	printPanel(&out, &conclusion.Panel{Panel: figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true,
+		Expressions: []string{"mean(outage_ms)"}, Series: []figure.Series{
+			{System: "raft", Mode: "sim", Points: []figure.Point{point(100, 150, 50), point(200, 250, 50), point(400, 310, 50), point(900, 990, 50)}},
+			{System: "raft", Mode: "live", Points: []figure.Point{point(400, 555, 3)}},
+			{System: "zab", Mode: "sim", Points: []figure.Point{point(100, 300, 90), point(400, 300, 50), point(900, 300, 50)}},
+			{System: "zookeeper", Mode: "live", Points: []figure.Point{point(400, 777, 3)}},
+		}}}, "Time (ms): crash", 400)
 	const want = `
 Time (ms): crash
           timeout:
 system    100 ms, simulated  400 ms, simulated  900 ms, simulated
-Raft      150 [140, 160]     315 [305, 325]     990 [980, 1000]
+Raft      150 [140, 160]     310 [300, 320]     990 [980, 1000]
 Zab       300 [290, 310]     300 [290, 310]     300 [290, 310]
 (trials)  50 to 90           50                 50
 => Of our two, simulated: Raft is better at 100 ms; neither is clearly better at 400 ms; Zab is

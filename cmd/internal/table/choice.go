@@ -32,6 +32,7 @@ func (s *summary) chooseMeasures() {
 		s.addAll(s.defaults())
 		s.addAll(requestedMeasures(s.Scenario))
 		s.addAll(measuresOf(false, allExpressions...))
+		s.addEssentials()
 		return
 	}
 	if len(s.measures) == 0 {
@@ -40,6 +41,7 @@ func (s *summary) chooseMeasures() {
 		s.removeAll()
 		s.addAll(slices.Concat(first, drawn, last))
 	}
+	s.addEssentials()
 }
 
 func (s *summary) addAll(measures []measure) {
@@ -97,8 +99,6 @@ func (s *summary) companions() (first, last []measure) {
 	// A mean over all reads or writes falls with the length of the healthy time around a fault.
 	staleInFault := showsFamily(column.Staleness) && s.anyCell(readsInFault)
 	addIf(&first, staleInFault && s.anyTrial(hasStaleRead), stalestRead)
-	addIf(&last, staleInFault && s.anyTrial(func(t *results.Trial) bool { return t.ReadsFailed > 0 }), failedReads)
-	addIf(&last, showsFamily(column.ReadLatency) && !showsFamily(column.Staleness) && s.anyTrial(hasStaleRead), staleShare)
 	// PreVote turns many second rounds into failed pre-votes.
 	addIf(&last, shows("rounds") && s.anyTrial(hasFailedPreVote), "share(failed_prevotes > 0)")
 	return first, append(last, s.leaderMeasure()...)

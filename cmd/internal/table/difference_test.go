@@ -56,19 +56,23 @@ func TestAModelIsNotComparedWithRealServers(t *testing.T) {
 	}
 }
 
-func TestWhatGivesNoWinner(t *testing.T) {
+func TestALowerBoundCanLose(t *testing.T) {
 	never := elections("zab", run.Sim, shifted(0)...)
 	for _, rows := range never.trials {
 		rows[0].Outcome = results.Censored
 		rows[0].ElectMS = results.None
 		rows[0].States = "elect_ms>=4000"
 	}
+	text := printCells(figureOf("median(elect_ms)"), elections("raft", run.Sim, shifted(0)...), never)
+	wantText(t, text, "≥ 4000 (8 censored) worse by at least 3200 ms")
+}
+
+func TestWhatGivesNoWinner(t *testing.T) {
 	for _, c := range []struct {
 		y    string
 		zab  testCell
 		want string
 	}{
-		{"median(elect_ms)", never, "≥ 4000 (8 censored) not compared: only a bound is known"},
 		{"median(elect_ms)", elections("zab", run.Sim, 1, 2, 3), "not compared: too few trials"},
 		{"max(elect_ms)", elections("zab", run.Sim, shifted(5)...), "not compared: this statistic has no interval"},
 		{"mean(elect_ms)", elections("zab", run.Sim, shifted(0)...), "no difference shown"},
@@ -79,28 +83,15 @@ func TestWhatGivesNoWinner(t *testing.T) {
 	}
 }
 
-func TestAHigherThroughputIsBetter(t *testing.T) {
-	for expression, want := range map[string]string{
-		"median(throughput_ops_s)": "better", "mean(up)": "better", "quantile(write_latency_ms, 0.99)": "worse",
-		"share(rounds > 1)": "worse", "24 * mean(leader_changes)": "worse", "mean(where(elect_ms, rounds == 1))": "worse",
-		"share(leader_changes == 0)": "higher", "mean(best_leader)": "higher", "mean(level)": "higher",
-		"mean(elect_ms - vote_ms)": "higher", "1 - mean(up)": "higher", "mean(votes) / mean(rounds)": "higher",
-	} {
-		_, c := measure{expression: expression}.parts()
-		if got := finding(c, 1); got != want {
-			t.Errorf("a higher %s is %s, want %s", expression, got, want)
-		}
-	}
-}
-
 func TestASystemThatIsAloneIsComparedWithItsFirstCase(t *testing.T) {
 	cells := []testCell{elections("raft", run.Sim, shifted(0)...), elections("zab", run.Sim, shifted(9)...), elections("raft", run.Sim, shifted(45)...)}
 	for i, name := range []string{"plain", "plain", "prevote"} {
 		cells[i].Case = name
 	}
 	text := printCells(figureOf("mean(elect_ms)"), cells...)
-	wantText(t, text, "worse than raft by 9 ms")
-	wantText(t, text, "worse than case plain by 45 ms")
+	wantText(t, text, "compared with raft, case plain")
+	wantText(t, text, "worse by 9 ms")
+	wantText(t, text, "worse by 45 ms")
 }
 
 func TestNoEventIsAResult(t *testing.T) {

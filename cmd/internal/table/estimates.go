@@ -60,10 +60,10 @@ func (e *estimator) addRow(spec *run.Cell) {
 // estimates returns the estimate of a measure for each row, with nil for a row that has none.
 func (e *estimator) estimates(x measure, compiled *verdict.Measure) []*verdict.Value {
 	skipsObserved := !x.required && !x.isObservable()
-	isTail := !x.required && strings.HasPrefix(x.expression, "quantile")
+	isTail := !x.required && x.tree().Function() == "quantile"
 	all := make([]*verdict.Value, len(e.specs))
 	for i, c := range e.specs {
-		if (skipsObserved && c.Settings.Observe > 0) || hasNoMeaning(x.expression, &c.Settings.Workload) {
+		if (skipsObserved && c.Settings.Observe > 0) || hasNoMeaning(x.tree().Columns(), &c.Settings.Workload) {
 			continue
 		}
 		var v verdict.Value
@@ -88,16 +88,16 @@ func (e *estimator) estimates(x measure, compiled *verdict.Measure) []*verdict.V
 // isObservable reports whether the measure describes no single election. Trials with the key observe show the other
 // measures only on request.
 func (m measure) isObservable() bool {
-	return !slices.ContainsFunc(strings.FieldsFunc(m.expression, isOutsideName), func(name string) bool {
+	return !slices.ContainsFunc(m.tree().Columns(), func(name string) bool {
 		c := results.ColumnOf(name)
 		return c.Name != "" && !c.Observed
 	})
 }
 
 // hasNoMeaning reports whether an expression counts failures of a kind of operation that a cell does not have.
-func hasNoMeaning(text string, w *run.Workload) bool {
-	return (w.Reads == 0 && strings.Contains(text, "reads_failed")) ||
-		(w.Reads == 1 && strings.Contains(text, "writes_failed"))
+func hasNoMeaning(columns []string, w *run.Workload) bool {
+	return (w.Reads == 0 && slices.Contains(columns, "reads_failed")) ||
+		(w.Reads == 1 && slices.Contains(columns, "writes_failed"))
 }
 
 // storedMedian returns the value of an expression from the summaries of one cell. These have only medians.

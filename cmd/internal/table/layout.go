@@ -22,6 +22,16 @@ type row struct {
 	trials, value string
 	difference    difference
 	base          string // the name of the row from which it differs
+	isOpen        bool   // the value is not exactly known
+	alsoFor       []int  // further cells that have the same value
+}
+
+// nameIn returns the row's text in a column of names.
+func (r row) nameIn(c terminal.Column) string {
+	if slices.ContainsFunc(r.alsoFor, func(i int) bool { return c.Texts[i] != c.Texts[r.cell] }) {
+		return "all"
+	}
+	return c.Texts[r.cell]
 }
 
 // printSections prints a table. If its lines are too long, a system that all rows share moves above the table. The first cases
@@ -37,15 +47,30 @@ func printSections(out io.Writer, names []terminal.Column, sections []section) {
 		printSections(out, names[1:], sections)
 		return
 	}
-	for end := first + 1; end <= len(names); end++ {
-		if lines, cost := formatSections(slices.Concat(names[:first], names[end:]), names[first:end], sections); cost < leastCost {
-			best, leastCost = lines, cost
+	for _, kept := range [][]terminal.Column{names, withShortKeys(names)} {
+		for end := first; end <= len(names); end++ {
+			if lines, cost := formatSections(slices.Concat(kept[:first], kept[end:]), names[first:end], sections); cost < leastCost {
+				best, leastCost = lines, cost
+			}
 		}
 	}
 	for _, line := range best {
 		fmt.Fprintln(out, line)
 	}
 }
+
+// withShortKeys drops the section from the swept protocol options, whose values are usually narrower than their keys.
+func withShortKeys(names []terminal.Column) []terminal.Column {
+	short := slices.Clone(names)
+	for i, c := range names {
+		if strings.HasPrefix(c.Header, "raft.") || strings.HasPrefix(c.Header, "zab.") {
+			short[i].Header = shortKey(c.Header)
+		}
+	}
+	return short
+}
+
+func shortKey(key string) string { return key[strings.LastIndex(key, ".")+1:] }
 
 // formatSections returns the lines of a table. A difference that does not fit stands below its row. The cost is the number of
 // lines, plus a penalty for such rows, and a high one for lines that are still too long.
@@ -83,7 +108,7 @@ func formatSections(names, moved []terminal.Column, sections []section) (lines [
 		}
 		previous := ""
 		for _, r := range s.rows {
-			if label := labelOf(moved, r.cell); label != previous {
+			if label := labelOf(moved, r); label != previous {
 				lines = append(lines, terminal.Wrap(" ", "    ", cmp.Or(label, "any setting")+":", terminal.Width)...)
 				previous = label
 			}
@@ -121,7 +146,7 @@ func tableTexts(names []terminal.Column, sections []section) [][]string {
 	for _, r := range rows {
 		var texts []string
 		for _, c := range names {
-			texts = append(texts, cmp.Or(c.Texts[r.cell], "-"))
+			texts = append(texts, cmp.Or(r.nameIn(c), "-"))
 		}
 		if len(bases) == 1 {
 			r.base = ""
@@ -131,11 +156,11 @@ func tableTexts(names []terminal.Column, sections []section) [][]string {
 	return all
 }
 
-// labelOf names the values that a cell has in some columns.
-func labelOf(columns []terminal.Column, cell int) string {
+// labelOf names the values that a row has in some columns.
+func labelOf(columns []terminal.Column, r row) string {
 	var parts []string
 	for _, c := range columns {
-		if text := c.Texts[cell]; text != "" {
+		if text := r.nameIn(c); text != "" {
 			parts = append(parts, c.Header+" "+text)
 		}
 	}

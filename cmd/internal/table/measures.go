@@ -2,12 +2,12 @@ package table
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/scenario"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -16,7 +16,7 @@ import (
 
 // A measure is a number that the summary table has for each cell.
 type measure struct {
-	expression string // for a column with texts, its name
+	expression string // in its canonical spelling; for a column with texts, its name
 	heading    string // the same in words, with the unit
 	required   bool   // it is printed even for trials with observe, and for few trials
 	isDefault  bool   // the user has not chosen its statistic
@@ -27,7 +27,7 @@ type measure struct {
 
 func measuresOf(required bool, expressions ...string) (all []measure) {
 	for _, text := range expressions {
-		all = append(all, measure{expression: text, heading: analysis.Heading(text), required: required})
+		all = append(all, measure{expression: expression.Parse(text).String(), heading: analysis.Heading(text), required: required})
 	}
 	return all
 }
@@ -61,7 +61,7 @@ func withDistinctHeadings(all []measure) []measure {
 
 // column returns the first column that the measure names.
 func (m measure) column() string {
-	for name := range strings.FieldsFuncSeq(m.expression, isOutsideName) {
+	for _, name := range m.tree().Columns() {
 		if results.ColumnOf(name).Name != "" {
 			return name
 		}
@@ -69,7 +69,12 @@ func (m measure) column() string {
 	return m.expression
 }
 
-func (m measure) is(other measure) bool { return m.expression == other.expression }
+// is reports whether two measures differ at most in where their factor is written.
+func (m measure) is(other measure) bool {
+	a, factorA := m.tree().Unscaled()
+	b, factorB := other.tree().Unscaled()
+	return factorA == factorB && a.String() == b.String()
+}
 
 // asMean returns the measure with the mean in place of the median.
 func (m measure) asMean() measure {
@@ -77,22 +82,7 @@ func (m measure) asMean() measure {
 	return m
 }
 
-var statisticOfColumn = regexp.MustCompile(`^(?:[\d.]+ ?\* ?)?(\w+)\(` + // a factor, and the statistic
-	`(?:where\()?(?:\w+\.)?(\w+)(?: > [\d.]+)?` + // the column, perhaps of a role, and with a threshold
-	`(?:,[^()]*)?\)?(?:, [\d.]+)?\)$`) // a condition, or which quantile
-
-// parts splits an expression such as "24 * mean(terms)" or "share(rounds > 1)", which rises with the values of one column.
-// For other expressions it returns nothing.
-func (m measure) parts() (statistic string, c results.Column) {
-	found := statisticOfColumn.FindStringSubmatch(m.expression)
-	if found == nil {
-		return "", c
-	}
-	if strings.HasSuffix(found[2], "_latency_ms") { // a value for each request, with the facts of a trial's median
-		return found[1], results.ColumnOf("commit_p50_ms")
-	}
-	return found[1], results.ColumnOf(found[2])
-}
+func (m measure) tree() *expression.Tree { return expression.Parse(m.expression) }
 
 func (m measure) inUnit(e number.Estimate) number.Estimate {
 	if m.inPercent {
@@ -131,8 +121,8 @@ func requestedMeasures(s *scenario.Scenario) (all []measure) {
 var (
 	phases = []string{"detect_ms", "vote_ms", "activate_ms"}
 
-	// repeatsTheRow matches the statistics that a row has anyway: its trials, and the ends of its interval.
-	repeatsTheRow = regexp.MustCompile(`^(n|low|high)\(`)
+	// repeatsTheRow lists the statistics that a row has anyway: its trials, and the ends of its interval.
+	repeatsTheRow = []string{"n", "low", "high"}
 )
 
 // figureMeasures returns the statistics that some figures show.
@@ -142,13 +132,15 @@ func figureMeasures(figures []figure.Figure, scope verdict.Scope) (all []measure
 		if f.Y != "" {
 			texts = []string{f.Y}
 		}
-		if f.Mark == figure.Phases && slices.Equal(texts, phases) {
+		isSame := func(text, phase string) bool { return expression.Parse(text).String() == phase }
+		if f.Mark == figure.Phases && slices.EqualFunc(texts, phases, isSame) {
 			all = append(all, measuresOf(true, "mean(elect_ms)")...)
 		}
-		if strings.Contains(f.X, "(") {
+		if expression.Parse(f.X).Statistics() != nil {
 			texts = append(slices.Clip(texts), f.X)
 		}
 		for i, text := range texts {
+			text = expression.Parse(text).String()
 			for _, m := range measuresOfCell(text, f.Mark, scope) {
 				// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
 				isAboutAll := f.Where == "" && (m.expression == text || m.expression == "median("+text+")")
@@ -165,9 +157,10 @@ func figureMeasures(figures []figure.Figure, scope verdict.Scope) (all []measure
 // measuresOfCell returns the numbers that a single cell has for an expression of a figure. An expression that compares cells,
 // such as a ratio of two systems, gives its operands.
 func measuresOfCell(text, mark string, scope verdict.Scope) (all []measure) {
+	text = expression.Parse(text).String()
 	m, err := verdict.CompileMeasure(text, scope)
 	switch {
-	case err != nil, repeatsTheRow.MatchString(text), len(m.Operands()) == 0:
+	case err != nil, slices.Contains(repeatsTheRow, m.Tree().Function()), len(m.Operands()) == 0:
 		return nil
 	case m.Fits(false) == nil:
 	case m.Fits(true) != nil:

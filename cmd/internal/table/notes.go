@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
@@ -98,9 +97,6 @@ func printModelNote(out io.Writer, cells []runner.Cell) {
 		}
 	}
 }
-
-// isOutsideName reports whether a character cannot be part of a column's name.
-func isOutsideName(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
 // coresNote returns the end of the note on a system's model.
 func coresNote(system string, cells []runner.Cell) string {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftzab/bench/verdict"
@@ -122,53 +121,46 @@ func (s *summary) shownColumns() (names []string) {
 
 // sections returns the rows of each measure. A row without a value appears only beside another system that has one.
 func (s *summary) sections(names []terminal.Column) (all []section) {
-	peers := peersOf(names)
+	groups, baselines := groupsOf(names), baselinesOf(names)
 	for k, x := range withDistinctHeadings(s.measures) {
 		texts := s.columns[k].Texts
-		hasValue := func(i int) bool { return texts[i] != "" }
+		hasValue := map[int]bool{} // by group
+		for i, text := range texts {
+			hasValue[groups[i]] = hasValue[groups[i]] || text != ""
+		}
 		part := section{heading: x.heading}
 		if s.Verbose {
 			part.heading = x.expression
 		}
 		part.heading += needsOf(s.values[k], texts)
-		for _, i := range besidePeers(names[0].Texts, peers) {
+		for _, i := range s.inGroups(groups) {
 			text := texts[i]
 			r := row{cell: i, value: text}
 			if v := s.values[k][i]; v != nil {
 				r.trials = formatTrials(v, s.Cells[i].Disturbed)
 				r.value += number.Incomplete(v.Censored, 0)
+				r.isOpen = v.Censored > 0 || math.IsInf(v.X, 0)
+				if estimate.AllEqual(x.expression, *v) && !strings.HasPrefix(text, none) {
+					r.value += fmt.Sprintf(" (all %d equal)", v.N)
+				}
 			}
-			if j := slices.IndexFunc(peers[i], hasValue); j >= 0 && text == "" && s.specs[peers[i][j]].System != s.specs[i].System {
+			if text == "" && hasValue[groups[i]] {
 				r.value = "no value"
-			} else if j >= 0 && peers[i][j] < i {
-				r.difference = s.compare(k, i, peers[i][j])
-				r.base = nameOfPeer(names, i, peers[i][j])
+			} else if base := baselines[i]; base != i {
+				r.difference = s.compare(k, i, base)
+				r.base = nameOfBaseline(names, baselines, base)
 			}
 			if r.value != "" {
 				part.rows = append(part.rows, r)
 			}
 		}
-		if k > 0 && !s.Verbose { // the first section names the cells
-			part = shortened(part, s.values[k])
-		}
 		all = append(all, part)
 	}
+	all = append(all, s.replacedLeaders(groups)...)
+	if !s.Verbose {
+		s.collapse(all, groups)
+	}
 	return all
-}
-
-// shortened returns a single line for a section in which all of several rows have the same exact value from all their trials.
-func shortened(part section, values []*verdict.Value) section {
-	if len(values) < 2 || slices.Contains(values, nil) || values[0].Censored > 0 {
-		return part
-	}
-	value, trials := part.rows[0].value, strconv.Itoa(values[0].N)
-	if slices.ContainsFunc(part.rows, func(r row) bool { return r.value != value || r.trials != trials }) {
-		return part
-	}
-	if !strings.HasPrefix(value, none) {
-		value += " (n = " + trials + ")"
-	}
-	return section{heading: part.heading + ": " + value + ", the same for all"}
 }
 
 // needsOf returns the end of a heading that says what would close the open ends of the printed intervals.

@@ -34,6 +34,9 @@ type testCell struct {
 func printCells(text string, cells ...testCell) string {
 	m := &runner.Measurement{Scenario: &scenario.Scenario{Name: "test", Seed: 1, Text: []byte(text)}, Data: &verdict.Data{}}
 	for _, c := range cells {
+		if c.Settings.Probe.Interval > 0 {
+			m.Scenario.Added = results.Added
+		}
 		of := runner.Cell{Spec: &c.Cell, Cell: &analysis.Cell{ID: runner.IDOf(&c.Cell), Disturbed: c.disturbed}}
 		for i, rows := range c.trials {
 			rows = slices.Clone(rows)

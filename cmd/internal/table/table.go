@@ -4,11 +4,13 @@
 // A number takes this way into the table of [PrintSummary]:
 //
 //	choice.go     chooses the measures, such as median(elect_ms), from the figures (measures.go) or from defaults
+//	essentials.go adds outages, leader changes and staleness
 //	estimates.go  gets the estimate of each expression from the sample of each cell
 //	summary.go    turns the estimates into text, with package number
 //	warnings.go   marks the estimates that have warnings, and prints these
-//	peers.go      finds the cell with which each cell is compared
-//	difference.go says which of the two is better, and by how much
+//	baseline.go   finds the cell with which each cell is compared
+//	difference.go puts the finding of package winner into words
+//	collapse.go   merges equal rows
 //	counts.go     counts the trials that did not go as planned
 //	layout.go     fits the rows into lines
 //	notes.go      explains the signs below the table

@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
+	"raftzab/internal/analysis/winner"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )
@@ -88,13 +92,12 @@ func (q *Question) panel(end string) *Panel {
 	return nil
 }
 
-// compare returns the finding on Raft and Zab in a mode, or "" if their intervals do not show one.
+// compare returns the finding on Raft and Zab in a mode, or "" if neither wins.
 func (q quantity) compare(p *Panel, mode string) string {
-	raft, zab := p.shown("raft", mode), p.shown("zab", mode)
-	switch {
-	case IsLower(raft, zab):
+	switch p.RaftAgainstZab(mode, p.RealPosition()) {
+	case winner.Better:
 		return fmt.Sprintf(q.finding, "Raft", "Zab")
-	case IsLower(zab, raft):
+	case winner.Worse:
 		return fmt.Sprintf(q.finding, "Zab", "Raft")
 	}
 	return ""
@@ -103,11 +106,14 @@ func (q quantity) compare(p *Panel, mode string) string {
 // HasInterval reports whether a point exists and has an interval.
 func HasInterval(p *figure.Point) bool { return p != nil && p.Values[0].Interval != nil }
 
-// IsLower reports whether the interval of a lies below that of b. Unfinished trials leave the order open.
-func IsLower(a, b *figure.Point) bool {
-	if !HasInterval(a) || !HasInterval(b) {
-		return false
+// RaftAgainstZab compares our two implementations in a mode at a position.
+func (p *Panel) RaftAgainstZab(mode string, x float64) winner.Finding {
+	raft, zab := p.Point("raft", mode, x), p.Point("zab", mode, x)
+	if raft == nil || zab == nil {
+		return winner.NotCompared
 	}
-	x, y := a.Values[0], b.Values[0]
-	return x.Bounds == nil && y.Bounds == nil && x.Interval.High < y.Interval.Low
+	side := func(point *figure.Point) winner.Side {
+		return winner.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode}, Settings: settings.Of(point.Cell)}
+	}
+	return winner.Compare(expression.Parse(p.Expressions[0]), side(raft), side(zab)).Finding
 }

@@ -46,7 +46,11 @@ func (p *Panel) Format(point *figure.Point) string {
 	if point == nil {
 		return ""
 	}
-	return p.inUnit(estimate.OfValue(point.Values[0])).String() + signsOf(point)
+	text := p.inUnit(estimate.OfValue(point.Values[0])).String()
+	if estimate.AllEqual(p.Expressions[0], point.Values[0]) {
+		text += " (all equal)"
+	}
+	return text + signsOf(point)
 }
 
 // signsOf returns the signs for the censored, the left-out and the disturbed trials of a point.

@@ -1,0 +1,176 @@
+package table
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// simulate runs each cell of a scenario with three voters.
+func simulate(t *testing.T, seed, trials int, systems, keys string) (cells []testCell) {
+	t.Helper()
+	text := fmt.Sprintf("seed = %d\nrun = [{mode = 'sim', systems = [%s], trials = %d}]\n", seed, systems, trials) +
+		"conditions = 'equal'\ncluster.voters = 3\n" + strings.ReplaceAll(keys, "; ", "\n")
+	s, err := scenario.LoadText("test.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, spec := range s.Cells {
+		c := testCell{Cell: spec}
+		collect := func(_ int, r *run.TrialResult) { c.trials = append(c.trials, slices.Clone(r.Rows)) }
+		if _, err := run.Run(t.Context(), &spec, run.Options{Jobs: 1, Ended: collect}); err != nil {
+			t.Fatal(err)
+		}
+		cells = append(cells, c)
+	}
+	return cells
+}
+
+const (
+	raftAndZab = "'raft', 'zab'"
+	jitter     = "network.delay = 'uniform(4ms, 6ms)'; "
+	crash      = "fault = [{at = 'uniform(2s, 2.5s)', kind = 'crash', target = 'leader'}]; "
+	harmless   = "fault = [{at = 'uniform(2s, 2.5s)', kind = 'disk', fsync = '0s', target = 'follower'}]; "
+)
+
+var findings = regexp.MustCompile(`better|worse|higher|lower|nearly equal|no difference shown|not compared`)
+
+func hasWinner(text string) bool {
+	return strings.Contains(text, "better") || strings.Contains(text, "worse")
+}
+
+func tableOf(measures ...string) string {
+	return fmt.Sprintf("figure = [{name = 'f', mark = 'table', measures = ['%s']}]", strings.Join(measures, "', '"))
+}
+
+func TestAFaultWithoutEffectGivesNoWinnerInUnavailability(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for seed := range 20 {
+		interval, delay := 2<<random.IntN(8), 100+random.IntN(20_000)
+		keys := fmt.Sprintf("observe = '2s'; probe.interval = '%dms'; network.delay = 'uniform(%dus, %dus)'; ",
+			interval, delay, 2*delay)
+		fsync := fmt.Sprintf("'%dms'", 10*(seed%2))
+		disk := "disk.fsync = " + fsync + "; " + strings.Replace(harmless, "'0s'", fsync, 1)
+		figure := tableOf("median(longest_wait_ms)", "mean(longest_wait_ms) / 1000", "sum(longest_wait_ms)", "mean(outage_ms)",
+			"mean(down_ms)", "mean(up)", fmt.Sprintf("share(longest_wait_ms > %d)", interval))
+		text := printCells(figure, simulate(t, seed+1, 8, raftAndZab, keys+disk)...)
+		if hasWinner(text) || !strings.Contains(text, "longest wait") {
+			t.Errorf("%s%s", keys, text)
+		}
+	}
+}
+
+// randomElections returns times whose level, spread and censoring vary, so that all findings occur.
+func randomElections(random *rand.Rand, system string, mode run.Mode) testCell {
+	level, spread := []float64{100, 100.5, 101.005, 300}[random.IntN(4)], []float64{0, 1, 100}[random.IntN(3)]
+	limit := []float64{90, 250, 1e9, 1e9}[random.IntN(4)]
+	c := elections(system, mode, make([]results.Number, 12)...)
+	for _, rows := range c.trials {
+		ms := level + spread*random.ExpFloat64()
+		rows[0].ElectMS, rows[0].Rounds = results.Number(ms), results.Number(1+int(ms/200))
+		if ms > limit {
+			rows[0].Outcome, rows[0].ElectMS, rows[0].States = results.Censored, results.None, fmt.Sprint("elect_ms>=", limit)
+		}
+	}
+	return c
+}
+
+func TestSwappingTheSystemsMirrorsEachConclusion(t *testing.T) {
+	random := rand.New(rand.NewPCG(2, 2))
+	mirror := strings.NewReplacer("better", "worse", "worse", "better", "higher", "lower", "lower", "higher")
+	figure := tableOf("mean(elect_ms)", "median(elect_ms)", "share(rounds > 1)", "1000 - mean(elect_ms)")
+	var seen []string
+	for i := range 60 {
+		mode := []run.Mode{run.Sim, run.Live}[i%2]
+		a, b := randomElections(random, "raft", mode), randomElections(random, "zab", mode)
+		forward, backward := printCells(figure, a, b), printCells(figure, b, a)
+		found := findings.FindAllString(forward, -1)
+		if !slices.Equal(found, findings.FindAllString(mirror.Replace(backward), -1)) {
+			t.Fatal(forward, backward)
+		}
+		seen = append(seen, found...)
+	}
+	for finding := range strings.SplitSeq(findings.String(), "|") {
+		if !slices.Contains(seen, finding) {
+			t.Errorf("no sample gives %q", finding)
+		}
+	}
+}
+
+// respell turns each pair of braces into zero to two pairs of brackets, and varies the spaces.
+func respell(random *rand.Rand, pattern string) (text string) {
+	var open []int
+	for _, r := range pattern {
+		switch n := random.IntN(3); r {
+		case '{':
+			text, open = text+strings.Repeat("( ", n), append(open, n)
+		case '}':
+			text, open = text+strings.Repeat(")", open[len(open)-1]), open[:len(open)-1]
+		case ' ':
+			text += strings.Repeat(" ", n)
+		default:
+			text += string(r)
+		}
+	}
+	return text
+}
+
+func TestSpacesAndRedundantBracketsChangeNothing(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 3))
+	cells := simulate(t, 1, 40, raftAndZab, "network.delay = 'uniform(20ms, 30ms)'; "+crash)
+	for _, pattern := range []string{
+		" {elect_ms} ", " {share ({{rounds} > {1}})}", "{{0.001} * {mean( {elect_ms} )}}", "{quantile( {elect_ms} , {0.75} )}",
+		"{mean({{vote_ms} / ({detect_ms} + vote_ms)})}", "{{mean(elect_ms)} - {mean(detect_ms)}}", "{n (rounds)}",
+		"{median ({where ({elect_ms}, {rounds == 1})})}", "{share({{rounds > 9} && {votes > 0}})}",
+	} {
+		want := printCells(figureOf(strings.NewReplacer("{", "", "}", "", " ", "").Replace(pattern)), cells...)
+		for range 6 {
+			y := respell(random, pattern)
+			if got := printCells(figureOf(y), cells...); got != want {
+				t.Fatalf("%s gives%swant%s", y, got, want)
+			}
+		}
+	}
+}
+
+func TestTheTableShowsWhatHappened(t *testing.T) {
+	const load = jitter + "observe = '2s'; workload = {clients = 3, rate = 100}; "
+	for name, c := range map[string]struct{ systems, keys, y, want string }{
+		"failures in a closed loop": {raftAndZab, jitter + crash + "observe = '2s'; workload.clients = 3", "mean(writes_failed)",
+			`failed writes\n.*\n.*not compared: needs workload.rate`},
+		"more load":        {"'raft'", load + "sweep = {'workload.rate' = [20, 200]}", "median(throughput_ops_s)", `higher by`},
+		"a slower network": {"'zab'", crash + "sweep = {'network.delay' = ['1ms', '9ms']}", "median(elect_ms)", `higher by`},
+		"an outage behind a median": {raftAndZab, load + crash + "probe.interval = '20ms'", "median(commit_p50_ms)",
+			`(?s)longest wait.*failed writes.*changes of leader`},
+		"zeros": {raftAndZab, harmless + "observe = '2s'; workload = {clients = 3, rate = 100, reads = 0.5, read_mode = 'leader'}",
+			"median(read_p50_ms)", `stale reads: none in 6 trials.*, the same for all\n.*changes of leader: none`},
+		"no observe": {raftAndZab, crash, "median(elect_ms)", `leader changed: 6 \(n = 6\), the same for all`},
+		"variants": {raftAndZab, crash + "sweep = {'raft.prevote' = [false, true]}", "median(elect_ms)",
+			`compared with raft, prevote false\n`},
+		"one equal case": {raftAndZab, load + crash + "sweep = {'fault[0].target' = ['leader', 'follower']}", "mean(writes)",
+			`all +follower +6 +none in 6 trials\n`},
+		"equal trials": {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
+	} {
+		if text := printCells(figureOf(c.y), simulate(t, 1, 6, c.systems, c.keys)...); !regexp.MustCompile(c.want).MatchString(text) {
+			t.Errorf("%s: no match for %s in%s", name, c.want, text)
+		}
+	}
+}
+
+func TestEqualTrialsUnderPacketLossWinNoNarrowRace(t *testing.T) {
+	raft := elections("raft", run.Sim, slices.Repeat([]results.Number{239, 241}, 15)...)
+	zab := elections("zab", run.Sim, slices.Repeat([]results.Number{235}, 30)...)
+	for loss, want := range map[float64]bool{0: true, 0.002: false} {
+		raft.Settings.Network.Loss, zab.Settings.Network.Loss = loss, loss
+		if text := printCells(figureOf("mean(elect_ms)"), raft, zab); hasWinner(text) != want {
+			t.Errorf("loss %v:%s", loss, text)
+		}
+	}
+}
