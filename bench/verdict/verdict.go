@@ -105,12 +105,15 @@ func (r *Rule) judge(d *Data, unseeded *evaluation) results.Verdict {
 	v := results.Verdict{Claim: r.Claim, Main: r.Main, Says: r.Says, Rule: r.Holds, Limited: r.Limited, RefutedBy: r.Refuted, N: r.N}
 	e := &evaluation{scope: r.scope, data: d, minTrials: r.N, repeat: results.Bytes, unseeded: unseeded}
 	holds, err := r.evaluate(r.holds, e)
-	limited, refuted := false, true
+	limited, refuted := false, false
 	if err == nil && !holds && r.limited != nil {
 		limited, err = r.evaluate(r.limited, e)
 	}
 	if err == nil && !holds && !limited {
 		refuted, err = r.isRefuted(e)
+	}
+	if err == nil && limited { // a limit asserts an exception, which too few trials do not show
+		limited, err = r.isCertainlyFalse(r.holds, e)
 	}
 	switch {
 	case err != nil:
@@ -141,17 +144,22 @@ func (r *Rule) judge(d *Data, unseeded *evaluation) results.Verdict {
 const undecided = "the data show neither that it is true nor that it is false"
 
 // isRefuted reports whether the data show that a rule is false, rather than merely fail to confirm it. If the
-// rule has a Refuted expression, this expression decides. Otherwise the rule is evaluated again with the two
-// ends of each interval swapped. The rule is refuted if it is still false.
+// rule has a Refuted expression, this expression decides.
 func (r *Rule) isRefuted(e *evaluation) (bool, error) {
 	if r.refuted != nil {
 		return r.evaluate(r.refuted, e)
 	}
-	e.swapEnds = true
-	possible, err := r.evaluate(r.holds, e)
-	if err == nil && !possible && r.limited != nil {
-		possible, err = r.evaluate(r.limited, e)
+	refuted, err := r.isCertainlyFalse(r.holds, e)
+	if err == nil && refuted && r.limited != nil {
+		return r.isCertainlyFalse(r.limited, e)
 	}
+	return refuted, err
+}
+
+// isCertainlyFalse reports whether a false expression stays false with the two ends of each interval swapped.
+func (r *Rule) isCertainlyFalse(program *vm.Program, e *evaluation) (bool, error) {
+	e.swapEnds = true
+	possible, err := r.evaluate(program, e)
 	return !possible, err
 }
 

@@ -156,7 +156,9 @@ func TestAnIntervalThatCrossesTheThresholdDoesNotDecide(t *testing.T) {
 		{`high` + share + ` < 0.1`, ``, results.Undecided},
 		{`low` + share + ` > 0.3`, ``, results.Refuted},
 		{`low` + share + ` > 0.3`, `low` + share + ` > 0.1`, results.Undecided},
-		{`low` + share + ` > 0.1`, `low` + share + ` > 0.01`, results.Limited},
+		{`low` + share + ` > 0.1`, `low` + share + ` > 0.01`, results.Undecided},
+		{`low(share(zab.rounds < 3)) > 0.999`, `max(zab.rounds) < 3`, results.Undecided}, // no trial is an exception
+		{`low` + share + ` > 0.3`, `low` + share + ` > 0.01`, results.Limited},
 		{`low` + share + ` > 0.1 && max(zab.rounds) == 1`, ``, results.Refuted},
 		{`share(zab.rounds > 1) > 0.1`, ``, results.Refuted}, // without low or high, the value alone decides
 	} {

@@ -67,7 +67,12 @@ func (c *Claim) evidence() (found []Part, scope string) {
 	// has not run may be such a rule.
 	isLive := func(p Part) bool { return p.Repeat == results.Nothing }
 	onlyRealIsOpen := !slices.ContainsFunc(all, func(p Part) bool { return isLive(p) != isOpen(p) })
-	found = slices.DeleteFunc(all, isOpen)
+	canSimulateMain := slices.ContainsFunc(all, func(p Part) bool { return p.Main && !isLive(p) })
+	found = decidingParts(slices.DeleteFunc(all, isOpen)) // as in a verdict, a side rule never overrides a main rule
+	// A side rule often tests more than the claim says. Its exceptions stand in for missing real servers, not for missing trials.
+	if canSimulateMain && slices.ContainsFunc(found, func(p Part) bool { return !p.Main && p.Verdict.Verdict != results.Holds }) {
+		return nil, ""
+	}
 	if onlyRealIsOpen {
 		return found, "in the simulator"
 	}

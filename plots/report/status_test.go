@@ -25,6 +25,7 @@ func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 		{"holds", []rule{{isMain: true, verdict: results.Holds}, {verdict: open}}},
 		{"holds in the simulator", []rule{lacksServers, {verdict: results.Holds}}},
 		{"holds with a limit in the simulator", []rule{lacksServers, {isMain: true, verdict: open, inSample: results.Limited}}},
+		{"holds in the simulator", []rule{lacksServers, {isMain: true, verdict: results.Holds}, {verdict: results.Limited}}},
 		{"mixed in the simulator", []rule{lacksServers, {verdict: results.Holds}, {verdict: results.Refuted}}},
 		{"holds in the parts tested", []rule{lacksServers, {isLive: true, verdict: results.Holds}}},
 		{"holds in the parts tested", []rule{{isMain: true, verdict: open, inSample: results.Undecided}, {verdict: results.Holds}}},
@@ -32,6 +33,7 @@ func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 		{"holds in the parts tested", []rule{lacksServers, {verdict: results.Holds}, {verdict: open, inSample: results.Refuted}}},
 		{"holds in a small sample", []rule{{isMain: true, verdict: open, inSample: results.Holds}, {verdict: results.Refuted}}},
 		{"fails in a small sample", []rule{{isMain: true, verdict: open, inSample: results.Refuted}}},
+		{"needs more trials", []rule{{isMain: true, verdict: open, inSample: results.Undecided}, {verdict: results.Limited}}},
 		{"needs more trials", []rule{lacksServers, {verdict: results.Undecided}}},
 	} {
 		var verdicts []results.Verdict

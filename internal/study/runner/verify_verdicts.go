@@ -32,7 +32,9 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 				before = withoutNumbers(before, revised)
 				now = withoutNumbers(now, revised)
 			case differInIntervals(before, now):
-				v.explainIntervals(t.dir, a != b)
+				v.explainMethod(t.dir, "the methods of the intervals have changed; see raftzab manual measurement", a != b)
+			case a == results.Limited && b == results.Undecided:
+				v.explainMethod(t.dir, "a limit now needs evidence of an exception; see raftzab manual verdicts", true)
 			}
 			before, now = portableEvidence(before), portableEvidence(now)
 		}
@@ -107,9 +109,9 @@ func differInIntervals(before, now []results.Evidence) bool {
 	})
 }
 
-// explainIntervals adds the message about changed intervals, once for a folder.
-func (v *verifier) explainIntervals(dir string, verdictDiffers bool) {
-	text := dir + ": the data are intact, but the methods of the intervals have changed; see raftzab manual measurement"
+// explainMethod adds the message about a changed method, once for a folder.
+func (v *verifier) explainMethod(dir, change string, verdictDiffers bool) {
+	text := dir + ": the data are intact, but " + change
 	if !slices.Contains(v.Corrected, text) {
 		v.Corrected = append(v.Corrected, text)
 	}
