@@ -150,8 +150,7 @@ func (s *System) checkWorkload(mode Mode, x *Settings) (unsupported []Unsupporte
 	}
 	if why := s.checkReadMode(mode, w.ReadMode); why != "" {
 		unsupported = append(unsupported, Unsupported{"workload.read_mode", why})
-	}
-	if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
+	} else if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
 		unsupported = append(unsupported, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]"})
 	}
 	return unsupported

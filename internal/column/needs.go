@@ -76,7 +76,7 @@ var Needs = []Need{
 		func(c *Cell) bool { return c.Cluster.SnapshotEntries > 0 }},
 	{"no_prevote", "raft", "needs elections without PreVote; write prevote = false in [raft]",
 		func(c *Cell) bool { return !settings.IsTrue(c.Raft.PreVote) }},
-	{"observe", "observe", `needs observe; write observe = "10s"`,
+	{"observe", "observe", `needs observe to be longer than 1s; write observe = "10s"`,
 		func(c *Cell) bool { return c.Observe > settings.Duration(time.Second) }},
 	{"probes", "probe", `needs probing clients; write interval = "20ms" in [probe]`,
 		func(c *Cell) bool { return c.Probe.Interval > 0 }},

@@ -228,10 +228,10 @@ func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 		switch {
 		case !ok:
 			d.fail(n, path, "%s is not a text; %s", n.describe(), suggestFix(n, v, f))
-		case slices.Contains(f.oneof, s):
+		case slices.Contains(f.oneof, s), slices.Contains(f.unlisted, s):
 			v.SetString(s)
 		case f.oneof != nil:
-			advice := cmp.Or(suggestForeignValue(f.name, s), suggestFigure(f.name, s), `write "`+strings.Join(f.oneof, `" or "`)+`"`)
+			advice := cmp.Or(suggestForeignValue(f.name, s), `write "`+strings.Join(f.oneof, `" or "`)+`"`)
 			d.fail(n, path, "%q is not a valid value; %s", s, advice)
 		case strings.TrimSpace(s) == "":
 			d.fail(n, path, "is empty; write %s", exampleOf(f))

@@ -188,7 +188,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	x.allCells = x.allCells[:len(x.allCells)-1]
 	for _, u := range unsupported {
 		if e.Unsupported == "" {
-			x.f.r.add(v.originOf(u.Key), "not supported by %s: %s", s.Name, u.Reason)
+			x.f.r.add(v.originOf(u.Key), "not supported by %s: %s%s", s.Name, u.Reason, v.alternatives(s, u.Key))
 			continue
 		}
 		k := results.Skipped{Mode: e.Mode, Case: cell.Case, System: s.Name, Reason: u.Key + ": " + u.Reason}
@@ -196,6 +196,26 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 			x.f.scenario.skipped = append(x.f.scenario.skipped, k)
 		}
 	}
+}
+
+// alternatives returns sentences on how to keep both a system and a key that it does not support.
+func (v *validator) alternatives(s *run.System, key string) (text string) {
+	for i, f := range v.s.Faults {
+		worksIn := func(m run.Mode) bool { return slices.Contains(s.Modes, m) && s.Supports(run.World{Mode: m}, f.Kind) }
+		switch {
+		case key != element("fault", i)+".kind" || s.Supports(v.world, f.Kind):
+		case v.world.Loopback && worksIn(run.Live):
+			text = ". The fault works without loopback = true"
+		case worksIn(run.Live):
+			text = `. The fault works with mode = "live"`
+		case worksIn(run.Sim):
+			text = `. The fault works with mode = "sim"`
+		}
+	}
+	if written := v.originOf(key).key; strings.Contains(written, "sweep.") || strings.HasPrefix(written, "case[") {
+		text += `. To run only the supported cells, write unsupported = "skip" in [[run]]`
+	}
+	return text
 }
 
 // resolveSharedCores gives each cell of ZooKeeper's model a value for shared_cores, and removes the key from all other cells.

@@ -106,5 +106,5 @@ down = "10ms"
 up = "10ms"
 target = "leader"
 `,
-		`x.toml:17: fault[0].kind: not supported by zab: no fault of kind flap when live on loopback; write another kind, or remove zab from systems`},
+		`x.toml:17: fault[0].kind: not supported by zab: no fault of kind flap when live on loopback; write another kind, or remove zab from systems. The fault works without loopback = true`},
 }

@@ -51,8 +51,8 @@ x.toml:16: raft.window: not supported by hashicorp: it has at most two AppendEnt
 	{`heartbeats that hashicorp would run with twice`, runSectionFor("hashicorp") + `[sweep]
 "raft.heartbeat" = ["50ms", "90ms"]
 `,
-		`x.toml:15: sweep."raft.heartbeat"[0]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems
-x.toml:15: sweep."raft.heartbeat"[1]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems`},
+		`x.toml:15: sweep."raft.heartbeat"[0]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems. To run only the supported cells, write unsupported = "skip" in [[run]]
+x.toml:15: sweep."raft.heartbeat"[1]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems. To run only the supported cells, write unsupported = "skip" in [[run]]`},
 	{`a heartbeat for hashicorp alone`, runSectionFor("hashicorp") + `[hashicorp]
 heartbeat = "50ms"
 `,
@@ -337,7 +337,7 @@ columns = ["votes_unheard", "votes_unheard"]
 name = "a"
 columns = ["level"]
 `,
-		`x.toml:12: case[0].columns: level needs observe; write observe = "10s", or remove the column`},
+		`x.toml:12: case[0].columns: level needs observe to be longer than 1s; write observe = "10s", or remove the column`},
 	{`an overlap with a leader that is dead`, `[[fault]]
 at = "2s"
 kind = "crash"

@@ -430,7 +430,7 @@ at = "2s"
 kind = "power-off"
 target = "leader"
 `,
-		`x.toml:17: fault[0].kind: not supported by zookeeper: no fault of kind power-off when live on loopback; write another kind, or remove zookeeper from systems`},
+		`x.toml:17: fault[0].kind: not supported by zookeeper: no fault of kind power-off when live on loopback; write another kind, or remove zookeeper from systems. The fault works without loopback = true`},
 	// Sweeps.
 	{`an empty sweep`, `[sweep]
 `,

@@ -72,8 +72,8 @@ trials = 10
 cases = ["b"]
 `,
 		`x.toml:12: workload.read_mode: not supported by raft: no reads of mode "sync" when simulated; write "local" or "leader" or "readindex" or "lease", or remove raft from systems
-x.toml:19: case[1]."workload.read_mode": not supported by zab: no reads of mode "readindex" when simulated; write "local" or "leader" or "sync", or remove zab from systems
-x.toml:19: case[1]."workload.read_mode": not supported by hashicorp: no reads of mode "readindex" when simulated; write "local" or "leader", or remove hashicorp from systems`},
+x.toml:19: case[1]."workload.read_mode": not supported by zab: no reads of mode "readindex" when simulated; write "local" or "leader" or "sync", or remove zab from systems. To run only the supported cells, write unsupported = "skip" in [[run]]
+x.toml:19: case[1]."workload.read_mode": not supported by hashicorp: no reads of mode "readindex" when simulated; write "local" or "leader", or remove hashicorp from systems. To run only the supported cells, write unsupported = "skip" in [[run]]`},
 	{`a lease without a bound`, `[workload]
 clients = 10
 read_mode = "lease"

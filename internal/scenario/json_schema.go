@@ -165,7 +165,7 @@ func acceptsOneName(f field, t reflect.Type, section string) bool {
 func scalarShape(f field, t reflect.Type) *shape {
 	switch t.Kind() {
 	case reflect.String:
-		return &shape{Type: "string", Enum: f.oneof}
+		return &shape{Type: "string", Enum: slices.Concat(f.oneof, f.unlisted)}
 	case reflect.Bool:
 		return &shape{Type: "boolean"}
 	case reflect.Float64:

@@ -88,6 +88,7 @@ type field struct {
 	minimum     string
 	maximum     string
 	oneof       []string
+	unlisted    []string // further valid values, which messages do not suggest
 	required    bool
 }
 
@@ -119,7 +120,7 @@ func fieldsOf(t reflect.Type) []field {
 		case t == runSpecType && name == "systems":
 			x.doc += ". The systems are " + systemsAndModes()
 		case name == "columns":
-			x.oneof = results.ColumnsIn("columns")
+			x.oneof, x.unlisted = results.ColumnsIn("columns"), automaticColumns()
 		}
 		out = append(out, x)
 	}

@@ -14,6 +14,22 @@ import (
 // This file compares the columns that a scenario asks for with what its cells can measure. The table of the columns
 // says what each one needs.
 
+// groupConditions says when the columns of a group are measured without a request; see needsColumn.
+var groupConditions = map[string]string{
+	"workload": "a [workload]", "observe": "observe", "probes": "a [probe] and a fault", "live": `mode = "live"`,
+	"changes": "a membership change", "phase": "a fault with a phase", "declared": "a [[system]]",
+}
+
+// automaticColumns returns the columns that need no request. Listing one only selects it for the terminal's table.
+func automaticColumns() (names []string) {
+	for _, c := range results.Columns {
+		if c.Group != "columns" && !c.Key {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
 // checkColumns refuses the columns that lack something which they require.
 func (v *validator) checkColumns() {
 	s := v.s
@@ -89,6 +105,12 @@ func (x *expansion) warnOfUnmeasured() {
 		list = &x.f.r.advice
 	}
 	for _, r := range x.requests {
+		c := results.ColumnOf(r.column)
+		measures := func(cell run.Cell) bool { return needsColumn(&cell, &c) }
+		if condition := groupConditions[c.Group]; condition != "" && !slices.ContainsFunc(s.Cells, measures) {
+			x.f.r.record(list, r.at, r.column+" is measured only with "+condition)
+			continue
+		}
 		if r.lacks == nil || slices.Contains(s.Unmeasured, r.column) {
 			continue
 		}

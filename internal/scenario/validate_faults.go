@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/bench/run"
+	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
 
@@ -183,6 +184,9 @@ func (v *validator) checkDisk(path string, p *run.FaultSpec) {
 		v.fail(join(path, "for"), "has no effect: a failed fsync cannot be undone; remove it")
 	case v.isSet(join(path, "fail")) && !p.Fail && p.Fsync == nil:
 		v.fail(join(path, "fail"), "false has no effect; write true, or use fsync instead")
+	case p.Fsync != nil && p.For > 0 && v.d.isValid(path) && settings.Mean(p.Fsync) > time.Duration(p.For):
+		v.r.warn(v.originOf(join(path, "for")), fmt.Sprintf("ends a running fsync, so the disk stalls for at most %v, not %v; "+
+			"write a longer \"for\", or fsync = \"%[1]v\"", p.For, roundTime(settings.Mean(p.Fsync))))
 	}
 }
 

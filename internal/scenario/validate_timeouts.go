@@ -34,7 +34,7 @@ func (v *validator) checkTimeouts(facts *catalog.System) {
 	if len(v.d.invalid) > 0 || v.world.Loopback || s.Cluster.Voters < 2 {
 		return
 	}
-	timeout, _ := settings.Timeout(s, v.protocol)
+	timeout, _ := settings.VoterTimeout(s, v.protocol)
 	key, heartbeat := settings.TimeoutKey(s, v.protocol), settings.Heartbeat(s, v.protocol)
 	if rule == catalog.HeartbeatDerived {
 		heartbeat = timeout / 5 // upper bound

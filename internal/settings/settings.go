@@ -236,7 +236,7 @@ type FaultSpec struct {
 	Duplicate *float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"for link: as in [network]; default: as without the fault"`
 	Reorder   *float64             `toml:"reorder" json:",omitzero" unit:"probability" doc:"for link: as in [network]; default: as without the fault"`
 	Bandwidth *float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"for link: bits per second; 0: no limit; default: as without the fault"`
-	Fsync     *random.Distribution `toml:"fsync" doc:"for disk: duration of one fsync"`
+	Fsync     *random.Distribution `toml:"fsync" doc:"for disk: duration of one fsync; the end of the fault cuts it short"`
 	Fail      bool                 `toml:"fail" json:",omitzero" doc:"for disk: the next fsync fails, and the process ends as in a crash"`
 	Skew      Duration             `toml:"skew" json:",omitzero" doc:"for clock: the clock jumps forward by this time"`
 	Back      Duration             `toml:"back" json:",omitzero" doc:"for clock: the clock is set back by this time. Servers never see an earlier time, so their clock stands still that long."`

@@ -12,25 +12,42 @@ import (
 // Where a function takes a protocol, it means the section that has the timeouts of a system: "zab", or else "raft".
 
 // Timeout returns for how long a server waits for a silent leader. If [[node]] gives the servers different timeouts, the
-// result covers them all. So least says how soon some server can start an election, and most when every server has done so.
+// result covers them all.
 func Timeout(s *Settings, protocol string) (least, most time.Duration) {
+	return timeoutOfFirst(s.Cluster.Servers(), s, protocol)
+}
+
+// VoterTimeout is like Timeout, but ignores the servers that never campaign. So least says how soon an election can start.
+func VoterTimeout(s *Settings, protocol string) (least, most time.Duration) {
+	return timeoutOfFirst(possibleVoters(s), s, protocol)
+}
+
+// possibleVoters counts observers and spares only if a membership change can give them a vote.
+func possibleVoters(s *Settings) int {
+	if s.ChangesMembers() {
+		return s.Cluster.Servers()
+	}
+	return s.Cluster.Voters
+}
+
+func timeoutOfFirst(servers int, s *Settings, protocol string) (least, most time.Duration) {
 	if protocol == "zab" {
 		return ZabTimeout(&s.Zab), ZabTimeout(&s.Zab)
 	}
 	all := ElectionTimeout(s, 1)
-	for id := 2; id <= s.Cluster.Servers(); id++ {
+	for id := 2; id <= servers; id++ {
 		own := ElectionTimeout(s, protocols.NodeID(id))
 		all = Range{min(all.Min, own.Min), max(all.Max, own.Max)}
 	}
 	return time.Duration(all.Min), time.Duration(all.Max)
 }
 
-// TimeoutKey returns the key that a scenario must change to raise the least Timeout.
+// TimeoutKey returns the key that a scenario must change to raise the least VoterTimeout.
 func TimeoutKey(s *Settings, protocol string) string {
 	if protocol == "zab" && s.Timeouts != "matched" { // a matched tick follows from Raft's timeout
 		return "zab.tick"
 	}
-	least, _ := Timeout(s, protocol)
+	least, _ := VoterTimeout(s, protocol)
 	for i, n := range s.Nodes {
 		if n.Timeout != (Range{}) && time.Duration(n.Timeout.Min) == least {
 			return fmt.Sprintf("node[%d].election_timeout", i)

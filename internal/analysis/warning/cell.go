@@ -104,7 +104,7 @@ func (c *cell) timeout() (low, high time.Duration) {
 	case catalog.Of(c.System).Heartbeat == catalog.HeartbeatTicks:
 		return settings.EtcdTimeout(&c.Raft)
 	}
-	return settings.Timeout(c.Settings, c.Protocol())
+	return settings.VoterTimeout(c.Settings, c.Protocol())
 }
 
 // losesPackets reports whether a link between servers loses packets at some time.
