@@ -27,7 +27,9 @@ func mayDelayAcks(c *cell) bool {
 		}
 		return time.Duration(2*(most-d.Mean())) > rtoMin
 	}
-	ofFault := func(f settings.FaultSpec) bool { return f.Kind == fault.Link && (f.Delay != nil || queues(f.Bandwidth)) }
+	ofFault := func(f settings.FaultSpec) bool {
+		return f.Kind == fault.Link && (f.Delay != nil || queues(f.Bandwidth))
+	}
 	ofLink := func(l settings.Link) bool { return jitters(l.Delay) || queues(l.Bandwidth) }
 	ofNetwork := jitters(&c.Network.Delay) || queues(&c.Network.Bandwidth)
 	return c.simulatesTCP() &&

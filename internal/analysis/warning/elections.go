@@ -17,10 +17,11 @@ var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leade
 
 // These are the classes of noLeader. Each completes its sentence.
 const (
-	slowVotes  = "a round trip with its fsyncs takes longer than the timeout"
-	shortLimit = "the trials last only a few timeouts"
-	busyCores  = "the servers may be overloaded"
-	otherCause = "the settings show no reason"
+	slowVotes   = "a round trip with its fsyncs takes longer than the timeout"
+	narrowRange = "the timeout range is narrower than the message delay, so the votes keep splitting"
+	shortLimit  = "the trials last only a few timeouts"
+	busyCores   = "the servers may be overloaded"
+	otherCause  = "the settings show no reason"
 )
 
 var noLeader = &kind{
@@ -32,7 +33,7 @@ var noLeader = &kind{
 		n := g.sum(func(c *cell) int { return c.trials.Count(c.lacksLeader) })
 		return fmt.Sprintf("There was no leader in %s: %s", trials(n), JoinWords(distinct(g.all(), (*cell).whyNoLeader)))
 	},
-	remedy: "Write longer timeouts, less load or a longer limit. The terminal says which of these applies",
+	remedy: "Write longer or wider timeouts, less load or a longer limit. The terminal says which of these applies",
 	remedyFor: func(g groups) string {
 		return "Write " + JoinWords(distinct(g.all(), (*cell).settingForLeader))
 	},
@@ -43,7 +44,7 @@ var noLeader = &kind{
 func (c *cell) lacksLeader(t *results.Trial) bool {
 	measuresFirstElection := len(c.Faults) == 0 && c.Observe == 0
 	if measuresFirstElection && t.LeftOut() == "" {
-		return isCensored(t) && math.IsNaN(float64(t.ElectMS)) && c.votesTooSlowly()
+		return isCensored(t) && math.IsNaN(float64(t.ElectMS)) && (c.votesTooSlowly() || c.campaignsInLockstep())
 	}
 	return t.LeftOut() == states.NoLeader
 }
@@ -58,6 +59,8 @@ func (c *cell) whyNoLeader() string {
 		return slowVotes
 	case !c.isZab() && time.Duration(c.Limit) < enoughTimeouts*timeout: // Zab's first election waits for no timeout
 		return shortLimit
+	case c.campaignsInLockstep():
+		return narrowRange
 	case c.hasCosts() || c.CPU.Quota > 0 || c.Network.Bandwidth > 0:
 		return busyCores
 	}
@@ -84,6 +87,16 @@ func (c *cell) votesTooSlowly() bool {
 	return timeout > 0 && c.voteTime() >= timeout
 }
 
+// campaignsInLockstep reports whether Raft's candidates all time out before a rival's vote request can arrive. A longer timeout
+// with the same spread would not separate them.
+func (c *cell) campaignsInLockstep() bool {
+	low, high := c.timeout()
+	if own := c.Raft.CandidateTimeout; own.Min > 0 {
+		low, high = time.Duration(own.Min), time.Duration(own.Max)
+	}
+	return c.Protocol() == "raft" && low > 0 && high-low <= c.voteTime()/2
+}
+
 // settingForLeader returns what a scenario must change to get a leader.
 func (c *cell) settingForLeader() string {
 	key := settings.TimeoutKey(c.Settings, c.Protocol())
@@ -93,6 +106,11 @@ func (c *cell) settingForLeader() string {
 	switch c.whyNoLeader() {
 	case slowVotes:
 		return "a longer " + key
+	case narrowRange:
+		if c.Raft.CandidateTimeout.Min > 0 {
+			key = "raft.candidate_timeout"
+		}
+		return "a wider range for " + key + ", such as T to 2T"
 	case shortLimit:
 		return "a longer limit"
 	case busyCores:

@@ -131,7 +131,7 @@ func (f *Finder) unequalPeer(k *kind, c *cell, column string) *cell {
 	peers := k.peers(f, c)
 	i := slices.IndexFunc(peers, func(o *cell) bool {
 		isOtherClass := o.classOf(k) != c.classOf(k) && k.concerns(o, column)
-		return isOtherClass && (k.differ == nil || k.differ(c, o)) && !o.wasSkipped() && f.needs(k, c, o, column)
+		return isOtherClass && (k.differ == nil || k.differ(c, o, wholeOf(column))) && !o.wasSkipped() && f.needs(k, c, o, column)
 	})
 	if i < 0 {
 		return nil

@@ -38,8 +38,8 @@ type kind struct {
 
 	// peers is for a warning about a comparison. A cell has that warning only if one of its peers has another class.
 	peers  func(f *Finder, c *cell) []*cell
-	differ func(a, b *cell) bool // optional; can say that two peers of different classes are equal enough
-	alone  func(c *cell) bool    // optional; reports a cell that needs no peer
+	differ func(a, b *cell, column string) bool // optional; can say that two peers of different classes are equal enough
+	alone  func(c *cell) bool                   // optional; reports a cell that needs no peer
 
 	affects func(c *cell, column string) bool // optional; can exclude some of the columns
 

@@ -27,7 +27,8 @@ const introduction = `# Warnings
 <!-- make golden writes this page from internal/analysis/warning. -->
 
 A warning says why a number can mislead. It appears wherever an affected column is shown, also for the results of earlier versions.
-A warning does not object to a value that you wrote, unless that value makes a number wrong.
+A warning does not object to a value that you wrote, unless that value makes a number wrong
+or has a side effect that decides a comparison.
 
 | output | form |
 |---|---|

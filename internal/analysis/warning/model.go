@@ -107,7 +107,7 @@ var retransmission = &kind{
 		return c.effectiveCap().String()
 	},
 	peers: otherSystems,
-	differ: func(a, b *cell) bool {
+	differ: func(a, b *cell, _ string) bool {
 		x, y := a.rtoMax(), b.rtoMax()
 		return a.Mode != b.Mode && x != y && settings.LongestFault(a.Settings, cutsLinks) > min(x, y)*3/2
 	},

@@ -99,13 +99,19 @@ func TestOnlyScriptsGetAWarningAboutAChoice(t *testing.T) {
 		isNeeded   bool
 	}{
 		{"unequal-timeouts", both + silent + "timeouts = 'defaults'; ", false},
-		{"unequal-timeouts", both + silent + "zab.tick = '2s'; sweep.'raft.election_timeout' = ['1s-2s']; ", false},
+		{"unequal-timeouts", both + silent + "zab.tick = '100ms'; sweep.'raft.election_timeout' = ['1s-2s']; ", false},
+		{"unequal-timeouts", both + silent + "zab.tick = '1s'; raft.election_timeout = '1s-2s'; ", true},
+		{"unequal-timeouts", both + silent + equal + "zab = {tick = '1s', sync_limit = 5}; " +
+			"raft.election_timeout = '1s-2s'; ", true},
 		{"unequal-timeouts", both + silent + "raft.election_timeout = '1s-2s'; ", true},
 		{"unequal-timeouts", both + silent + equal + "zab.tick = '1s'; ", true},
 		{"unequal-step-down", both + equal + writes + fault("isolate", "leader") + "raft.check_quorum = false; ", false},
 		{"unequal-step-down", both + equal + writes + fault("isolate", "leader") + inCase, true},
 		{"client-timeout", "run = [{mode = 'sim', systems = ['raft'], trials = 1, set.workload.timeout = '1s'}]; " + writes +
-			silent, false},
+			silent, true},
+		{"client-timeout", raft + reads + "workload.timeout = '5s'; " + fault("isolate", "leader", "for = '1s'"), true},
+		{"unequal-windows", both + equal + reads + "raft.window = 8; " + fault("disk", "follower", "fsync = '1s'"), true},
+		{"unequal-windows", both + equal + reads + fault("disk", "follower", "fsync = '12s'"), true},
 		{"tcp-backoff", raft + fault("isolate", "follower", "for = '8s'") + "network.rto_max = '120s'; ", false},
 	} {
 		f := finderOf(t, c.keys)
@@ -121,6 +127,8 @@ func TestAWarningStaysAwayWhereItsCauseHasNoEffect(t *testing.T) {
 		{"tcp-backoff", "down_ms", raft + probes + "raft.election_timeout = '1s-2s'; observe = '12s'; " + fault("isolate",
 			"follower", "for = '4s'")},
 		{"growing-staleness", "t_max_ms", raft + reads + fault("isolate", "follower")},
+		{"unequal-windows", "commit_p50_ms", both + equal + reads + fault("disk", "follower", "fsync = '12s'")},
+		{"unequal-windows", "t_max_ms", both + equal + reads + fault("disk", "follower", "fsync = '100ms'")},
 		{"unequal-leaders", "elect_ms", both + matched + farOne},
 		{"unequal-successors", "commit_p50_ms", both + equal + writes + farOne + fault("pause", "follower", "for = '10ms'")},
 	} {
@@ -144,6 +152,17 @@ func TestTheWarningsThatTheShorthandRemovesPrintAsOne(t *testing.T) {
 	for _, w := range warningsOf(finderOf(t, keys+equal+"workload.attach = 'any'; ")) {
 		if strings.Contains(w.Remedy, "conditions") {
 			t.Errorf("a warning advises the shorthand, which the scenario has: %s", w)
+		}
+	}
+}
+
+func TestANarrowTimeoutRangeNeedsWidening(t *testing.T) {
+	t.Parallel()
+	const narrow = raft + "raft.election_timeout = '150ms-151ms'; network.delay = '40ms'; limit = '5s'; "
+	for _, keys := range []string{narrow, narrow + fault("crash", "leader")} {
+		w := find(warningsOf(finderOf(t, keys)), "no-leader")
+		if w == nil || !strings.Contains(w.Remedy, "wider range for raft.election_timeout") {
+			t.Errorf("%s\nhas the warning %v, want the advice to widen the range", keys, w)
 		}
 	}
 }

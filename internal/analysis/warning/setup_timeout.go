@@ -19,8 +19,7 @@ var clientTimeout = &kind{
 	affects: func(c *cell, column string) bool { // only an isolated leader answers reads meanwhile
 		return throughput.has(column) || c.hasFault(fault.Isolate)
 	},
-	remedy:   "Write a shorter workload.timeout",
-	needless: ifWritten("workload.timeout"),
+	remedy: "Write a shorter workload.timeout",
 }
 
 // waitsForClientTimeout reports whether clients still wait for a silent leader long after it was replaced.
@@ -40,7 +39,7 @@ func (c *cell) waitsForClientTimeout() bool {
 	wait := time.Duration(w.Timeout)
 	return wait > 2*replacement && slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
 		silencesLeader := isKind(f, fault.PowerOff, fault.Pause, fault.Isolate) && f.Target.Who == fault.Leader
-		return silencesLeader && (f.For == 0 || f.For >= w.Timeout)
+		return silencesLeader && (f.For == 0 || time.Duration(f.For) > 2*replacement)
 	})
 }
 
@@ -56,7 +55,6 @@ var abandonedRequests = &kind{
 	class:    where((*cell).abandonsRequests),
 	sentence: says("Clients give up requests that the fault only delays, so the throughput and the failures depend on their timeout"),
 	remedy:   "Compare the result with that of a longer workload.timeout",
-	needless: ifWritten("workload.timeout"),
 }
 
 // abandonsRequests reports whether requests have failed that could have succeeded with more patient clients.

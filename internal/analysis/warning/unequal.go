@@ -22,24 +22,29 @@ var unequalKinds = []*kind{timeouts, writers, writersByReadMode, heartbeats, lea
 const timeoutFactor = 1.2
 
 var timeouts = &kind{
-	name:      "unequal-timeouts",
-	when:      "The timeouts differ by 20 % or more, and the scenario has not chosen both.",
+	name: "unequal-timeouts",
+	when: "The timeouts differ by 20% or more, and the scenario asks for equal conditions, has not chosen both, " +
+		"or uses Raft's timeout as Zab's tick.",
 	columns:   allColumns,
 	key:       "timeouts",
 	remedy:    `Write timeouts = "matched"`,
 	condition: "timeouts",
 	remedyFor: func(g groups) string {
-		resistsMatching := func(c *cell) bool {
-			return c.Timeouts == "matched" || c.wrote("zab.tick") || c.System != "raft" && c.wrote(c.System+".election_timeout")
-		}
-		open := slices.DeleteFunc(g.all(), (*cell).choseTimeout)
-		if len(open) == 0 || !slices.ContainsFunc(g.all(), resistsMatching) {
+		overriding := slices.DeleteFunc(distinct(g.all(), (*cell).ownTimeoutKey), func(key string) bool { return key == "" })
+		if len(overriding) == 0 {
+			if slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Timeouts == "matched" }) {
+				return "Write the same raft.election_timeout for all systems, as a range from T to 2T"
+			}
 			return ""
 		}
-		keyOf := func(c *cell) string { return settings.TimeoutKey(c.Settings, c.Protocol()) }
-		return "Choose the other timeouts too: set " + JoinWords(distinct(open, keyOf))
+		remedy := "For equal timeouts, remove " + JoinWords(overriding) +
+			`, set raft.election_timeout and write timeouts = "matched"`
+		if slices.Contains(overriding, "zab.tick") {
+			return "Zab's timeout is zab.tick times zab.sync_limit. " + remedy
+		}
+		return remedy
 	},
-	needless: func(c, peer *cell, _ string) bool { return c.choseTimeout() && peer.choseTimeout() },
+	needless: func(c, peer *cell, _ string) bool { return c.choseTimeout(peer) && peer.choseTimeout(c) },
 	peers:    otherSystems,
 	class: func(c *cell) string {
 		switch low, high := c.timeout(); {
@@ -51,7 +56,7 @@ var timeouts = &kind{
 			return low.String() + "-" + high.String()
 		}
 	},
-	differ: func(a, b *cell) bool {
+	differ: func(a, b *cell, _ string) bool {
 		if a.Case != b.Case && !a.waitsForDefaultTick() && !b.waitsForDefaultTick() { // each case has chosen its timeouts
 			return false
 		}
@@ -77,15 +82,31 @@ var timeouts = &kind{
 	},
 }
 
-// choseTimeout reports whether the user has decided how long the servers wait.
-func (c *cell) choseTimeout() bool {
+// choseTimeout reports whether the user has knowingly set how long the servers wait.
+func (c *cell) choseTimeout(peer *cell) bool {
 	switch {
-	case c.Timeouts == "defaults", c.isZab() && c.wrote("zab.tick"):
+	case c.Timeouts == "defaults":
 		return true
+	case c.writing().asksForEqualConditions():
+		return false
 	case c.isZab() && c.Timeouts != "matched":
-		return c.wrote("zab.sync_limit")
+		low, high := peer.timeout()
+		tick := time.Duration(c.Zab.Tick)
+		mistakesTickForTimeout := low <= tick && tick <= high && !c.sweeps("tick")
+		return c.wrote("zab.sync_limit") || c.wrote("zab.tick") && !mistakesTickForTimeout
 	}
 	return c.wrote("raft.election_timeout")
+}
+
+// ownTimeoutKey returns the written key that prevents matching the cell's timeout with the others, or "".
+func (c *cell) ownTimeoutKey() string {
+	switch own := c.System + ".election_timeout"; {
+	case c.isZab() && c.wrote("zab.tick"):
+		return "zab.tick"
+	case c.System != "raft" && c.wrote(own):
+		return own
+	}
+	return ""
 }
 
 // waitsForDefaultTick reports whether a fault makes Zab wait for ZooKeeper's long default timeout.
@@ -437,7 +458,7 @@ var lightServers = &kind{
 		}
 		return "other"
 	},
-	differ: func(a, b *cell) bool { return isLight(a) != isLight(b) },
+	differ: func(a, b *cell, _ string) bool { return isLight(a) != isLight(b) },
 	sentence: func(g groups) string {
 		text := "The servers of " + g.names(light) + " do less work: they keep no values in memory"
 		if g.cells(productInGo) != nil {

@@ -3,7 +3,10 @@ package warning
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"time"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -12,48 +15,73 @@ import (
 var defaultWindows = map[string]int{"raft": 64, "etcd": 512}
 
 var windows = &kind{
-	name:     "unequal-windows",
-	when:     "More writes wait for a follower than the default of `raft.window` allows messages, and another system allows more.",
-	columns:  writeLatency.and(throughput),
-	key:      "raft.window",
-	peers:    otherSystems,
-	needless: ifWritten("raft.window"),
+	name:    "unequal-windows",
+	when:    "More writes wait for a follower than `raft.window` allows messages, and another system allows more.",
+	columns: writeLatency.and(throughput, staleness),
+	key:     "raft.window",
+	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch {
 		case c.isZab():
 			return "unlimited"
-		case c.defaultWindow() > 0:
-			return fmt.Sprint(c.defaultWindow())
+		case c.window() > 0:
+			return fmt.Sprint(c.window())
 		}
 		return ""
 	},
-	differ:  func(a, b *cell) bool { return a.fillsWindow() || b.fillsWindow() },
+	differ: func(a, b *cell, column string) bool {
+		if staleness.has(column) {
+			return a.starvesFollower() || b.starvesFollower()
+		}
+		return a.fillsWindow() || b.fillsWindow()
+	},
 	affects: exceptFixedRate,
 	sentence: func(g groups) string {
-		return "The window of messages under way to a follower differs (" + g.String() + "), and it can limit the speed"
+		return "The window of messages under way to a follower differs (" + g.String() + "), so writes can queue at the leader"
 	},
 	remedy: "Raise raft.window until the result no longer changes",
 }
 
-// defaultWindow returns the cell's window, or 0 if it has none or the scenario has chosen it.
-func (c *cell) defaultWindow() int {
-	window := defaultWindows[c.System]
-	if c.sweeps("window") || cmp.Or(c.Raft.Window, window) != window {
+// window returns the cell's window, or 0 if it has none or the scenario sweeps it.
+func (c *cell) window() int {
+	if c.sweeps("window") || defaultWindows[c.System] == 0 {
 		return 0
 	}
-	return window
+	return cmp.Or(c.Raft.Window, defaultWindows[c.System])
 }
 
-// fillsWindow estimates by Little's law whether one message for each write would fill the default window.
+// fillsWindow estimates by Little's law whether one message for each write would fill the window.
 func (c *cell) fillsWindow() bool {
 	wait := settings.QuorumRoundTrip(c.Settings) + mean(&c.Disk.Fsync)*3/2 // half of the previous fsync remains
-	if c.defaultWindow() == 0 || c.Cluster.Voters < 2 || wait < shortRoundTrip {
+	if c.window() == 0 || c.Cluster.Voters < 2 || wait < shortRoundTrip {
 		return false
 	}
-	rate := cmp.Or(c.Workload.Rate, c.meanOf(func(t *results.Trial) results.Number { return t.Throughput }))
-	writes := rate * (1 - c.Workload.Reads) * wait.Seconds()
+	writes := c.writesIn(wait)
 	if c.Workload.Rate == 0 {
 		writes = min(writes, float64(c.Workload.Clients))
 	}
-	return writes > float64(c.defaultWindow())
+	return writes > float64(c.window())
+}
+
+// starvesFollower reports whether a fault delays a follower's acknowledgements until its window is full. The follower then
+// receives no new entries, but still serves reads.
+func (c *cell) starvesFollower() bool {
+	if c.window() == 0 || c.Workload.ReadMode != "local" || c.readersPlace() == "leader" {
+		return false
+	}
+	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
+		wait := mean(f.Delay)
+		if c.System == "raft" { // a follower of etcd/raft waits for its disk whatever the window is
+			wait = max(wait, mean(f.Fsync)*3/2)
+		}
+		if f.For > 0 {
+			wait = min(wait, time.Duration(f.For))
+		}
+		return f.Target.Who != fault.Leader && c.writesIn(wait) > float64(c.window())
+	})
+}
+
+func (c *cell) writesIn(period time.Duration) float64 {
+	rate := cmp.Or(c.Workload.Rate, c.meanOf(func(t *results.Trial) results.Number { return t.Throughput }))
+	return rate * (1 - c.Workload.Reads) * period.Seconds()
 }
