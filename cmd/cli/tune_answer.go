@@ -149,7 +149,7 @@ func printChange(out io.Writer, r *tune.Report) {
 		details = " The values and their side effects are in "
 	}
 	if len(r.Steps) > 1 {
-		next = "Do not apply all values at once, or the cluster will lose its leader. They need two rounds of restarts."
+		next = "Apply the values in two rounds of restarts, to keep a safety margin against spurious elections."
 	}
 	terminal.PrintHanging(out, "Next: ", r.Diagnosis.Remedy+" "+next+details+r.Details)
 }

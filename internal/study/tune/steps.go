@@ -54,7 +54,7 @@ func (c *conditions) steps(target setting) []Step {
 		}
 		if i > 0 {
 			text = "Only after all servers have the values above, do the same with these values. " +
-				"In a single round, some servers would time out between the heartbeats of the others."
+				fmt.Sprintf("Two rounds keep a safety margin of %d heartbeats per timeout throughout.", minHeartbeats)
 		}
 		if i == len(route)-1 && c.present.form.owner != unknownTool {
 			text += " At the end, check the timeout in force on each server: " + c.product.inForce + "."
