@@ -38,6 +38,9 @@ type stat struct {
 // stands for the trials with them.
 const withoutProbes = " without probes"
 
+// withProbes is the end of a system's name for the simulated trials with probing clients, which the default figures show.
+const withProbes = " with probes"
+
 // readStats computes the statistics of the trials in d, unless data files are missing. The summary file supplies
 // all statistics that are then still missing. So a macro has the same meaning with and without the data files.
 func (s *scenario) readStats(dir string, d *results.Data) error {
@@ -64,6 +67,10 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 			k := macroKey{cell: cellName(c), system: systemName(c)}
 			if !s.incomplete {
 				stats[i] = statsOf(k, cell, columns, probed)
+				if cell.RanTwice() {
+					named := macroKey{cell: k.cell, system: k.system + withProbes}
+					stats[i] = append(stats[i], statsOf(named, cell, columns, true)...)
+				}
 			}
 			stats[i] = withSummaries(stats[i], k, byCell[cell.Key()], probed && ranTwice(c))
 		})
@@ -128,7 +135,7 @@ func allMedians(all []*scenario) string {
 		var rows strings.Builder
 		var last macroKey
 		for _, x := range s.stats {
-			if !slices.Contains(tableMeasures, x.measure) {
+			if !slices.Contains(tableMeasures, x.measure) || strings.HasSuffix(x.system, withProbes) {
 				continue
 			}
 			if x.cell != last.cell || x.system != last.system { // Write a heading row for the cell, and forbid a page break after it.

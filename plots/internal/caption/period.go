@@ -61,15 +61,17 @@ func isOfService(name string) bool {
 	return name == analysis.LongestWait || name == "down_ms" || name == "up"
 }
 
-// addRuns says if the values come from two different runs of each simulated trial.
+// addRuns says which of the two runs of a simulated trial the values come from, unless all are from the idle one.
 func (c *draft) addRuns() {
 	needsProbes := func(name string) bool { return results.ColumnOf(name).Probes }
 	needsNone := func(name string) bool { return !needsProbes(name) }
-	mixes := func(p figure.Placed) bool {
-		return !p.Probed && p.Cell.Mode == "sim" && settings.RunsTwice(settings.Of(p.Cell.Settings))
-	}
+	ranTwice := func(p figure.Placed) bool { return p.Cell.Mode == "sim" && settings.RunsTwice(settings.Of(p.Cell.Settings)) }
+	mixes := func(p figure.Placed) bool { return !p.Probed && ranTwice(p) }
 	columns := c.columns()
 	showsBoth := slices.ContainsFunc(columns, needsProbes) && slices.ContainsFunc(columns, needsNone)
 	c.addIf(showsBoth && slices.ContainsFunc(c.Placed, mixes),
 		"Each simulated trial ran twice: times of writes come from a run with clients, and the other values from a run without")
+	ranOnceOrIdle := func(p figure.Placed) bool { return !p.Probed || !ranTwice(p) }
+	c.addIf(len(c.Placed) > 0 && slices.ContainsFunc(columns, needsNone) && !slices.ContainsFunc(c.Placed, ranOnceOrIdle),
+		"Clients write during the elections")
 }
