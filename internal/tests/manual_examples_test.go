@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	texts "raftzab"
@@ -76,6 +77,11 @@ func TestTheExamplesHaveNoWarningAboutTheirSettings(t *testing.T) {
 		all, err := scenario.Load([]string{file}, scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
+		}
+		for _, c := range all[0].Cells {
+			if delay := c.Settings.Network.Delay.String(); strings.HasPrefix(delay, "constant") {
+				t.Errorf("%s teaches the delay %s, which hides split votes", file, delay)
+			}
 		}
 		for _, p := range slices.Concat(all[0].Warnings(), all[0].Advice()) {
 			t.Errorf("an example has the warning %s", p)
