@@ -151,6 +151,16 @@ func (t *Tree) Uses(symbols ...string) bool {
 	return slices.ContainsFunc(t.all(), matches)
 }
 
+// Names returns the dotted names in the expression, from left to right.
+func (t *Tree) Names() (names []string) {
+	for _, n := range t.all() {
+		if n.kind == name {
+			names = append(names, n.text)
+		}
+	}
+	return names
+}
+
 // Columns returns the names that can be columns, without their system or role, including those in conditions.
 func (t *Tree) Columns() (names []string) {
 	for _, n := range t.all() {

@@ -2,9 +2,7 @@ package warning
 
 import (
 	"math"
-	"regexp"
 	"slices"
-	"strings"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
@@ -80,30 +78,4 @@ func (c *cell) disturbedFor() float64 {
 		last = max(last, settings.Milliseconds(latest)+settings.Milliseconds(length))
 	}
 	return last - first
-}
-
-var (
-	figureSplit  = regexp.MustCompile(`\b(?:by|x|panel|across)\s*=\s*(?:\[[^\]]*)?["'](role|region|leader)["']`)
-	systemPrefix = regexp.MustCompile(`(\(|\by\s*=\s*["'])(\w+)\.[a-z]`)
-	namesPart    = regexp.MustCompile(`by_role\.|\bregion\s*[=!]=|["'](role|region)["']`)
-)
-
-// ignoredSplit reports whether a figure splits a column that has a system prefix, or whose file lacks the dimension.
-func ignoredSplit(c *cell) bool {
-	for figure := range strings.SplitSeq(c.data.Manifest.Text, "\n[[") {
-		if !strings.Contains(figure, "figure") {
-			continue
-		}
-		for _, split := range figureSplit.FindAllStringSubmatch(figure, -1) {
-			inOtherFile := (split[1] == "role") != strings.Contains(figure, "by_role.")
-			if inOtherFile || systemPrefix.MatchString(strings.ReplaceAll(figure, "by_role.", "")) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-func splitsOpenStaleness(c *cell) bool {
-	return hasState("t_max_ms>=")(c) && namesPart.MatchString(c.data.Manifest.Text)
 }

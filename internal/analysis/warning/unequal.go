@@ -87,7 +87,7 @@ func (c *cell) choseTimeout(peer *cell) bool {
 	switch {
 	case c.Timeouts == "defaults":
 		return true
-	case c.writing().asksForEqualConditions():
+	case c.hasEqualConditions():
 		return false
 	case c.isZab() && c.Timeouts != "matched":
 		low, high := peer.timeout()

@@ -41,15 +41,6 @@ func (c *cell) hasEqualConditions() bool {
 	return isSwept || c.wrote("conditions") && c.written["conditions"] == "equal"
 }
 
-func (w writing) asksForEqualConditions() bool {
-	for _, flag := range slices.Backward(w.flags) {
-		if strings.HasPrefix(flag, "--set conditions") {
-			return strings.Contains(flag, "equal")
-		}
-	}
-	return w.tree["conditions"] == "equal"
-}
-
 // ifWritten returns a function for the field needless.
 func ifWritten(key string) func(c, peer *cell, column string) bool {
 	return func(c, peer *cell, _ string) bool { return c.wrote(key) || peer.wrote(key) }
