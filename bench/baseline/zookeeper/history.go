@@ -45,21 +45,9 @@ func (h *History) Add(bytes []byte) {
 // ReadHistory reads the data directory of a real ZooKeeper server. The server may be running.
 func ReadHistory(data string) (h History, err error) {
 	dir := filepath.Join(data, "version-2")
-	files, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return h, fmt.Errorf("zookeeper: %w", err)
-	}
-	logs := map[uint64]string{}
-	for _, f := range files {
-		kind, digits, _ := strings.Cut(f.Name(), ".")
-		first, err := strconv.ParseUint(digits, 16, 64)
-		switch {
-		case err != nil:
-		case kind == "snapshot":
-			h.Snapshots = append(h.Snapshots, znode.SplitZxid(int64(first)))
-		case kind == "log":
-			logs[first] = filepath.Join(dir, f.Name())
-		}
+	logs, err := listFiles(dir, "log")
+	if err != nil {
+		return h, err
 	}
 	for _, first := range slices.Sorted(maps.Keys(logs)) {
 		file, err := os.Open(logs[first])
@@ -69,7 +57,29 @@ func ReadHistory(data string) (h History, err error) {
 		h.readLog(bufio.NewReader(file))
 		file.Close()
 	}
-	return h, nil
+	// A server stores the leader's snapshot before it logs again. An earlier listing could miss the snapshot that fills a gap.
+	snapshots, err := listFiles(dir, "snapshot")
+	for _, last := range slices.Sorted(maps.Keys(snapshots)) {
+		h.Snapshots = append(h.Snapshots, znode.SplitZxid(int64(last)))
+	}
+	return h, err
+}
+
+// listFiles returns the paths of the files named KIND.ZXID by their zxid. Compressed snapshots have a further suffix.
+func listFiles(dir, kind string) (map[uint64]string, error) {
+	files, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("zookeeper: %w", err)
+	}
+	paths := map[uint64]string{}
+	for _, f := range files {
+		rest, isKind := strings.CutPrefix(f.Name(), kind+".")
+		digits, _, _ := strings.Cut(rest, ".")
+		if zxid, err := strconv.ParseUint(digits, 16, 64); isKind && err == nil {
+			paths[zxid] = filepath.Join(dir, f.Name())
+		}
+	}
+	return paths, nil
 }
 
 // readLog adds the transactions of a log file to h. The file has a 16-byte header, then records, then zeros.
@@ -135,7 +145,12 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 		}
 	}
 	lost := map[protocols.EntryID]bool{}
+	// Reads of preloaded keys return the zxid of the first snapshot, which was never logged.
+	endsSnapshot := map[protocols.EntryID]bool{{}: true}
 	for id, h := range histories {
+		for _, z := range h.Snapshots {
+			endsSnapshot[z] = true
+		}
 		holes := findMissing(sorted, id)
 		c.Servers[id] = Flaws{len(holes), len(h.log) - len(sorted[id].log)}
 		for _, t := range holes {
@@ -143,7 +158,7 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 		}
 	}
 	for z := range committed {
-		if _, found := slices.BinarySearchFunc(all, transaction{zxid: z}, byZxid); !found {
+		if _, found := slices.BinarySearchFunc(all, transaction{zxid: z}, byZxid); !found && !endsSnapshot[z] {
 			c.Gone = append(c.Gone, z)
 		} else if lost[z] {
 			c.Lost = append(c.Lost, z)

@@ -81,13 +81,23 @@ func TestTransactionsAreReadFromLogFiles(t *testing.T) {
 	file("log.a00000001", at(10, 1))
 	file("log.100000001", at(1, 1), at(1, 2))
 	file("snapshot.100000001")
+	file("snapshot.900000004.gz")
 	file("currentEpoch")
 	got, err := ReadHistory(dir)
 	var want History
 	for _, z := range []protocols.EntryID{at(1, 1), at(1, 2), at(10, 1)} {
 		want.Add(encodeTransaction(z, 7))
 	}
-	if err != nil || !slices.Equal(got.Snapshots, []protocols.EntryID{at(1, 1)}) || !slices.Equal(got.log, want.log) {
+	if err != nil || !slices.Equal(got.Snapshots, []protocols.EntryID{at(1, 1), at(9, 4)}) || !slices.Equal(got.log, want.log) {
 		t.Errorf("%+v, %v; want %+v", got, err, want)
+	}
+}
+
+func TestReadsOfPreloadedKeysAreNoLostWrites(t *testing.T) {
+	h := history(at(2, 1))
+	h.Snapshots = []protocols.EntryID{at(1, 1)}
+	seen := []protocols.EntryID{{}, at(1, 1), at(2, 1)}
+	if got := Compare(map[protocols.NodeID]History{1: h, 2: h}, slices.Values(seen)); got.Gone != nil {
+		t.Error(got)
 	}
 }
