@@ -36,9 +36,10 @@ const (
 
 // Values of the column safety. The other values are "violated" and "unanswered".
 const (
-	Passed   = "passed"
-	Lost     = "lost"
-	TooLarge = "too_large"
+	Passed     = "passed"
+	Lost       = "lost"
+	TooLarge   = "too_large"
+	Uncompared = "uncompared"
 )
 
 // Results of a write, as its client sees them.
@@ -153,7 +154,7 @@ type Trial struct {
 	WriteMessages  Number    `csv:"write_messages" asked:"columns" is:"observed,window" kind:"amount" needs:"simulation,own_simulator,writes,no_probes" summary:"27" label:"messages per write" doc:"as read_messages, for writes; a message that serves several writes counts once"`
 	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" is:"lasting,observed,outside,elects" family:"resume" needs:"fault,workload" summary:"28" label:"time until the median client continues (ms)" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault; median over clients. A read does not count if a later request fails during the failover."`
 	ResumeMost     Number    `csv:"resume_max_ms" unit:"ms" asked:"columns" is:"lasting,observed,outside,elects" family:"resume" needs:"fault,workload" summary:"29" label:"time until the last client continues (ms)" doc:"the same for the last client"`
-	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed,window,bursts,outside" needs:"live,history" summary:"41" label:"lost writes" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot. Other live systems: keys in which clients saw a loss. With this column, a lost write does not fail the run."`
+	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed,window,bursts,outside" needs:"live,history" summary:"41" label:"lost writes" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: it has later writes, but these are neither in its log nor in a snapshot. Other live systems: keys in which clients saw a loss. With this column, a lost write does not fail the run."`
 	Settled        string    `csv:"settled" asked:"observe" family:"stability" label:"final state" doc:"behaviour in the last third of that time. stable: writes were acknowledged under one or two leaders. livelock: there were two or more new leaders; or no write was acknowledged and there were two or more election rounds. deadlock: no write was acknowledged, without such activity. A trial that [ends in an outage](../measurement.md#the-longest-wait) is never stable: it counts as having no acknowledged write if the quorum is lost for good, and is otherwise unfinished."`
 	Boot           Number    `csv:"boot" asked:"live" needs:"live" doc:"number of the first trial that ran on the same start of the servers"`
 	SplitVotes     Number    `csv:"split_votes" asked:"added" family:"election" summary:"7" label:"split votes" doc:"rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. Only the candidates count that could reach a majority. A failed pre-vote is not a round; see failed_prevotes."`
@@ -162,7 +163,7 @@ type Trial struct {
 	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed,window" kind:"share" label:"leaders that stayed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced"`
 	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, [from which elect_ms counts](faults.md#which-fault-a-failover-is-measured-from). If idle_faults has the same number, statistics leave the trial out"`
 	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed,window" label:"faults without effect" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
-	Safety         string    `csv:"safety" asked:"live" doc:"[result of the checks](invariants.md#live-trials) from outside: passed, violated, or lost (with the column writes_lost). The check was incomplete with unanswered and too_large."`
+	Safety         string    `csv:"safety" asked:"live" doc:"[result of the checks](invariants.md#live-trials) of replies and logs: passed, violated, or lost (with the column writes_lost). The check was incomplete with unanswered, too_large and uncompared."`
 	CheckedOps     Number    `csv:"checked_ops" asked:"live" needs:"live" label:"checked operations" doc:"successful operations that these checks examined"`
 	Roles          string    `csv:"roles" asked:"columns" is:"observed,window" requires:"roles" label:"servers in the groups" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
 	Declared       Number    `csv:"declared" asked:"declared" is:"observed" doc:"1 if the system is a [declared program](programs.md). Its columns on elections are empty, also in a censored trial"`

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/model/faultstate"
+	"raftzab/internal/safety/loss"
 	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
@@ -130,7 +131,7 @@ func clientName(s *Settings, session uint32) string {
 }
 
 // countsLostWrites reports whether the scenario measures lost writes. A loss is then a result, not an error.
-func countsLostWrites(s *Settings) bool { return slices.Contains(s.Columns, "writes_lost") }
+func countsLostWrites(s *Settings) bool { return loss.IsCounted(s.Columns) }
 
 // countsWriteTraffic reports whether a column needs the type and size of each message that a write causes.
 func countsWriteTraffic(s *Settings) bool {

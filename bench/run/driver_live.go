@@ -51,7 +51,10 @@ type liveWorker struct {
 	leavePhase  func()          // nil outside of a phase
 	serverNotes func() []string // returns the servers' notes for run.json; may be nil
 	onTrialEnd  func()          // is called when a trial's measurements are complete; may be nil
-	violation   *Violation      // a violation that clients saw, not yet reported
+	violation   *Violation      // a violation that is not yet reported
+	lastRecord  *safety.Record  // of the last trial that has ended
+
+	auditLogs func(*Cell) (logFinding, error) // nil if the harness cannot read the servers' logs
 
 	// The function wantSettings returns the settings that the servers of a product must report. It is nil for
 	// this project's nodes.
@@ -285,7 +288,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	if w.onTrialEnd != nil {
 		w.onTrialEnd()
 	}
-	err = w.checkSafety(&row)
+	err = errors.Join(w.checkSafety(&row), w.checkLogs(&row))
 	return row, err
 }
 

@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/safety/loss"
 	"raftzab/internal/tests/need"
 	"raftzab/protocols"
 )
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	maxTries = 1
+	loss.IgnoreKnownBugs = true
 	need.UseBuiltServers("../..")
 	lan.Reexec() // if Reexec fails there is no LAN, so tests are skipped or use the relay
 	os.Exit(m.Run())

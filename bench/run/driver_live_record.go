@@ -26,7 +26,7 @@ func (w *liveWorker) names() safety.Names {
 func (w *liveWorker) reportRecord(err error) {
 	h, receive := &w.handler, w.cell.recorded
 	r := h.record
-	h.record = nil
+	h.record, w.lastRecord = nil, r
 	if receive == nil || w.ctx.Err() != nil {
 		return
 	}

@@ -5,6 +5,7 @@ package run
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftzab/bench"
@@ -13,6 +14,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/internal/catalog"
 	"raftzab/internal/safety"
+	"raftzab/internal/safety/loss"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -55,19 +57,63 @@ func (w *liveWorker) checkHistory() safety.Result {
 	if !v.IsMeasured() {
 		h.record.Failure, h.record.Violation = v.What, result.Violation
 	}
-	if h.trial < 0 {
-		if v.IsMeasured() {
-			return result
-		}
-		v.What += "\n  This happened in the unmeasured trial that warms up the servers."
-	}
-	if w.violation == nil || !v.IsMeasured() {
-		w.violation = v
-	}
+	w.noteViolation(v)
 	return result
 }
 
-// takeViolation returns the last violation since its last call, or nil. The violation counts for the given
+// A logFinding is what a comparison of the servers' logs has newly revealed.
+type logFinding struct {
+	what string // the violation with its proof, or ""
+	lost int    // number of acknowledged writes
+}
+
+func (f logFinding) addTo(r *safety.Record) {
+	r.Failure = strings.TrimSpace(r.Failure + "\n" + f.what)
+	r.Violation = cmp.Or(r.Violation, &safety.Violation{Lost: f.lost > 0})
+}
+
+// checkLogs adds the servers' logs to the evidence of checkSafety, whose last reads reach only one server.
+func (w *liveWorker) checkLogs(row *results.Trial) error {
+	h, counts := &w.handler, countsLostWrites(&w.cell.Settings)
+	if w.auditLogs == nil || counts && h.trial < 0 { // a warm-up has no row, so the first trial counts its losses
+		return nil
+	}
+	found, err := w.auditLogs(w.cell)
+	switch {
+	case err != nil && counts:
+		return err
+	case err != nil && row.Safety == results.Passed:
+		row.Safety = results.Uncompared
+	case counts && !(row.WritesLost > results.Number(found.lost)):
+		row.WritesLost = results.Number(found.lost)
+	}
+	if found.what != "" {
+		v := &Violation{Cell: w.cell, Probed: h.probed, What: found.what}
+		if !v.IsMeasured() {
+			found.addTo(h.record)
+		}
+		w.noteViolation(v)
+	}
+	return nil
+}
+
+// noteViolation keeps a violation for takeViolation. Several are joined with the gravest first, because the first line
+// decides whether the run fails.
+func (w *liveWorker) noteViolation(v *Violation) {
+	if w.handler.trial < 0 {
+		v.What += "\n  This happened in the unmeasured trial that warms up the servers."
+	}
+	switch earlier := w.violation; {
+	case earlier == nil:
+		w.violation = v
+	case v.IsMeasured() || loss.IsOnlyInLogs(v.What):
+		earlier.What += "\n" + v.What
+	default:
+		earlier.What = v.What + "\n" + earlier.What
+	}
+}
+
+// takeViolation returns the violation noted since its last call, or nil. The violation counts for the given
 // row, even if it occurred in the warm-up or in a try that was repeated.
 func (w *liveWorker) takeViolation(row *results.Trial, trial int) *Violation {
 	v := w.violation

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/random"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/safety"
+	"raftzab/internal/safety/loss"
 	"raftzab/results"
 )
 
@@ -257,7 +258,8 @@ const maxViolations = 5
 func (r *runner) count(t *TrialResult) {
 	r.sum.Checksum += t.Checksum
 	for _, b := range t.Breaches {
-		if n := len(r.sum.Breaches); n == 0 || n < maxViolations && !b.IsMeasured() { // one measured loss is enough as an example
+		// One example of a loss that may not fail the run is enough, and more could crowd out a violation that does.
+		if n := len(r.sum.Breaches); n == 0 || n < maxViolations && !b.IsMeasured() && !loss.IsOnlyInLogs(b.What) {
 			r.sum.Breaches = append(r.sum.Breaches, b)
 		}
 	}

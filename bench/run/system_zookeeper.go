@@ -161,7 +161,7 @@ func writeZooKeeperState(_ context.Context, file string, state firstState) error
 type zookeeperWorker struct {
 	liveWorker
 	servers *zookeeper.Ensemble
-	lost    int // number of writes that the servers have lost since their boot
+	logs    logAudit
 
 	hindrances zookeeper.Hindrances // what the servers had logged at the end of the last trial
 }
@@ -194,7 +194,9 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 		if err != nil {
 			return nil, "", err
 		}
-		w.serverNotes = func() []string { return append(w.network.Observed(), w.compareLogs()...) }
+		w.logs = logAudit{compare: w.servers.Compare, version: inst.ZooKeeperVersion}
+		w.auditLogs = w.logs.check
+		w.serverNotes = func() []string { return append(w.network.Observed(), w.checkLogsAtStop()...) }
 		return w.servers, w.servers.Dir(), nil
 	})
 	cell.stats.addNote("flags of the servers' JVMs: " + strings.Join(cfg.JVMFlags(), " "))
@@ -205,9 +207,6 @@ func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, ch
 	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
 	if err == nil && trial >= 0 {
 		w.recordSteps()
-		if countsLostWrites(&w.cell.Settings) {
-			err = w.reportLostWrites(&row)
-		}
 	}
 	return row, checksum, violation, err
 }
@@ -237,31 +236,6 @@ func (w *zookeeperWorker) recordSteps() {
 			w.cell.stats.update(func() { *steps = append(*steps, float64(meter.Milliseconds(x[1]-x[0]))) })
 		}
 	}
-}
-
-// compareLogs compares the transaction logs of the servers. In a mixed ensemble it records a violation if
-// this project's Zab may have caused a difference. It returns a warning if the logs could not be compared.
-func (w *zookeeperWorker) compareLogs() []string {
-	c, err := w.servers.Compare()
-	if err != nil {
-		return []string{"warning: the logs were not compared: " + err.Error()}
-	}
-	stats := w.cell.stats
-	stats.update(func() {
-		stats.zookeeper.logs.Add(c)
-		if w.cell.System == "mixed" && isOurDefect(&w.cell.Settings, c) {
-			stats.violations = append(stats.violations, &Violation{w.cell, w.handler.trial, w.handler.probed, "the logs differ: " + c.String()})
-		}
-	})
-	return nil
-}
-
-// reportLostWrites fills in the number of writes that the servers lost in the trial.
-func (w *zookeeperWorker) reportLostWrites(row *results.Trial) error {
-	c, err := w.servers.Compare()
-	row.WritesLost = results.Number(len(c.Lost) - w.lost)
-	w.lost = len(c.Lost)
-	return err
 }
 
 // zookeeperStats has what the logs of a cell's ZooKeeper servers show.

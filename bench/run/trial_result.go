@@ -2,11 +2,10 @@ package run
 
 import (
 	"fmt"
-	"strings"
 
 	"raftzab/bench/internal/meter"
 	"raftzab/internal/column/states"
-	"raftzab/internal/safety"
+	"raftzab/internal/safety/loss"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -57,7 +56,7 @@ func (b *Violation) String() string {
 // IsMeasured reports whether the violation is a lost write in a scenario that measures lost writes. Such a
 // violation does not fail the run.
 func (b *Violation) IsMeasured() bool {
-	return countsLostWrites(&b.Cell.Settings) && strings.HasPrefix(b.What, safety.LostTitle)
+	return loss.IsStudied(b.What, b.Cell.Settings.Columns)
 }
 
 // newRow returns a row that identifies a trial and has no measurements yet.

@@ -51,7 +51,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	} else if !p.isBrief() { // the user has nothing to correct, but the fact belongs beside the numbers
 		defer printRunWarnings(&p.before, m, "note")
 	}
-	defer printSafety(&p.before, m, p.isBrief())
+	defer printSafety(&p.before, m, p.isBrief(), p.verbose)
 	if p.isBrief() {
 		p.line = formatOneLine(m)
 		return

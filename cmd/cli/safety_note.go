@@ -22,11 +22,12 @@ import (
 var uncheckedReasons = []struct{ value, why string }{
 	{results.Unanswered, "the servers did not answer the last reads, so a lost write can be unnoticed"},
 	{results.TooLarge, fmt.Sprintf("a trial had more than %d operations; use a shorter observe or a lower workload.rate", safety.MaxOps)},
+	{results.Uncompared, "the servers' transaction logs could not be read"},
 }
 
-// printSafety prints the result of the checks of live trials from outside. If brief is true, it prints only
-// the warnings about incomplete checks.
-func printSafety(out io.Writer, m *runner.Measurement, brief bool) {
+// printSafety prints the safety verdict on live trials. If brief is true, it omits a verdict without violations. It says
+// what the trials covered only on request, and to users who test their own program.
+func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 	var cells []*analysis.Cell
 	var unchecked []string // systems and modes of the reads that promise no linearizability
 	for _, c := range m.Cells {
@@ -41,13 +42,13 @@ func printSafety(out io.Writer, m *runner.Measurement, brief bool) {
 	for _, n := range sum.Trials {
 		total += n
 	}
-	if total > 0 && !brief {
+	if total > 0 && !brief || sum.Trials[analysis.Violated]+sum.Trials[results.Lost] > 0 {
+		terminal.PrintWrapped(out, formatSafety(sum, total, unchecked != nil))
+	}
+	hasProgram := slices.ContainsFunc(m.Cells, func(c runner.Cell) bool { return c.Spec.Settings.Declared != nil })
+	if total > 0 && !brief && (verbose || hasProgram) {
 		tried := coverageOf(m.Cells)
-		text := fmt.Sprintf("safety: %d of %d live trials passed (no violation of linearizability, no write lost). %s",
-			sum.Trials[results.Passed], total, describeTried(sum.Operations, tried.leaderChanges, tried.faults))
-		if n := sum.Trials[results.Lost]; n > 0 {
-			text += fmt.Sprintf(" Clients saw a lost write in %s, which this scenario measures.", runner.FormatTrials(n))
-		}
+		text := describeTried(sum.Operations, tried.leaderChanges, tried.faults)
 		if unchecked != nil {
 			text += " These reads may be stale and were not checked: " + strings.Join(unchecked, ", ") + "."
 		}
@@ -61,6 +62,27 @@ func printSafety(out io.Writer, m *runner.Measurement, brief bool) {
 			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for instance in %s: %s. See the column safety", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
 		}
 	}
+}
+
+// formatSafety returns the verdict on a total number of trials. It rules out a loss only if all of them passed.
+func formatSafety(sum analysis.Safety, total int, hasUncheckedReads bool) string {
+	text := fmt.Sprintf("safety: %d of %d live trials passed", sum.Trials[results.Passed], total)
+	if sum.Trials[results.Passed] == total {
+		if hasUncheckedReads {
+			return text + " (no write lost; reads may be stale)"
+		}
+		return text + " (linearizable, no write lost)"
+	}
+	if n := sum.Trials[analysis.Violated]; n > 0 {
+		text += "; VIOLATED in " + runner.FormatTrials(n)
+	}
+	if n := sum.Trials[results.Lost]; n > 0 {
+		text += "; the checks saw a lost write in " + runner.FormatTrials(n) + ", which this scenario measures"
+	}
+	if n := sum.Trials[analysis.Suspect]; n > 0 {
+		text += fmt.Sprintf("; %d more may be affected", n)
+	}
+	return text
 }
 
 // A coverage says what the checked live trials of some cells had.

@@ -27,11 +27,30 @@ func TestAnIncompleteCheckIsNotPrintedAsPassed(t *testing.T) {
 		true:  {"in 1 trial, for instance in zab live: the servers did not answer", "more than 4000000 operations"},
 	} {
 		var out strings.Builder
-		printSafety(&out, &runner.Measurement{Cells: []runner.Cell{{Spec: spec, Cell: rows}}}, brief)
+		printSafety(&out, &runner.Measurement{Cells: []runner.Cell{{Spec: spec, Cell: rows}}}, brief, !brief)
 		for _, want := range wanted {
 			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 				t.Errorf("the output lacks %q:\n%s", want, &out)
 			}
+		}
+	}
+}
+
+func TestOnlyASafeRunRulesOutALoss(t *testing.T) {
+	for want, row := range map[string]results.Trial{
+		"1 of 1 live trials passed (linearizable, no write lost)": {Safety: results.Passed},
+
+		"0 of 1 live trials passed; VIOLATED in 1 trial": {Safety: "violated", Outcome: results.Violated},
+
+		"0 of 1 live trials passed; the checks saw a lost write in 1 trial, which this scenario measures": {
+			Safety: results.Passed, WritesLost: 3},
+	} {
+		rows := &analysis.Cell{ID: analysis.ID{System: "zookeeper", Mode: "live"}}
+		rows.Add(&row)
+		var out strings.Builder
+		printSafety(&out, &runner.Measurement{Cells: []runner.Cell{{Spec: &run.Cell{}, Cell: rows}}}, false, false)
+		if got := strings.Join(strings.Fields(out.String()), " "); got != "safety: "+want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

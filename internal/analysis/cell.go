@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -27,6 +28,7 @@ type Cell struct {
 	Failed    int              // number of failed trials
 	Disturbed int              // number of live trials that other work on the machine disturbed
 
+	recorded         string      // the verdict that the recorded violations demand; see AddViolations
 	starts           map[int]int // for each live trial, the number of the start of its servers
 	probed, unprobed bool        // whether the cell has rows with and without probing clients
 }
@@ -160,14 +162,20 @@ func Cells(d *results.Data) []*Cell {
 			cell.Add(row)
 		}
 	}
+	violations := map[*Cell][]results.Breach{}
 	for _, c := range d.Run.Cells {
-		if cell := known[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
+		cell := known[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]
+		violations[cell] = ViolationsOf(d, &c)
+		if cell != nil && c.Live != nil {
 			cell.Disturbed = c.Live.Kept // the caller may not have read the rows
 		}
 	}
 	for i, c := range cells {
 		if c.Mode == "live" {
 			c.CountDisturbed(disturbance.RuleOf(&d.Manifest.Cells[i]))
+		}
+		if found := violations[c]; found != nil {
+			c.AddViolations(found, settings.Of(d.Manifest.Cells[i].Settings).Columns)
 		}
 	}
 	return cells

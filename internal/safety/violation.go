@@ -7,20 +7,18 @@ import (
 	"text/tabwriter"
 
 	"raftzab/bench"
+	"raftzab/internal/safety/loss"
 )
 
 // A Violation is a set of operations on one key that no correct service can answer in this way.
 type Violation struct {
 	Lost bool // a write that was acknowledged or read has disappeared; otherwise only a read was wrong
-	Ops  []Op // the operations that prove the violation, in the order of their start
+	Ops  []Op // the operations that prove the violation, in the order of their start; none if the logs prove it
 	at   Time // when the violation became visible
 
 	why    string // one sentence that says why the replies are impossible, with a place for each of the values
 	values []uint64
 }
-
-// LostTitle is the first line of a formatted violation whose field Lost is true.
-const LostTitle = "a write is lost"
 
 // newViolation returns a violation that the reply to the operation wrong has revealed.
 func newViolation(wrong *Op, others []*Op, why string, values ...uint64) *Violation {
@@ -120,7 +118,7 @@ func (r *register) otherValue(from Time, read *Op) (best *Op) {
 func (v *Violation) Format(base Time, names Names) string {
 	var text strings.Builder
 	if v.Lost {
-		text.WriteString(LostTitle + "\n")
+		text.WriteString(loss.Title + "\n")
 	} else {
 		text.WriteString("the replies are not linearizable\n")
 	}

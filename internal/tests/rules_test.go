@@ -26,7 +26,7 @@ import (
 var floors = [][]string{
 	{"bench/internal", "internal/files", "internal/study", "internal/tests", "internal/text", "internal/tools", "internal/machine", "internal/model"}, // only comments
 	{"internal/text/terminal", "internal/text/number", "internal/machine/stopwatch"},
-	{"internal/machine/sysctl", "bench/internal/socks"},
+	{"internal/machine/sysctl", "bench/internal/socks", "internal/safety/loss"},
 	{"protocols", ".", "docs", "internal/text/escape", "internal/files/glob", "internal/scenario/headline",
 		"internal/files/owned", "internal/scenario/partition", "internal/machine/proctree", "internal/tools/sourcesum", "internal/text/spelling",
 		"internal/tests/need", "internal/tests/alone", "internal/tests/released", "bench/internal/theory", "internal/machine/reuse", "internal/column/states"},

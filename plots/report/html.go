@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/editor"
 	"raftzab/plots/figure"
@@ -30,6 +31,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"script":          func() template.JS { return template.JS(script) },
 	"slug":            func(verdict string) string { return strings.ReplaceAll(verdict, " ", "-") },
 	"mark":            func(verdict string) string { return verdictSymbols[verdict] },
+	"safetyOf":        func(s *Scenario) conclusion.Safety { return s.safety },
 	"trim":            strings.TrimSpace,
 	"picture":         svgDataURL,
 	"tableWarnings":   tableWarnings,

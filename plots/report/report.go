@@ -59,11 +59,11 @@ type Scenario struct {
 	rules    []ruleHeader // rules in Text
 	warnings scenarioWarnings
 	answer   answer.Answer
+	safety   conclusion.Safety
 
 	// These need the rows, and are empty if data files are missing.
 	sample   map[ruleKey]results.Verdict // see judgeSample
 	question *conclusion.Question
-	safety   conclusion.Safety
 }
 
 // A ruleHeader is what the report shows of a rule that has no verdict.
@@ -166,8 +166,8 @@ func readScenario(dir string) (*Scenario, error) {
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
 		s.question = conclusion.QuestionOf(whole)
-		s.safety = conclusion.SafetyOf(whole)
 	}
+	s.safety = conclusion.SafetyOf(cmp.Or(whole, d))
 	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
 	s.warnings = s.findWarnings(source.Warnings(), isOld && errRows != nil)
 	s.warnings.lackTrials = errRows != nil

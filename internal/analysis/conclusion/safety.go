@@ -1,11 +1,14 @@
 package conclusion
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
+	"strings"
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/machine/zkinstall"
+	"raftzab/internal/safety/loss"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )
@@ -16,30 +19,58 @@ type Safety struct {
 	unchecked         int // live trials without a complete check
 	lost              int // live trials with a lost write, in a scenario that measures lost writes
 	violated          int
+
+	Proofs    []string // of the recorded violations
+	knownBugs string   // a sentence on the ZooKeeper that lost a write, after a space
 }
 
 // SafetyOf counts the trials of results with their rows.
 func SafetyOf(d *results.Data) (n Safety) {
 	for _, c := range analysis.Cells(d) {
-		violated := c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
-		n.violated += violated
 		if c.Mode != live {
+			violated := c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
+			n.violated += violated
 			n.simulated += c.Trials() - violated
 			continue
 		}
-		with := func(safety string) int {
-			return c.Count(func(t *results.Trial) bool { return t.Safety == safety && t.Outcome != results.Violated })
-		}
-		n.passed += with(results.Passed)
-		n.lost += with(results.Lost)
-		n.unchecked += c.Trials() - violated - with(results.Passed) - with(results.Lost)
+		with := analysis.SafetyOf(c).Trials
+		n.violated += with[analysis.Violated]
+		n.passed += with[results.Passed]
+		n.lost += with[results.Lost]
+		n.unchecked += max(0, c.Trials()-with[analysis.Violated]-with[results.Passed]-with[results.Lost])
 	}
-	// Logs are compared when their servers stop, so such a violation has no row.
-	hasViolation := slices.ContainsFunc(d.Run.Cells, func(c results.CellRun) bool { return len(c.Violations) > 0 })
-	if hasViolation && n.violated+n.lost == 0 {
+	n.violated = max(n.violated, d.Run.Violated) // the rows can be missing
+	for i := range d.Run.Cells {
+		for _, v := range analysis.ViolationsOf(d, &d.Run.Cells[i]) {
+			n.Proofs = append(n.Proofs, fmt.Sprintf("%s, trial %d: %s", idOf(&d.Run.Cells[i]), v.Trial, v.What))
+			version := d.OriginOf(&d.Run.Cells[i]).Versions["zookeeper"]
+			if bugs := zkinstall.LossBugs(version); bugs != nil && strings.HasPrefix(v.What, loss.Title) {
+				n.knownBugs = fmt.Sprintf(" ZooKeeper %s has known data-loss bugs (%s).", version, strings.Join(bugs, ", "))
+			}
+		}
+	}
+	if n.Proofs != nil && n.violated+n.lost == 0 {
 		n.violated = 1
 	}
 	return n
+}
+
+func idOf(c *results.CellRun) analysis.ID {
+	return analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}
+}
+
+// IsViolated reports whether the scenario has a violation that it does not study.
+func (n Safety) IsViolated() bool { return n.violated > 0 }
+
+// Alarm returns the verdict on a scenario with a violation or a lost write, and otherwise "".
+func (n Safety) Alarm() string {
+	switch {
+	case n.violated > 0:
+		return "SAFETY WAS VIOLATED in " + counted(n.violated, "trial") + "." + n.knownBugs
+	case n.lost > 0:
+		return "Acknowledged writes were lost in " + counted(n.lost, "trial") + ", which this scenario measures." + n.knownBugs
+	}
+	return ""
 }
 
 // describeSafety says whether safety held, and how many trials were checked.
@@ -53,6 +84,7 @@ func describeSafety(scenarios []Scenario) string {
 		sum.unchecked += n.unchecked
 		if n.violated > 0 {
 			violated = append(violated, counted(n.violated, "trial")+of)
+			sum.knownBugs = cmp.Or(sum.knownBugs, n.knownBugs)
 		}
 		if n.lost > 0 {
 			lost = append(lost, counted(n.lost, "trial")+of)
@@ -67,7 +99,7 @@ func describeSafety(scenarios []Scenario) string {
 		text = "Real servers lost an acknowledged write in " + warning.JoinWords(lost) + ", which looks for such losses. " + text
 	}
 	if violated != nil {
-		text = "SAFETY WAS VIOLATED in " + warning.JoinWords(violated) + ". " + text
+		text = "SAFETY WAS VIOLATED in " + warning.JoinWords(violated) + "." + sum.knownBugs + " " + text
 	}
 	return text
 }

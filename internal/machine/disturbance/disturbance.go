@@ -19,8 +19,8 @@ package disturbance
 import (
 	"fmt"
 	"math"
-	"slices"
 
+	"raftzab/internal/safety/loss"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -42,7 +42,7 @@ type Rule struct {
 
 // NewRule returns the rule for a cell with the given settings.
 func NewRule(s *settings.Settings) Rule {
-	return Rule{untimed: slices.Contains(s.Columns, "writes_lost"), closedLoop: settings.HasClosedLoop(s)}
+	return Rule{untimed: loss.IsCounted(s.Columns), closedLoop: settings.HasClosedLoop(s)}
 }
 
 // Reason returns why a trial counts as disturbed, or "" if it does not.

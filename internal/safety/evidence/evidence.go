@@ -50,7 +50,7 @@ func Write(dir owned.Dir, name, title string, r *safety.Record) (folder string, 
 // If that is not enough, it keeps those that end with the proof.
 func history(r *safety.Record) []byte {
 	ops := slices.Collect(r.Ops)
-	if v := r.Violation; v != nil && len(ops) > maxOps {
+	if v := r.Violation; v != nil && len(v.Ops) > 0 && len(ops) > maxOps {
 		last := v.Ops[len(v.Ops)-1]
 		ops = slices.DeleteFunc(ops, func(op *safety.Op) bool { return op.Key != last.Key || op.Start > last.End })
 	}

@@ -78,7 +78,8 @@ func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
 	if c.saturated && !slices.Contains(sr.runInfo.Observed, warning.Saturation) {
 		sr.runInfo.Observed = append(sr.runInfo.Observed, warning.Saturation)
 	}
-	sr.runInfo.Violated += sum.Counts[results.Violated]
+	c.rows.AddViolations(breachesOf(sum.Breaches), c.cell.Settings.Columns)
+	sr.runInfo.Violated += max(sum.Counts[results.Violated], analysis.SafetyOf(c.rows).Trials[analysis.Violated])
 	sr.measured = append(sr.measured, Cell{c.cell, c.rows})
 	sr.violations = append(sr.violations, sum.Breaches...)
 	if err := cmp.Or(err, recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sum, origin)); err != nil {

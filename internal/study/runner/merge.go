@@ -277,7 +277,7 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 					session.Versions = append(session.Versions, [2]string{product, version})
 				}
 				k.sessions = append(k.sessions, session)
-				for _, b := range c.Violations {
+				for _, b := range analysis.ViolationsOf(s.Data, &c) {
 					if t := k.trials[b.Trial]; t != nil { // startCell sets the field Cell
 						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, Probed: b.Probed, What: b.What})
 					}

@@ -40,7 +40,7 @@ func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 	switch {
 	case why != "":
 		return why
-	case old.Run.Violated > 0:
+	case j.failsOn(old.Data):
 		return "invariants were violated"
 	case j.isReference() && !new(drawRequest(s, dir)).Drawn() && !old.Intact(dir):
 		return "figures have changed, and git does not keep their data"

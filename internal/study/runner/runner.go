@@ -59,6 +59,9 @@ type Config struct {
 
 	AllowCommands bool // start the programs that the scenarios declare
 
+	// TolerateKnownLoss reports a loss that only the logs of a ZooKeeper with known data-loss bugs show, but returns no error.
+	TolerateKnownLoss bool
+
 	Log      io.Writer // receives progress and warnings; can be nil
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil

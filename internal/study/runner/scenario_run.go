@@ -1,23 +1,17 @@
 package runner
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	texts "raftzab"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/catalog"
-	"raftzab/internal/machine/zkinstall"
-	"raftzab/internal/safety"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/exit"
 	"raftzab/internal/study/stamp"
 	"raftzab/internal/study/store"
 	"raftzab/results"
@@ -156,46 +150,4 @@ func Judge(rules []*verdict.Rule, data *verdict.Data, seed uint64) (all []result
 		all = append(all, r.Judge(data, seed))
 	}
 	return all
-}
-
-func (sr *scenarioRun) isViolated() bool {
-	return slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() })
-}
-
-// reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
-// was violated, or a trial failed.
-func (sr *scenarioRun) reportOutcome() error {
-	for _, b := range sr.violations {
-		fmt.Fprintln(sr.Log, b)
-	}
-	if sr.manifest.Interrupted {
-		return run.ErrInterrupted
-	}
-	var violated, failed error
-	if sr.isViolated() {
-		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, explainKnownLoss(sr.violations, sr.runInfo.ZooKeeper))
-	}
-	if sr.trialErr != nil {
-		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
-	}
-	err := errors.Join(violated, failed)
-	switch {
-	case len(sr.evidence) == 0:
-	case err == nil: // only the last reads had no answer
-		fmt.Fprintln(sr.Log, sr.describeEvidence())
-	default:
-		err = fmt.Errorf("%w\n%s", err, sr.describeEvidence())
-	}
-	return err
-}
-
-// explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
-// Otherwise it returns "".
-func explainKnownLoss(violations []*run.Violation, zooKeeper string) string {
-	if len(zkinstall.LossBugs(zooKeeper)) == 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
-		return catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live && strings.HasPrefix(b.What, safety.LostTitle)
-	}) {
-		return ""
-	}
-	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. This version has " + zkinstall.DescribeBugs(zooKeeper) + ". The results are kept"
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
-	"raftzab/internal/safety"
+	"raftzab/internal/safety/loss"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/exit"
 	"raftzab/results"
@@ -16,13 +16,13 @@ func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
 		system, what, version string
 		known                 bool
 	}{
-		{"zookeeper", safety.LostTitle, "3.8.0", true},
-		{"mixed", safety.LostTitle, "3.9.2", true},
-		{"zookeeper", safety.LostTitle, "3.9.3", true},
-		{"zookeeper", safety.LostTitle, "3.9.4", false},
-		{"zookeeper", safety.LostTitle, "3.10.0", false},
+		{"zookeeper", loss.Title, "3.8.0", true},
+		{"mixed", loss.Title, "3.9.2", true},
+		{"zookeeper", loss.Title, "3.9.3", true},
+		{"zookeeper", loss.Title, "3.9.4", false},
+		{"zookeeper", loss.Title, "3.10.0", false},
 		{"zookeeper", "the replies are not linearizable", "3.8.0", false},
-		{"zab", safety.LostTitle, "3.8.0", false},
+		{"zab", loss.Title, "3.8.0", false},
 	} {
 		sr := &scenarioRun{job: newJob(t.Context(), Config{}), s: &scenario.Scenario{Name: "x"}, runInfo: results.Run{ZooKeeper: c.version},
 			violations: []*run.Violation{{Cell: &run.Cell{Mode: run.Live, System: c.system}, What: c.what}}}

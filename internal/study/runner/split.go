@@ -178,7 +178,7 @@ func (p *Split) Show() (dir string, err error) {
 	for _, warning := range old.Run.Warnings {
 		fmt.Fprintf(j.Log, "warning: %s: %s\n", s.Name, warning)
 	}
-	if err == nil && old.Run.Violated > 0 {
+	if err == nil && j.failsOn(old.Data) {
 		err = exit.Errorf(exit.Violated, "%s: invariants were violated; see %s", s.Name, filepath.Join(old.dir, store.RunInfo))
 	}
 	return old.dir, err

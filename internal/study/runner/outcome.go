@@ -1,0 +1,81 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
+	"raftzab/internal/machine/zkinstall"
+	"raftzab/internal/safety/loss"
+	"raftzab/internal/study/exit"
+	"raftzab/results"
+)
+
+// tolerates reports whether the job succeeds despite a violation under the given ZooKeeper version.
+func (j *job) tolerates(what, zooKeeper string) bool {
+	return j.TolerateKnownLoss && loss.IsOnlyInLogs(what) && zkinstall.LossBugs(zooKeeper) != nil
+}
+
+// failsOn reports whether stored results have a violation that fails the job.
+func (j *job) failsOn(d *results.Data) bool {
+	if d.Run.Violated == 0 && analysis.SafetyOf(analysis.Cells(d)...).Trials[analysis.Violated] == 0 {
+		return false
+	}
+	var all []results.Breach
+	for i := range d.Run.Cells {
+		all = append(all, analysis.ViolationsOf(d, &d.Run.Cells[i])...)
+	}
+	return all == nil || slices.ContainsFunc(all, func(b results.Breach) bool { return !j.tolerates(b.What, d.Run.ZooKeeper) })
+}
+
+func (sr *scenarioRun) isViolated() bool {
+	return slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() })
+}
+
+// reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
+// was violated, or a trial failed.
+func (sr *scenarioRun) reportOutcome() error {
+	for _, b := range sr.violations {
+		fmt.Fprintln(sr.Log, b)
+	}
+	if sr.manifest.Interrupted {
+		return run.ErrInterrupted
+	}
+	var violated, failed error
+	version := sr.runInfo.ZooKeeper
+	known := explainKnownLoss(sr.violations, version)
+	if slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() && !sr.tolerates(b.What, version) }) {
+		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, known)
+	} else if known != "" {
+		fmt.Fprintf(sr.Log, "%s: the loss above does not fail this command%s\n", sr.s.Name, known)
+	}
+	if sr.trialErr != nil {
+		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
+	}
+	err := errors.Join(violated, failed)
+	switch {
+	case len(sr.evidence) == 0:
+	case err == nil: // the last reads had no answer, or a loss is tolerated
+		fmt.Fprintln(sr.Log, sr.describeEvidence())
+	default:
+		err = fmt.Errorf("%w\n%s", err, sr.describeEvidence())
+	}
+	return err
+}
+
+// explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
+// Otherwise it returns "".
+func explainKnownLoss(violations []*run.Violation, zooKeeper string) string {
+	if len(zkinstall.LossBugs(zooKeeper)) == 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
+		return catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live &&
+			strings.Contains(b.What, loss.Title)
+	}) {
+		return ""
+	}
+	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. This version has " +
+		zkinstall.DescribeBugs(zooKeeper) + ". The results are kept"
+}

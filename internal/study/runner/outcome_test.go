@@ -1,0 +1,63 @@
+package runner
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/internal/safety/loss"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+func TestWhichLossesFailACommand(t *testing.T) {
+	for _, c := range []struct {
+		what, version            string
+		tolerant, studied, fails bool
+	}{
+		{what: loss.InLogs, version: "3.9.3", fails: true},
+		{what: loss.InLogs, version: "3.9.3", tolerant: true},
+		{what: loss.InLogs, version: "3.9.3", studied: true},
+		{what: loss.InLogs, version: "3.9.6", tolerant: true, fails: true},
+		{what: loss.Title, version: "3.9.3", tolerant: true, fails: true},
+		{what: loss.LogsDiffer, version: "3.9.3", tolerant: true, studied: true, fails: true},
+	} {
+		cell := &run.Cell{System: "zookeeper", Mode: run.Live}
+		if c.studied {
+			cell.Settings.Columns = []string{"writes_lost"}
+		}
+		var log strings.Builder
+		sr := &scenarioRun{job: &job{}, s: &scenario.Scenario{}, violations: []*run.Violation{{Cell: cell, What: c.what}}}
+		sr.Log, sr.TolerateKnownLoss, sr.runInfo.ZooKeeper = &log, c.tolerant, c.version
+		if err := sr.reportOutcome(); (err != nil) != c.fails || !c.fails && !strings.Contains(log.String(), "ZOOKEEPER-4925") {
+			t.Errorf("%+v: %v\n%s", c, err, &log)
+		}
+	}
+}
+
+func TestAStoredNoteOfALossIsAViolation(t *testing.T) {
+	safe, unsafe := map[string]int{"passed": 3}, map[string]int{"violated": 1, "suspect": 2}
+	for note, want := range map[string]map[string]int{
+		"equal byte by byte":                    safe,
+		"9 missing in the log of server 2":      safe,
+		"3 writes of clients in no log":         safe, // preloaded data
+		"40 writes of clients in no log":        unsafe,
+		"27 writes of clients lost by a server": unsafe,
+		"1 with different bytes":                unsafe,
+	} {
+		cell := &run.Cell{Scenario: "old", Mode: run.Live, System: "zookeeper", Case: "crash"}
+		d := &results.Data{Manifest: results.Manifest{Scenario: "old"}}
+		d.Manifest.Cells = []results.Cell{{Mode: "live", System: "zookeeper", Case: "crash", Settings: []byte("{}")}}
+		d.Run.Cells = []results.CellRun{{Mode: "live", System: "zookeeper", Case: "crash", Rows: 3}}
+		d.Run.Observed = []string{cell.String() + ": 500 transactions in the logs of all servers, " + note}
+		for i := range 3 {
+			d.Trials = append(d.Trials, results.Trial{Mode: "live", System: "zookeeper", Case: "crash", Trial: i, Safety: "passed"})
+		}
+		got, fails := analysis.SafetyOf(analysis.Cells(d)...).Trials, new(job).failsOn(d)
+		if !maps.Equal(got, want) || fails != maps.Equal(want, unsafe) {
+			t.Errorf("%s: %v, fails: %t", note, got, fails)
+		}
+	}
+}
