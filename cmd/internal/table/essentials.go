@@ -7,8 +7,10 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/column"
+	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/runner"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -33,12 +35,14 @@ func (s *summary) addEssentials() {
 
 	addIf(!showsMean(analysis.LongestWait), longestWait)
 	addIf(slices.ContainsFunc(s.Cells, hasRareOutage), "max("+analysis.LongestWait+")")
-	addIf(slices.ContainsFunc(s.Cells, isDownWithoutFault), "mean(down_ms)")
+	addIf(slices.ContainsFunc(s.Cells, hasOtherDowntime), "mean(down_ms)")
+	addIf(slices.ContainsFunc(s.Cells, electsUnprobed) && !showsMean("elect_ms"), "median(elect_ms)")
 	addIf(hasFault || s.anyTrial(hasFailedWrite), "mean(writes_failed)")
 	addIf(s.anyCell(failsRarely) && !showsMean("throughput_ops_s"), "median(throughput_ops_s)")
 	addIf(slices.ContainsFunc(s.Cells, canStallUnseen), "max(write_latency_ms)")
 	addIf(s.anyTrial(func(t *results.Trial) bool { return t.ReadsFailed > 0 }), failedReads)
 	addIf(!slices.ContainsFunc(results.ColumnsOfFamily(column.Staleness), showsMean), staleShare)
+	addIf(s.anyCell(readsInFault) && s.anyTrial(hasStaleRead) && !slices.Contains(s.shownColumns(), "t_max_ms"), stalestRead)
 	addIf((hasFault || changesLeader) && !showsMean("leader_changes"), "mean(leader_changes)")
 }
 
@@ -46,16 +50,19 @@ func (s *summary) addEssentials() {
 func (s *summary) replacedLeaders(groups []int) []section {
 	part := section{heading: "trials in which the leader changed"}
 	for _, i := range s.inGroups(groups) {
-		c, changed, known := s.Cells[i], 0, false
+		c, changed, censored, known := s.Cells[i], 0, 0, false
 		rows := c.Select(s.runs.UsesProbes(c.System))
 		for _, t := range rows {
 			known = known || t.LeaderStayed >= 0
 			if t.LeaderStayed == 0 {
 				changed++
+			} else if t.State("leader_stayed").Reason == states.Unfinished {
+				censored++
 			}
 		}
-		if known && len(c.Spec.Settings.Faults) > 0 && c.Spec.Settings.Observe == 0 {
-			part.rows = append(part.rows, row{cell: i, trials: strconv.Itoa(len(rows)), value: strconv.Itoa(changed)})
+		if (known || censored > 0) && len(c.Spec.Settings.Faults) > 0 && c.Spec.Settings.Observe == 0 {
+			value := strconv.Itoa(changed) + number.Incomplete(censored, 0)
+			part.rows = append(part.rows, row{cell: i, trials: strconv.Itoa(len(rows)), value: value, isOpen: censored > 0})
 		}
 	}
 	if part.rows == nil {
@@ -66,8 +73,27 @@ func (s *summary) replacedLeaders(groups []int) []section {
 
 func hasFailedWrite(t *results.Trial) bool { return t.WritesFailed > 0 }
 
-func isDownWithoutFault(c runner.Cell) bool {
-	return len(c.Spec.Settings.Faults) == 0 && c.Count(func(t *results.Trial) bool { return t.DownMS > 0 }) > 0
+// hasOtherDowntime reports whether the longest wait misses most of a trial's downtime, as it does with many short outages.
+func hasOtherDowntime(c runner.Cell) bool {
+	return slices.ContainsFunc(c.Rows, func(t *results.Trial) bool {
+		if len(c.Spec.Settings.Faults) == 0 {
+			return t.DownMS > 0
+		}
+		return float64(t.DownMS) > 2*analysis.RangeOf(t, analysis.LongestWait).Low
+	})
+}
+
+// electsUnprobed reports whether only the election latency shows how long a fault left the cluster without a leader.
+func electsUnprobed(c runner.Cell) bool {
+	elects := func(t *results.Trial) bool { return analysis.RangeOf(t, "elect_ms").Low > 0 }
+	return len(c.Spec.Settings.Faults) > 0 && c.Spec.Settings.Probe.Interval == 0 && slices.ContainsFunc(c.Rows, elects)
+}
+
+// staysUntested reports whether a leader has outlasted a fault during which no client tried to write.
+func staysUntested(c runner.Cell) bool {
+	x := &c.Spec.Settings
+	hasClients := x.Probe.Interval > 0 || x.Workload.Clients > 0 || len(x.Requests) > 0
+	return !hasClients && slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeaderStayed == 1 })
 }
 
 // hasRareOutage reports whether the median hides a trial with a much longer wait.

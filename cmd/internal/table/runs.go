@@ -45,4 +45,7 @@ func (s *summary) printRunsNote(out io.Writer) {
 		terminal.PrintWrapped(out, "each simulated trial ran twice: with probes for "+strings.Join(probed, ", ")+
 			", and without them for the other columns")
 	}
+	if !s.BuiltIn && slices.ContainsFunc(s.Cells, staysUntested) {
+		terminal.PrintWrapped(out, `a leader that stayed may have been unable to commit; to measure that, write probe.interval = "20ms"`)
+	}
 }

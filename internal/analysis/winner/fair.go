@@ -49,8 +49,9 @@ func (s Side) isFair(measure *expression.Tree) bool {
 		return false
 	case isProbed(c) && statistic == "share": // the threshold can separate two values within one probe interval
 		return false
-	case c.Name == "outage_ms", c.Name == "leader_changes", c.Name == "terms":
-		// Unless the leader stops at once, the outage can end before the harm begins, and a new leader can be the cure.
+	case c.Name == "leader_changes", c.Name == "terms": // a new leader can be the cure
+		return !hasFault
+	case c.Name == "outage_ms": // unless the leader stops at once, the outage can end before the harm begins
 		return !hasFault || settings.OnlyKillsLeader(s.Settings)
 	case c.Family == column.WriteLatency, c.Family == column.ReadLatency:
 		omitsFailures := statistic == "mean" && s.Failed > 0
@@ -59,6 +60,12 @@ func (s Side) isFair(measure *expression.Tree) bool {
 		return !omitsStalls
 	}
 	return true
+}
+
+// avoidsStaleReads reports whether s, the fresher of two sides, fails reads that the other answers. That is a trade-off.
+func (s Side) avoidsStaleReads(measure *expression.Tree, a, b Side) bool {
+	isStaleness := expression.FactsOf(measure.RisesWith()).Family == column.Staleness
+	return isStaleness && s.FailedReads > min(a.FailedReads, b.FailedReads)+negligible
 }
 
 // countsRejections reports whether the measure counts failures in a closed loop. There each failure triggers the next

@@ -22,6 +22,8 @@ type Side struct {
 
 	// Affected is the fraction of trials in which the measure's column is above 0. It is optional; see Result.ByTrials.
 	Affected verdict.Value
+
+	FailedReads float64 // the fraction of reads that were rejected or timed out
 }
 
 // A Finding is the outcome of a comparison, in the words of the terminal.
@@ -77,6 +79,7 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 		return Result{Finding: NoDifference, Reason: "a rare packet loss can close the gap"}
 	case !r.AtLeast && !isShare && gap < negligible*lower.X:
 		r.NearlyEqual = true
+	case lower.avoidsStaleReads(measure, a, b):
 	case !isScore(measure, a, b), gap <= max(a.healthyWrite(measure), b.healthyWrite(measure)):
 	case r.Difference.Value*float64(measure.Direction()) > 0:
 		r.Finding = Better
