@@ -56,6 +56,7 @@ func drawElectionOverSlowLinks(c *cell, r *rand.Rand) {
 func drawElectionOnSlowDisks(c *cell, r *rand.Rand) {
 	fsync := pick(r, 15*ms, 25*ms, 50*ms)
 	c.background = fmt.Sprintf("kind = \"disk\"\ntarget = [1, 2, 3]\nfsync = %q\n", fsync)
+	c.top = fmt.Sprintf("observe  = %q\n", productWindow) // with two faults, only a window gives an exact wait
 	c.drawLeaderFailure(r, fmt.Sprintf("fsyncs of %v", fsync))
 }
 
