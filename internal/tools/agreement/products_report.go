@@ -41,7 +41,8 @@ type answer struct {
 
 func (c *cell) answerOf(rows *analysis.Cell) answer {
 	median := c.sample(rows).Median()
-	a := answer{Trials: rows.Trials(), Replaced: rows.Count(func(t *results.Trial) bool { return t.LeaderChanges > 0 })}
+	isReplaced := func(t *results.Trial) bool { return t.LeaderChanges > 0 || t.LeaderStayed == 0 } // with and without observe
+	a := answer{Trials: rows.Trials(), Replaced: rows.Count(isReplaced)}
 	a.Open = median.High != median.Low || math.IsInf(median.Low, 1)
 	if analysis.Finite(results.Number(median.Low)) {
 		a.MedianMS = math.Round(median.Low*100) / 100
