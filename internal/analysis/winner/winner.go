@@ -100,10 +100,17 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 		return "too few trials"
 	case a.Interval == nil || b.Interval == nil:
 		return "this statistic has no interval"
+	case a.isUnbounded() || b.isUnbounded():
+		return "too few independent trials"
 	case a.countsRejections(measure) || b.countsRejections(measure):
 		return "needs workload.rate"
 	}
 	return ""
+}
+
+// isUnbounded reports whether an exact value has no interval ends, as with live trials from few server starts.
+func (s Side) isUnbounded() bool {
+	return s.Bounds == nil && math.IsInf(s.Interval.Low, -1) && math.IsInf(s.Interval.High, 1)
 }
 
 // differenceOf does the statistics of a comparison. It never finds Better or Worse.
