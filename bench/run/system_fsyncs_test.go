@@ -45,3 +45,25 @@ func TestProductsWaitForTheirFsyncsAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+// All disks begin an fsync of 500 ms just after 4 s, and one more for the writes that arrive meanwhile.
+func TestZooKeeperModelSyncsItsLogBeforeItLooksForALeader(t *testing.T) {
+	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
+		rows, _ := measure(t, workloadCell("zookeeper", 3, func(s *Settings) {
+			s.Cluster.Voters, s.Warmup, s.Observe = 3, 3000*ms, 8000*ms
+			s.Zab.Tick, s.Zab.SyncLimit, s.Zab.InitLimit = 100*ms, 5, 50
+			s.Workload = Workload{Clients: 2, Rate: 500, Attach: "leader"}
+			s.Faults = []FaultSpec{{Kind: kind, Target: fault.Target{Who: fault.Leader}, At: random.Always(41 * second / 10), Measure: true}}
+			for id := NodeID(1); id <= 3; id++ {
+				slow := diskFault(fault.Follower, 500*ms)
+				slow.At, slow.Target = random.Always(4*second), fault.Target{Who: fault.Fixed, Node: id}
+				s.Faults = append(s.Faults, slow)
+			}
+		}), 1)
+		for _, r := range rows {
+			if !(r.DetectMS > 890 && r.DetectMS < 930 && r.ElectMS < 4000) {
+				t.Errorf("%v: detection after %v ms, and a new leader after %v ms", kind, r.DetectMS, r.ElectMS)
+			}
+		}
+	}
+}

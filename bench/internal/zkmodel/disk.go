@@ -7,7 +7,11 @@ import "raftzab/protocols"
 type disk struct {
 	held  []protocols.Write // currentEpoch and all later writes
 	after uint64            // the write that they wait for
+
+	written, durable uint64 // the latest write, and the latest one that is synced
 }
+
+func (d *disk) isBusy() bool { return d.durable < d.written }
 
 // holdEpoch takes the writes with which a learner has answered NEWLEADER, from the index first on.
 func (d *disk) holdEpoch(first int, out *Output) {
@@ -25,6 +29,7 @@ func (d *disk) hold(first int, out *Output) {
 
 // release passes the held writes to the driver once the history is durable.
 func (d *disk) release(durable uint64, out *Output) {
+	d.durable = durable
 	if len(d.held) > 0 && durable >= d.after {
 		out.Writes = append(out.Writes, d.held...)
 		d.held = d.held[:0]

@@ -27,9 +27,10 @@ type Replica struct {
 	peers []peer // indexed by NodeID
 	disk  disk
 
-	listenAt   Time // time from which a leader accepts connections
-	sessionsAt Time // time from which an active server has its clients back
-	timedOut   bool // the learner shuts down after a timeout, and ignores its leader
+	listenAt   Time   // time from which a leader accepts connections
+	sessionsAt Time   // time from which an active server has its clients back
+	leaving    bool   // the learner is shutting down, and ignores its leader
+	afterFlush []task // see awaitsFlush
 
 	dialed bool                            // the learner has dialed since the election
 	hello  protocols.Envelope[zab.Message] // FOLLOWERINFO or OBSERVERINFO that waits for the handshake, or zero
@@ -79,8 +80,10 @@ func (r *Replica) Wake(now Time, out *Output) {
 	}
 	switch {
 	case now < r.wake || out.Abandoned:
-	case r.isServingLearner() && !r.timedOut: // the only deadline of such a learner is the read timeout
-		r.timedOut, r.wake = true, now+r.draw(shutdownTime)
+	case r.isFlushing():
+		r.wake = 0
+	case r.isServingLearner() && !r.leaving: // the only deadline of such a learner is the read timeout
+		r.leaving, r.wake = true, now+r.draw(shutdownTime)
 	default:
 		r.zab.Wake(now, r.begin(out))
 		r.end(now, out)
@@ -170,6 +173,7 @@ func (r *Replica) schedule(now Time, t task, out *Output) {
 
 func (r *Replica) perform(now Time, t *task, out *Output) {
 	switch {
+	case r.awaitsFlush(t):
 	case t.kind == dial:
 		if r.hello.To == t.peer && r.hello.Msg.Conn == t.msg.Conn {
 			out.Send(t.peer, Message{t.msg})
@@ -181,7 +185,7 @@ func (r *Replica) perform(now Time, t *task, out *Output) {
 		}
 		r.zab.Disconnected(now, t.peer, r.begin(out))
 		r.end(now, out)
-	case !r.timedOut || t.msg.Learner != r.id:
+	case !r.leaving || t.msg.Learner != r.id:
 		first := len(out.Writes)
 		r.zab.Receive(now, t.peer, t.msg, r.begin(out))
 		r.end(now, out)
@@ -193,7 +197,7 @@ func (r *Replica) perform(now Time, t *task, out *Output) {
 
 // Propose refuses the commands until the clients have their sessions back.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	if now < r.sessionsAt {
+	if now < r.sessionsAt || r.isFlushing() {
 		for i := range commands {
 			r.refuse(commands[i].ID, out)
 		}
@@ -205,7 +209,7 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 
 // Read refuses the read until the clients have their sessions back.
 func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
-	if now < r.sessionsAt {
+	if now < r.sessionsAt || r.isFlushing() {
 		r.refuse(id, out)
 		return
 	}
@@ -223,6 +227,9 @@ func (r *Replica) Persisted(now Time, seq uint64, out *Output) {
 	r.disk.release(seq, out)
 	r.zab.Persisted(now, seq, r.begin(out))
 	r.end(now, out)
+	if r.leaving && !r.disk.isBusy() {
+		r.finishFlush(now, out)
+	}
 }
 
 // Compact passes the call to Zab.
@@ -244,6 +251,9 @@ func (r *Replica) begin(out *Output) *zab.Output {
 func (r *Replica) end(now Time, out *Output) {
 	first := len(out.Writes)
 	out.Effects = r.out.Effects
+	if n := len(out.Writes); n > first {
+		r.disk.written = out.Writes[n-1].Seq
+	}
 	if len(r.disk.held) > 0 { // writes stay in order
 		r.disk.hold(first, out)
 	}
@@ -251,7 +261,7 @@ func (r *Replica) end(now Time, out *Output) {
 	r.status = r.zab.Status()
 	switch {
 	case r.status.Role == protocols.Candidate:
-		r.timedOut, r.dialed, r.hello.To = false, false, protocols.None
+		r.leaving, r.dialed, r.hello.To = false, false, protocols.None
 		out.Wake += r.draw(electionLateness)
 	case r.status.Role == protocols.Leader && before.Role != protocols.Leader:
 		r.listenAt = now + r.draw(listenTime)
@@ -260,7 +270,7 @@ func (r *Replica) end(now Time, out *Output) {
 		// the successful attempt and the arrival of a request.
 		r.sessionsAt = now + Time(r.rng.Int64N(int64(2*r.roundTrip+1))) + r.roundTrip + r.draw(sessionTime)
 	}
-	if !r.timedOut {
+	if !r.leaving {
 		r.wake = out.Wake
 	}
 	for i := range r.out.Messages {

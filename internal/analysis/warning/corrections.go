@@ -293,7 +293,7 @@ var corrections = []correction{
 	{number: 12, name: "hashicorp-fsyncs", columns: allColumns, applies: lackedHashicorpFsyncs,
 		was: "simulated hashicorp/raft needed too few fsyncs for votes, restarts, log truncations and snapshots"},
 	{number: 12, name: "zookeeper-fsyncs", columns: allColumns, applies: lackedHistoryFsync,
-		was: "a server of ZooKeeper's model caught up with one fsync too few"},
+		was: "a server of ZooKeeper's model skipped fsyncs when it lost its leader and when it caught up"},
 	{number: 12, name: "etcd-fsyncs", columns: allColumns, applies: mistimedBackendCommits,
 		was: "etcd's model skipped the database commits of a restart, and could start other commits one fsync late"},
 	{number: 12, name: "etcd-blocked-reads", columns: staleness, applies: refreshedBlockedReads,
