@@ -101,7 +101,9 @@ func passagesOf(b Block) (passages []passage) {
 		}
 	case b.Kind == Code:
 		for line := range strings.Lines(b.Text) {
-			if strings.Contains(strings.TrimSpace(line), " ") { // other lines are data, which cannot be wrapped
+			const longestWord = 90 // a longer one is data, which cannot be wrapped
+			words := strings.Fields(line)
+			if len(words) > 1 && !slices.ContainsFunc(words, func(word string) bool { return len(word) > longestWord }) {
 				passages = append(passages, passage{text: line})
 			}
 		}
