@@ -48,7 +48,7 @@ func Effective(c *Cell) string {
 	}
 	if c.Mode == Live {
 		return text + fmt.Sprintln(c.firstState(), s.Clients.Library, s.Clients.Deadline, s.Clients.SessionTimeout, s.Clients.Keepalive,
-			s.Clients.KeepaliveTimeout, s.CPU.Quota, s.Cluster.Absent, s.Cluster.SnapshotEntries)
+			s.Clients.KeepaliveTimeout, s.CPU.Quota, s.Cluster.Absent, s.Cluster.SnapshotEntries, s.Network.RTOMax)
 	}
 	if c.System == "hashicorp" {
 		cfg := hashicorpConfig(s, 1)

@@ -12,7 +12,6 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
-	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/scenario"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/exit"
@@ -54,24 +53,25 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 		s.Cells = slices.DeleteFunc(s.Cells, func(cell run.Cell) bool { return cell.Mode == run.Live && !stored[keyOf(&cell)] })
 	}
 	keepSharedCores(s, m)
-	keepEqualConditions(s, m)
+	keepCapAndLeader(s, m)
 	return s, shard, nil
 }
 
-// keepEqualConditions gives cells the back-off cap and the random leader of their stored trials. Version 1.5 expanded
-// conditions = "equal" differently, so its results would not reproduce otherwise.
-func keepEqualConditions(s *scenario.Scenario, m *results.Manifest) {
+// keepCapAndLeader gives cells the back-off cap and the random leader of their stored trials. Version 1.5 expanded
+// conditions = "equal" differently, so its results would not reproduce otherwise. It also recorded another
+// default cap in live cells.
+func keepCapAndLeader(s *scenario.Scenario, m *results.Manifest) {
 	stored := map[string]json.RawMessage{}
 	for _, c := range m.Cells {
 		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
 	}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		if !scenario.HasEqualConditions(s, cell) {
+		if cell.Mode != run.Live && !scenario.HasEqualConditions(s, cell) {
 			continue
 		}
 		was := settings.Of(stored[keyOf(cell)])
-		if was.Network.RTOMax == run.Duration(sysctl.LimitedRTO) {
+		if was.Network.RTOMax > 0 {
 			cell.Settings.Network.RTOMax = was.Network.RTOMax
 		}
 		if was.Cluster.Leader.Who == fault.Random {

@@ -14,7 +14,6 @@ import (
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/settings"
 	"raftzab/internal/study/store"
 	"raftzab/results"
 )
@@ -103,16 +102,15 @@ func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool 
 			return false
 		}
 	}
-	before, wanted := was.Settings, cell.Settings
+	wanted := cell.Settings
 	if cell.Mode == run.Live {
 		if !o.sameBackoffCap(cell) {
 			return false
 		}
-		recorded := settings.Of(o.settings[keyOf(cell)]).Network.RTOMax // not always the cap that the trials had
-		before.Network.RTOMax, wanted.Network.RTOMax = recorded, recorded
+		wanted.Network.RTOMax = was.Settings.Network.RTOMax // as recorded, which is not always the cap that the trials had
 	}
 	now := jsonTree(wanted)
-	return reflect.DeepEqual(jsonTree(before), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
+	return reflect.DeepEqual(jsonTree(was.Settings), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
 }
 
 // sameBackoffCap reports whether stored live trials ran with the cell's cap on TCP's back-off. Trials whose kernel rejected that
