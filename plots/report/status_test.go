@@ -9,7 +9,7 @@ import (
 	"raftzab/results"
 )
 
-var publishedOfE4 = regexp.MustCompile(`Each round of ZooKeeper.*[Pp]ublished: holds with a limit`)
+var publishedOfE4 = regexp.MustCompile(`Each round of ZooKeeper.*[Pp]ublished: undecided`)
 
 func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 	const open = results.NotMeasured

@@ -118,5 +118,8 @@ func (c *cell) hasValues(column string) bool {
 	if !c.mayHave(column) {
 		return false
 	}
+	if column == "settled" && c.hasRow(func(t *results.Trial) bool { return t.Settled != "" }) { // a text, which Measures ignores
+		return true
+	}
 	return !c.hasRows() || results.ColumnOf(column).Name == "" || analysis.Measures(c.trials.Rows, column)
 }
