@@ -185,6 +185,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	together, mayWait := o.hasCompanion(&r, i, t), choices == nil
 	if together {
 		mayWait = mayWait || earlierWaits // a fault that has waited longer gets the target at its next attempt
+		mayWait = mayWait || p.Target.Who == fault.Follower && o.majorityTakesAll(&r, t, &v)
 		choices = append(choices, o.choices(p.FaultSpec, &o.atInstant)...)
 		slices.Sort(choices)
 		choices = slices.Compact(choices)
@@ -225,6 +226,16 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 		all = nil
 	}
 	return append(all, r)
+}
+
+// majorityTakesAll reports whether a waiting fault needs all running followers, which leaves none for the others of its instant.
+func (o *faultOracle) majorityTakesAll(r *reading, t Time, v *view) bool {
+	for k, p := range o.plans {
+		if p.due <= t && !r.progress[k].begun && p.Target.Who == fault.Majority && len(o.serverChoices(p.Target, v)) == 1 {
+			return true
+		}
+	}
+	return false
 }
 
 // hasCompanion reports whether another fault than the i-th has begun at the time t, or tries to.
