@@ -33,7 +33,8 @@ func TestTheLogsDecideATrialWhoseRepliesPassed(t *testing.T) {
 	} {
 		reads := 0
 		audit := logAudit{version: "3.9.6", compare: func() (logs, error) {
-			if reads++; c.transient && reads > 1 {
+			reads++
+			if c.transient && reads > 1 {
 				return logs{}, nil
 			}
 			return c.found, c.err

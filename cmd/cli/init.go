@@ -68,7 +68,7 @@ And --from has templates that measure a server program beside raft, zab and hash
 				rest = fmt.Sprintf(" --allow-commands\nto try to break its program: %s swarm %s --allow-commands", registry.Command(), escape.ShellPath(name))
 			}
 			if slices.Contains(galleryNames(), from) && slices.Contains(texts.ScenarioNames(), from) {
-				rest = "\nthis is the gallery example; to copy the built-in scenario: --from experiments/" + from + ".toml"
+				rest = "\nthis is the gallery example; to copy the built-in scenario: --from built-in:" + from
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s%s\n", name, registry.Command(), escape.ShellPath(name), rest)
 			return err
@@ -93,9 +93,7 @@ func starterFiles(name string) (map[string]string, error) {
 	if slices.Contains(galleryNames(), name) {
 		return galleryFiles(name)
 	}
-	if base, ok := strings.CutPrefix(name, "experiments/"); ok { // in a clone this path exists, so BuiltIn would reject it
-		name = strings.TrimSuffix(base, ".toml")
-	}
+	name = strings.TrimPrefix(name, "built-in:") // for a scenario that has the name of a gallery example
 	if texts.BuiltIn(name) == "" {
 		return nil, exit.Errorf(exit.Usage,
 			"--from: there is no built-in scenario %q; raftzab list --all shows them. The templates are %s. The gallery has %s",

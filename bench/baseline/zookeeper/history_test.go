@@ -98,6 +98,6 @@ func TestReadsOfPreloadedKeysAreNoLostWrites(t *testing.T) {
 	h.Snapshots = []protocols.EntryID{at(1, 1)}
 	seen := []protocols.EntryID{{}, at(1, 1), at(2, 1)}
 	if got := Compare(map[protocols.NodeID]History{1: h, 2: h}, slices.Values(seen)); got.Gone != nil {
-		t.Error(got)
+		t.Errorf("the comparison gives %v", got)
 	}
 }

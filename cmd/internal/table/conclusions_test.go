@@ -62,7 +62,7 @@ func TestAFaultWithoutEffectGivesNoWinnerInUnavailability(t *testing.T) {
 			"mean(down_ms)", "mean(up)", fmt.Sprintf("share(longest_wait_ms > %d)", interval))
 		text := printCells(figure, simulate(t, seed+1, 8, raftAndZab, keys+disk)...)
 		if hasWinner(text) || !strings.Contains(text, "longest wait") {
-			t.Errorf("%s%s", keys, text)
+			t.Errorf("%s has a winner, or lacks the longest wait:%s", keys, text)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func TestSwappingTheSystemsMirrorsEachConclusion(t *testing.T) {
 		forward, backward := printCells(figure, a, b), printCells(figure, b, a)
 		found := findings.FindAllString(forward, -1)
 		if !slices.Equal(found, findings.FindAllString(mirror.Replace(backward), -1)) {
-			t.Fatal(forward, backward)
+			t.Fatal(forward, "is not mirrored by", backward)
 		}
 		seen = append(seen, found...)
 	}

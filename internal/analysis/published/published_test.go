@@ -12,7 +12,6 @@ import (
 
 	"raftzab/internal/analysis/published"
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/tests/need"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/plots/report"
@@ -49,7 +48,6 @@ func addPoints(t *testing.T, points map[string]published.Point, scenario string)
 }
 
 func TestThePublishedResultsAreThoseOfTheReference(t *testing.T) {
-	need.Slow(t)
 	want := published.Results{Verdicts: map[string]string{}, Points: map[string]published.Point{}}
 	for _, scenario := range slices.Concat(headline.Scenarios, headline.OnLoopback) {
 		addPoints(t, want.Points, scenario)

@@ -32,7 +32,7 @@ func TestWhichLossesFailACommand(t *testing.T) {
 		sr := &scenarioRun{job: &job{}, s: &scenario.Scenario{}, violations: []*run.Violation{{Cell: cell, What: c.what}}}
 		sr.Log, sr.TolerateKnownLoss, sr.runInfo.ZooKeeper = &log, c.tolerant, c.version
 		if err := sr.reportOutcome(); (err != nil) != c.fails || !c.fails && !strings.Contains(log.String(), "ZOOKEEPER-4925") {
-			t.Errorf("%+v: %v\n%s", c, err, &log)
+			t.Errorf("%+v gives the error %v, and the log\n%s", c, err, &log)
 		}
 	}
 }

@@ -27,11 +27,12 @@ var knownWeaknesses = map[string]int{
 func awaitingMeasurement(t *testing.T) map[string]bool {
 	text, err := os.ReadFile(reference + "/outdated.txt")
 	if err != nil && !os.IsNotExist(err) {
-		t.Fatal(err)
+		t.Fatalf("reading the list: %v", err)
 	}
 	lines := map[string]bool{}
 	for line := range strings.Lines(string(text)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
 			lines[line] = true
 		}
 	}
