@@ -65,7 +65,9 @@ func isOfService(name string) bool {
 func (c *draft) addRuns() {
 	needsProbes := func(name string) bool { return results.ColumnOf(name).Probes }
 	needsNone := func(name string) bool { return !needsProbes(name) }
-	ranTwice := func(p figure.Placed) bool { return p.Cell.Mode == "sim" && settings.RunsTwice(settings.Of(p.Cell.Settings)) }
+	ranTwice := func(p figure.Placed) bool {
+		return p.Cell.Mode == "sim" && settings.RunsTwice(settings.Of(p.Cell.Settings))
+	}
 	mixes := func(p figure.Placed) bool { return !p.Probed && ranTwice(p) }
 	columns := c.columns()
 	showsBoth := slices.ContainsFunc(columns, needsProbes) && slices.ContainsFunc(columns, needsNone)
