@@ -1,7 +1,7 @@
 // Package zkmodel is a model of a ZooKeeper server for the simulator. It wraps this project's Zab, and adds
 // the time that ZooKeeper's processes and connections need when the leader changes.
 //
-// The model only delays inputs and writes, refuses connections and refuses requests. So all guarantees of Zab hold.
+// The model only delays inputs and writes and rejects connections and requests, so Zab's guarantees still hold.
 // It has no costs for the start of a JVM, for garbage collection, or for single reads and writes.
 //
 // The costs come only from crashes among three servers, without packet loss and with a mean delay of at most 5 ms.

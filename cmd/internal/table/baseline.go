@@ -72,7 +72,8 @@ func dimensionsOf(names []terminal.Column) []int {
 // isName reports whether a column is no swept key, and no mode.
 func isName(c terminal.Column) bool { return c.Header == "system" || c.Header == "case" }
 
-// differOnlyIn reports whether two rows differ in one column alone. A swept key has no value for a system that it does not affect.
+// differOnlyIn reports whether two rows differ in one column alone. A swept key has no value for a system that it
+// does not affect.
 func differOnlyIn(names []terminal.Column, d, i, j int) bool {
 	for k, c := range names {
 		a, b := c.Texts[i], c.Texts[j]

@@ -46,6 +46,7 @@ func (s *summary) printRunsNote(out io.Writer) {
 			", and without them for the other columns")
 	}
 	if !s.BuiltIn && slices.ContainsFunc(s.Cells, staysUntested) {
-		terminal.PrintWrapped(out, `a leader that stayed may have been unable to commit; to measure that, write probe.interval = "20ms"`)
+		terminal.PrintWrapped(out,
+			`a leader that stayed may have been unable to commit; to measure that, write probe.interval = "20ms"`)
 	}
 }

@@ -13,7 +13,9 @@ var slowSet = set{"slow", 11, 16, 10, 10, 100}
 
 // drawSlowCells returns one cell for each system and question.
 func drawSlowCells() (cells []*cell) {
-	questions := []func(*cell, *rand.Rand){drawStaleOverSlowLink, drawStaleOnSlowDisk, drawElectionOverSlowLinks, drawElectionOnSlowDisks}
+	questions := []func(*cell, *rand.Rand){
+		drawStaleOverSlowLink, drawStaleOnSlowDisk, drawElectionOverSlowLinks, drawElectionOnSlowDisks,
+	}
 	for _, system := range []string{"zab", "hashicorp", "zookeeper", "etcd-server"} {
 		for _, draw := range questions {
 			r := rand.New(rand.NewPCG(slowSet.seed, uint64(len(cells))))
