@@ -22,10 +22,13 @@ var nodeBugs = map[string][]string{
 	"vote compares the length":           {`body["last"] >= self.last_entry()`, `body["last"][1] >= self.last_entry()[1]`},
 	"two votes in a term":                {` and self.voted_for in (None, candidate)`, ``},
 	"restart forgets the vote":           {"self.load(json.loads(line))\n", "self.load(json.loads(line))\n        self.voted_for = None\n"},
-	"commit without majority":            {`copies[len(self.peers) // 2]`, `copies[-1]`},
 	"commit of earlier term":             {`if self.log[on_majority]["term"] == self.term:`, `if True:`},
 	"follower writes no log":             {`self.store(index=index, entries=entries)`, `self.load({"index": index, "entries": entries})`},
 	"commit of earlier term, with reply": {`if self.log[on_majority]["term"] == self.term:`, `if True:`, ` and entry["term"] == self.term`, ``},
+	"commit without majority": {
+		`copies[len(self.peers) // 2]`, `copies[-1]`,
+		// A deposed leader can now report a commit beyond its successor's log, which would crash the successor.
+		`body["index"]) + 1`, `min(body["index"], len(self.log) - 1)) + 1`},
 	"lease is too long": {
 		"self.commit = 0\n", "self.commit = 0\n        self.heard = {}\n",
 		"        self.match_index[follower] = max(", "        self.heard[follower] = time.monotonic()\n        self.match_index[follower] = max(",
