@@ -185,7 +185,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	together, mayWait := o.hasCompanion(&r, i, t), choices == nil
 	if together {
 		mayWait = mayWait || earlierWaits // a fault that has waited longer gets the target at its next attempt
-		mayWait = mayWait || p.Target.Who == fault.Follower && o.majorityTakesAll(&r, t, &v)
+		mayWait = mayWait || p.Target.Who == fault.Follower && o.majorityTakesAll(&r, i, t, &v)
 		choices = append(choices, o.choices(p.FaultSpec, &o.atInstant)...)
 		slices.Sort(choices)
 		choices = slices.Compact(choices)
@@ -228,10 +228,14 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	return append(all, r)
 }
 
-// majorityTakesAll reports whether a waiting fault needs all running followers, which leaves none for the others of its instant.
-func (o *faultOracle) majorityTakesAll(r *reading, t Time, v *view) bool {
+// majorityTakesAll reports whether a waiting fault of the same kind as fault i needs all running followers. Such faults
+// choose different servers, so none is left for fault i.
+func (o *faultOracle) majorityTakesAll(r *reading, i int, t Time, v *view) bool {
+	halts := []fault.Kind{fault.Crash, fault.PowerOff, fault.Stop, fault.Pause}
 	for k, p := range o.plans {
-		if p.due <= t && !r.progress[k].begun && p.Target.Who == fault.Majority && len(o.serverChoices(p.Target, v)) == 1 {
+		isAlike := p.Kind == o.plans[i].Kind || p.is(halts...) && o.plans[i].is(halts...)
+		isWaiting := p.due <= t && !r.progress[k].begun
+		if isAlike && isWaiting && p.Target.Who == fault.Majority && len(o.serverChoices(p.Target, v)) == 1 {
 			return true
 		}
 	}
