@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"raftzab/bench/fault"
 	"raftzab/internal/machine/reuse"
 	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
@@ -43,7 +44,7 @@ func (l *campaignLog) begin() {
 }
 
 // observe returns the server whose campaign in the term of the event counts from now on, or None.
-func (l *campaignLog) observe(node NodeID, e *protocols.Event) (candidate NodeID) {
+func (l *campaignLog) observe(node NodeID, e *protocols.Event, v fault.View) (candidate NodeID) {
 	s := &l.servers[node]
 	switch e.Kind {
 	case protocols.RoleChanged:
@@ -53,20 +54,20 @@ func (l *campaignLog) observe(node NodeID, e *protocols.Event) (candidate NodeID
 		}
 	case protocols.PreVoteBegan:
 		l.sawPreVote = true
-		s.asks = l.reachesMajority(node)
+		s.asks = l.reachesMajority(node, v)
 		s.attempt = len(l.preVotes)
 		if s.asks {
 			l.preVotes = append(l.preVotes, false)
 		}
 	case protocols.RoundBegan:
-		candidate = l.onRound(node, e.Epoch)
+		candidate = l.onRound(node, e.Epoch, v)
 	case protocols.VoteCast, protocols.VoteRefused:
 		candidate = l.onAnswer(node, e.Peer, e.Epoch)
 	}
 	return candidate
 }
 
-func (l *campaignLog) onRound(node NodeID, term uint64) (candidate NodeID) {
+func (l *campaignLog) onRound(node NodeID, term uint64, v fault.View) (candidate NodeID) {
 	s := &l.servers[node]
 	l.sawRound = true
 	if s.asks {
@@ -77,7 +78,7 @@ func (l *campaignLog) onRound(node NodeID, term uint64) (candidate NodeID) {
 	s.asks = false
 	s.unanswered = 0
 	switch {
-	case !l.reachesMajority(node):
+	case !l.reachesMajority(node, v):
 		s.isAlone = true
 	case s.isAlone:
 		s.unanswered = term
@@ -101,10 +102,10 @@ func (l *campaignLog) onAnswer(voter, asker NodeID, term uint64) (candidate Node
 	return asker
 }
 
-func (l *campaignLog) reachesMajority(id NodeID) bool {
+func (l *campaignLog) reachesMajority(id NodeID, v fault.View) bool {
 	reached := 0
 	for _, voter := range l.members.Voters {
-		if l.faults.Connected(id, voter, nil) {
+		if l.faults.CanExchangeVotes(id, voter, v) {
 			reached++
 		}
 	}

@@ -313,8 +313,7 @@ func (c *causeTracker) leaderHasSurvived() bool {
 // silence up to a timeout.
 func (c *causeTracker) mayStillTimeOut() bool {
 	s := &c.suspect
-	cutsLinks := s.kind == fault.Partition || s.kind == fault.Isolate || s.kind == fault.Cut
-	return cutsLinks && s.effect > spares && s.quietSince-s.since > c.cfg.Timeout/8
+	return s.cutsLinks() && s.effect > spares && !s.isBriefSilence(c.cfg.Timeout)
 }
 
 // awaitsForeground reports whether a later fault may replace the failover that was measured.

@@ -39,6 +39,15 @@ type suspect struct {
 	quietSince Time // when it last disturbed or disabled the leader; never before since
 }
 
+func (s *suspect) cutsLinks() bool {
+	return s.kind == fault.Partition || s.kind == fault.Isolate || s.kind == fault.Cut
+}
+
+// isBriefSilence reports whether the suspect is a pause or cut that has been too short to expire a timer.
+func (s *suspect) isBriefSilence(timeout Time) bool {
+	return (s.kind == fault.Pause || s.cutsLinks()) && s.quietSince-s.since <= timeout/8
+}
+
 // An effect says what a fault does to the leader.
 type effect uint8
 
@@ -88,7 +97,8 @@ func countsInstead(earlier, later *suspect, s situation) bool {
 		// The scenario is about the earlier fault, so a background event must clearly be the better explanation.
 		isClearlyWorse := later.effect == disables && (isOld || isOver)
 		endsOldFault := isOld && later.isRepair && later.owner == earlier.owner
-		return isClearlyWorse || endsOldFault
+		wasHarmless := isOver && earlier.isBriefSilence(s.timeout) && later.effect > spares
+		return isClearlyWorse || endsOldFault || wasHarmless
 	}
 	isWorse := later.effect > earlier.effect || (isOver && later.effect > spares)
 	return isOld || earlier.effect == spares || isWorse

@@ -148,7 +148,7 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 		m.onStepDown(now)
 	}
 	m.countVotes(node, ev)
-	m.observeCandidates(node, ev)
+	m.observeCandidates(node, ev, v)
 	if !m.inProgress() {
 		return
 	}

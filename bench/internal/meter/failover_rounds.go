@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/internal/ballot"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -32,10 +33,10 @@ func (m *failoverMeter) findOrAddRound(number uint64) *round {
 }
 
 // observeCandidates records which rounds have a candidate that counts.
-func (m *failoverMeter) observeCandidates(node NodeID, ev *protocols.Event) {
+func (m *failoverMeter) observeCandidates(node NodeID, ev *protocols.Event, v fault.View) {
 	candidate := protocols.None
 	if m.system.Protocol == "raft" {
-		candidate = m.campaigns.observe(node, ev)
+		candidate = m.campaigns.observe(node, ev, v)
 		if m.oldLeader != protocols.None && ev.Epoch <= m.oldEpoch {
 			return // a lagging server can campaign in a term that is already decided
 		}

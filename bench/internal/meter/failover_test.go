@@ -47,6 +47,20 @@ func TestRoundsAreCountedAcrossAllVoters(t *testing.T) {
 	}
 }
 
+// Server 3 has crashed, so server 1 reaches a majority only while server 2 is still handing over.
+func TestAStoppingServerVotesUntilItExits(t *testing.T) {
+	for kind, want := range map[fault.Kind]bool{fault.Stop: true, fault.Crash: false} {
+		var l campaignLog
+		l.reset(new(protocols.NumberedMembers(3, 0)), new(faultstate.State), 3)
+		l.faults.Reset(l.members, 3, 2)
+		l.faults.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{3}}}, nil)
+		l.faults.Apply(&faultstate.Event{Fault: fault.Fault{Kind: kind, Nodes: []NodeID{2}}, Owner: 1}, nil)
+		if got := l.reachesMajority(1, &epochSystem{epochs: make([]uint64, 3)}); got != want {
+			t.Errorf("after a %v of server 2, server 1 reaches a majority: %v, want %v", kind, got, want)
+		}
+	}
+}
+
 // Messages to the old leader count only while the old leader is running.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
 	var e failoverMeter

@@ -32,6 +32,24 @@ func countedDecidedTerms(c *cell) bool {
 	return c.hasRow(func(t *results.Trial) bool { return c.surplusRounds(t) < 0 })
 }
 
+// mayNeedStoppingVoter reports whether a majority can depend on a leader that outlives its stop, as only etcd's does.
+func mayNeedStoppingVoter(c *cell) bool {
+	handsOver := c.isSimulated() && (c.System == "etcd" || c.System == "etcd-server")
+	return handsOver && c.hasFault(fault.Stop, fault.Rolling) && (len(c.Faults) > 1 || c.Cluster.Voters < 3)
+}
+
+func blamedBriefSilence(c *cell) bool {
+	_, timeout := c.timeout()
+	for i, f := range c.Faults {
+		isBrief := (f.Kind == fault.Pause || cutsLinks(f)) && c.lengthOf(f) <= timeout/8
+		isCause := func(t *results.Trial) bool { return t.Cause == results.Number(i) }
+		if len(c.Faults) > 1 && isBrief && !f.Measure && c.hasRow(isCause) {
+			return true
+		}
+	}
+	return false
+}
+
 // mayEndInOutage reports whether a row can hide an outage at the end of its window.
 func mayEndInOutage(c *cell) bool {
 	const hiccupMS = 200 // a shorter gap is an outage only if a fault has just disabled the leader

@@ -31,3 +31,26 @@ func TestMeterCorrectionsMarkOnlyRowsThatCanChange(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectionsOfOverlappingFaults(t *testing.T) {
+	for _, c := range []struct{ system, first, want string }{
+		{"raft", `"Kind": "pause", "For": "1ms"`, "brief-silence"},
+		{"raft", `"Kind": "pause", "For": "1s"`, ""},
+		{"etcd", `"Kind": "stop"`, "handover-votes"},
+		{"raft", `"Kind": "stop"`, ""},
+	} {
+		row := results.NewTrial()
+		row.Mode = "sim"
+		row.System = c.system
+		row.Cause = 0
+		row.ElectMS = 200
+		row.Rounds = 1
+		d := &results.Data{Run: results.Run{Corrections: release15}, Trials: []results.Trial{row}}
+		d.Manifest.Cells = []results.Cell{{Mode: "sim", System: c.system,
+			Settings: []byte(`{"Raft": {"ElectionTimeout": "150ms-300ms"},
+				"Faults": [{` + c.first + `, "At": "2s"}, {"Kind": "clock", "At": "2.1s"}]}`)}}
+		if got := strings.Join(In(d).Outdated(IDOf(&d.Manifest.Cells[0])), " "); got != c.want {
+			t.Errorf("%+v has the corrections %q", c, got)
+		}
+	}
+}

@@ -203,12 +203,34 @@ func (f Filter) has(owner int) bool { return f == nil || owner == Initial || f(o
 func (s *State) Connected(a, b protocols.NodeID, counts Filter) bool {
 	for i := range s.entries {
 		x := &s.entries[i]
-		blocks := x.class <= paused && (x.node == a || x.node == b) || x.class == cut && (x.affects(a, b) || x.affects(b, a))
-		if blocks && counts.has(x.Owner) {
+		if x.separates(a, b) && counts.has(x.Owner) {
 			return false
 		}
 	}
 	return true
+}
+
+// CanExchangeVotes is like Connected, except that a server counts until its graceful shutdown is complete, because a
+// leader that is handing over still answers candidates.
+func (s *State) CanExchangeVotes(a, b protocols.NodeID, v fault.View) bool {
+	for i := range s.entries {
+		if x := &s.entries[i]; x.separates(a, b) && !x.isShuttingDown(v) {
+			return false
+		}
+	}
+	return true
+}
+
+func (x *entry) separates(a, b protocols.NodeID) bool {
+	return x.class <= paused && (x.node == a || x.node == b) || x.class == cut && (x.affects(a, b) || x.affects(b, a))
+}
+
+func (x *entry) isShuttingDown(v fault.View) bool {
+	if x.Kind != fault.Stop {
+		return false
+	}
+	_, runs := v.Status(x.node)
+	return runs
 }
 
 // ReachesQuorum reports whether a server is connected to enough voters to commit, including itself.
