@@ -38,10 +38,11 @@ type Ensemble struct {
 	servers []*server    // indexed by ID minus 1
 
 	sessions    map[sessionKey]*session
-	redialers   []redialer // one per server, indexed by ID minus 1
-	established uint64     // highest epoch established so far
-	committed   zxidSet    // zxids of successful replies; all of them are committed
-	linksCut    bool       // an injected fault has cut some links between servers
+	redialers   []redialer     // one per server, indexed by ID minus 1
+	established uint64         // highest epoch established so far
+	committed   zxidSet        // zxids of successful replies; all of them are committed
+	linksCut    bool           // an injected fault has cut some links between servers
+	faultAt     protocols.Time // when Inject was last called, or 0
 	hindrances  Hindrances
 	failed      error // first failure reported by a background goroutine
 }
@@ -297,10 +298,8 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		// Ignore late output of a process that was killed.
 	case x.exited && e.cfg.Reconfig && strings.Contains(inc.server.logTail(), "not in the peer list"): // a removed server cannot restart
 		inc.killed = true
-	case x.exited && inc.outOfMemory:
-		inc.killed = true
-		e.fail(fmt.Errorf("zookeeper: server %d ended with an OutOfMemoryError; "+
-			"reduce workload.value_size, keys or rate, or set a larger -Xmx in zookeeper.jvm", inc.server.id))
+	case x.outOfMemory:
+		e.fail(e.outOfMemory(inc.server.id, x.at))
 	case x.exited:
 		inc.killed = true
 		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
@@ -311,6 +310,15 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		inc.view.apply(x.record, e.established, e.leaderAt, func(ev protocols.Event) { observe(inc.server.id, ev) })
 		e.established = max(e.established, inc.view.epoch)
 	}
+}
+
+func (e *Ensemble) outOfMemory(id protocols.NodeID, at protocols.Time) error {
+	when := ""
+	if e.faultAt > 0 && at > e.faultAt {
+		when = fmt.Sprintf(" %.1f s after the last fault or repair", time.Duration(at-e.faultAt).Seconds())
+	}
+	return fmt.Errorf("zookeeper: server %d ran out of memory%s (OutOfMemoryError); "+
+		"reduce workload.value_size, keys or rate, or set a larger -Xmx in zookeeper.jvm", id, when)
 }
 
 func (e *Ensemble) fail(err error) {
@@ -365,6 +373,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 	if !e.Supports(f.Kind) {
 		return fmt.Errorf("zookeeper: %v: not here", f)
 	}
+	e.faultAt = e.Now()
 	switch f.Kind {
 	case fault.Crash, fault.Stop, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume:
 	default:

@@ -306,3 +306,16 @@ func processesUnder(dir string) (found []string) {
 	}
 	return found
 }
+
+// The servers are stand-ins, because a JVM needs many seconds to fill its heap.
+func TestAServerThatSurvivesItsOutOfMemoryErrorEndsTheRun(t *testing.T) {
+	cfg := fastConfig()
+	stuck := Program{Command: []string{"sh", "-c", "echo java.lang.OutOfMemoryError: Java heap space; exec sleep 600"}}
+	cfg.Programs = map[protocols.NodeID]Program{1: stuck, 2: stuck, 3: stuck}
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
+	defer cancel()
+	_, err := Start(ctx, findOrSkip(t), cfg)
+	if err == nil || !strings.Contains(err.Error(), "ran out of memory") {
+		t.Errorf("error of Start = %v, want \"ran out of memory\"", err)
+	}
+}

@@ -15,6 +15,7 @@ type inboxEvent struct {
 	incarnation *incarnation // process that logged the record or exited
 	record      logRecord
 	exited      bool
+	outOfMemory bool
 	isReply     bool
 	session     *session // session that the reply belongs to; nil for another client
 	generation  uint32   // session.generation when the request was submitted

@@ -39,8 +39,7 @@ type incarnation struct {
 	paused bool
 	exited chan struct{} // closed when the process has been reaped
 
-	settings    map[string]string // settings found in the process's log
-	outOfMemory bool              // the log reports it; valid after the exit
+	settings map[string]string // settings found in the process's log
 }
 
 // newUnstarted returns a placeholder for a server that has not been started. The placeholder looks like a
@@ -88,7 +87,10 @@ func (inc *incarnation) readOutput(out io.Reader, log *os.File, in *inbox) {
 		if f, ok := parseLine(line); ok {
 			in.put(inboxEvent{incarnation: inc, record: f})
 		}
-		inc.outOfMemory = inc.outOfMemory || strings.Contains(line, "java.lang.OutOfMemoryError")
+		// The error usually kills only one thread, and the JVM would then neither serve nor exit.
+		if strings.Contains(line, "java.lang.OutOfMemoryError") {
+			in.put(inboxEvent{incarnation: inc, outOfMemory: true})
+		}
 		log.WriteString(line) // the copy is only for debugging, so errors are ignored
 		if err != nil {
 			break
