@@ -84,13 +84,18 @@ func (o *columnOracle) withoutBackground(causes []cause, stop moment) []cause {
 }
 
 // causesAt returns the causes that are as good as the moment stop: those at the same instant, and the
-// beginning of a fault whose fsync fails then.
+// beginning of a fault whose fsync fails then. That server has been unable to acknowledge since its fault began, so a
+// fault in between can be the one that took the majority.
 func (o *columnOracle) causesAt(during []cause, stop moment) []cause {
+	earliest := stop.at
+	if o.plans[stop.plan].Fail {
+		earliest = o.progress[stop.plan].began
+	}
 	return slices.DeleteFunc(during, func(c cause) bool {
 		if o.plans[c.plan].Fail {
 			return c.at != o.progress[c.plan].began || c.at > stop.at
 		}
-		return c.at != stop.at || !o.counts(c.plan)
+		return c.at < earliest || c.at > stop.at || !o.counts(c.plan)
 	})
 }
 

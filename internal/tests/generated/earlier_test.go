@@ -301,10 +301,11 @@ func (c *comparison) exceptionForOldRow(row *results.Trial, column string) strin
 		return ""
 	}
 	latest, _ := s.Faults[0].At.Most()
+	maySpareLeader := s.Faults[0].Target.Who != fault.Leader || s.Faults[0].Groups != nil // with groups, target only numbers them
 	switch isResume, elect := strings.HasPrefix(column, "resume_"), row.State("elect_ms"); {
 	case isResume && row.State(column).Low < inMilliseconds(s.Observe.Time()):
 		return "version 1.3 has filled this field with the first success"
-	case (isResume || column == "outage_ms") && row.LeaderStayed == 1 && s.Faults[0].Target.Who != fault.Leader:
+	case (isResume || column == "outage_ms") && row.LeaderStayed == 1 && maySpareLeader:
 		return "an old row does not show whether its fault has hit the leader"
 	case s.Observe == 0 && isOpen(elect) && elect.Low < inMilliseconds(s.Limit.Time()-latest):
 		return "an old row does not show that its fault has waited for a leader"

@@ -185,7 +185,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	together, mayWait := o.hasCompanion(&r, i, t), choices == nil
 	if together {
 		mayWait = mayWait || earlierWaits // a fault that has waited longer gets the target at its next attempt
-		mayWait = mayWait || p.Target.Who == fault.Follower && o.majorityTakesAll(&r, i, t, &v)
+		mayWait = mayWait || o.rivalTakesAll(&r, i, t)
 		choices = append(choices, o.choices(p.FaultSpec, &o.atInstant)...)
 		slices.Sort(choices)
 		choices = slices.Compact(choices)
@@ -228,24 +228,39 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	return append(all, r)
 }
 
-// majorityTakesAll reports whether a waiting fault of the same kind as fault i needs all running followers. Such faults
-// choose different servers, so none is left for fault i.
-func (o *faultOracle) majorityTakesAll(r *reading, i int, t Time, v *view) bool {
+// rivalTakesAll reports whether a fault of the same kind and instant needs all servers that fault i could draw. Such faults
+// choose different servers, so fault i must wait.
+func (o *faultOracle) rivalTakesAll(r *reading, i int, t Time) bool {
+	own := &o.plans[i]
+	if !slices.Contains([]fault.Who{fault.Follower, fault.Observer, fault.Random}, own.Target.Who) {
+		return false
+	}
+	var eligible set
+	for _, choice := range o.serverChoices(own.Target, &o.atInstant) {
+		eligible |= choice
+	}
 	halts := []fault.Kind{fault.Crash, fault.PowerOff, fault.Stop, fault.Pause}
 	for k, p := range o.plans {
-		isAlike := p.Kind == o.plans[i].Kind || p.is(halts...) && o.plans[i].is(halts...)
-		isWaiting := p.due <= t && !r.progress[k].begun
-		if isAlike && isWaiting && p.Target.Who == fault.Majority && len(o.serverChoices(p.Target, v)) == 1 {
+		isAlike := p.Kind == own.Kind || p.is(halts...) && own.is(halts...)
+		if k == i || !isAlike || !o.triesAt(r, k, t) {
+			continue
+		}
+		if taken := o.serverChoices(p.Target, &o.atInstant); len(taken) == 1 && eligible&^taken[0] == 0 {
 			return true
 		}
 	}
 	return false
 }
 
+// triesAt reports whether the k-th fault has begun at the time t, or tries to.
+func (o *faultOracle) triesAt(r *reading, k int, t Time) bool {
+	return o.plans[k].due <= t && (!r.progress[k].begun || r.progress[k].began == t)
+}
+
 // hasCompanion reports whether another fault than the i-th has begun at the time t, or tries to.
 func (o *faultOracle) hasCompanion(r *reading, i int, t Time) bool {
-	for k, p := range o.plans {
-		if g := &r.progress[k]; k != i && p.due <= t && (!g.begun || g.began == t) {
+	for k := range o.plans {
+		if k != i && o.triesAt(r, k, t) {
 			return true
 		}
 	}
