@@ -106,7 +106,7 @@ func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, bef
 		return
 	}
 	s := suspect{owner: e.Owner, kind: e.Kind, isRepair: e.IsRepair(), effect: effect, since: now, quietSince: now,
-		background: e.Owner != chosen && (effect == spares || c.faults.InBackground(e.Owner))}
+		repeats: e.Private, background: e.Owner != chosen && (effect == spares || c.faults.InBackground(e.Owner))}
 	if firstQuorum { // the first election counts from this start
 		c.openSuspect(s, e.Fault)
 		return
@@ -313,7 +313,8 @@ func (c *causeTracker) leaderHasSurvived() bool {
 // silence up to a timeout.
 func (c *causeTracker) mayStillTimeOut() bool {
 	s := &c.suspect
-	return s.cutsLinks() && s.effect > spares && !s.isBriefSilence(c.cfg.Timeout)
+	cutsLinks := s.kind == fault.Partition || s.kind == fault.Isolate || s.kind == fault.Cut
+	return cutsLinks && s.effect > spares && s.quietSince-s.since > c.cfg.Timeout/8
 }
 
 // awaitsForeground reports whether a later fault may replace the failover that was measured.

@@ -34,18 +34,10 @@ type suspect struct {
 	// conditions of an experiment and not its subject, so they count only if no other fault ends a leadership. A suspect
 	// that spares the leader counts like them. A fault with measure = true is the only suspect, and never in the background.
 	background bool
+	repeats    bool // unless it is a repair: it is one of the many events of a stall, flap or chaos
 
 	since      Time // when it began
 	quietSince Time // when it last disturbed or disabled the leader; never before since
-}
-
-func (s *suspect) cutsLinks() bool {
-	return s.kind == fault.Partition || s.kind == fault.Isolate || s.kind == fault.Cut
-}
-
-// isBriefSilence reports whether the suspect is a pause or cut that has been too short to expire a timer.
-func (s *suspect) isBriefSilence(timeout Time) bool {
-	return (s.kind == fault.Pause || s.cutsLinks()) && s.quietSince-s.since <= timeout/8
 }
 
 // An effect says what a fault does to the leader.
@@ -97,8 +89,9 @@ func countsInstead(earlier, later *suspect, s situation) bool {
 		// The scenario is about the earlier fault, so a background event must clearly be the better explanation.
 		isClearlyWorse := later.effect == disables && (isOld || isOver)
 		endsOldFault := isOld && later.isRepair && later.owner == earlier.owner
-		wasHarmless := isOver && earlier.isBriefSilence(s.timeout) && later.effect > spares
-		return isClearlyWorse || endsOldFault || wasHarmless
+		// A slow link, disk or clock is background only to the faults that occur during it, not to one that has ended.
+		isNextStep := isOver && later.effect > spares && !later.repeats
+		return isClearlyWorse || endsOldFault || isNextStep
 	}
 	isWorse := later.effect > earlier.effect || (isOver && later.effect > spares)
 	return isOld || earlier.effect == spares || isWorse

@@ -16,8 +16,8 @@ func TestFromWhichFaultAFailoverCounts(t *testing.T) {
 	repair := func(time Time, of int) *suspect {
 		return &suspect{owner: of, isRepair: true, since: time, background: true}
 	}
-	pause := func(until Time) *suspect { return &suspect{kind: fault.Pause, effect: disables, quietSince: until} }
 	drift := &suspect{kind: fault.Clock, effect: disturbs, since: 9, background: true}
+	flap := &suspect{kind: fault.Cut, effect: disturbs, since: 9, background: true, repeats: true}
 	over, lasting := situation{leaderHealthy: true}, situation{leaderHealthy: true, inForce: true}
 	for name, c := range map[string]struct {
 		earlier, later *suspect
@@ -35,8 +35,8 @@ func TestFromWhichFaultAFailoverCounts(t *testing.T) {
 		"a transfer during a cut":               {at(0, disturbs), &suspect{kind: fault.Transfer, effect: disturbs, background: true}, lasting, true},
 		"a follower's crash soon after a pause": {at(0, disables), at(10, spares), over, false},
 		"a follower's crash long after a pause": {at(0, disables), at(11, spares), over, true},
-		"a fast clock after a brief pause":      {pause(1), drift, over, true},
-		"a fast clock after a long pause":       {pause(8), drift, over, false},
+		"a fast clock soon after a pause":       {at(0, disables), drift, over, true},
+		"a flapping link soon after a pause":    {at(0, disables), flap, over, false},
 		"a stall during a new cut":              {at(0, disturbs), stall(20), lasting, false},
 		"a stall during an old cut":             {at(0, disturbs), stall(21), lasting, true},
 		"the end of an old cut":                 {at(0, disturbs), repair(21, 0), lasting, true},

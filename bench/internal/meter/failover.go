@@ -302,7 +302,7 @@ func (m *failoverMeter) report(row *Row, seesMessages bool) {
 		row.WinnerVotes, row.Refused = results.Number(w.votesWhenElected), results.Number(m.refused)
 		m.reportRaftRounds(row)
 	case "zab":
-		if w.electedAt != 0 {
+		if w.electedAt != 0 || w.wonRound != 0 { // a single voter can win at time 0
 			m.countRounds(row, w.wonRound)
 		}
 		if m.mayDesignate() {

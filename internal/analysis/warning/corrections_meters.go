@@ -3,6 +3,7 @@ package warning
 import (
 	"math"
 	"slices"
+	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
@@ -38,16 +39,21 @@ func mayNeedStoppingVoter(c *cell) bool {
 	return handsOver && c.hasFault(fault.Stop, fault.Rolling) && (len(c.Faults) > 1 || c.Cluster.Voters < 3)
 }
 
-func blamedBriefSilence(c *cell) bool {
+// degradesBetweenFaults reports whether a slow link, disk or clock can begin within a timeout after one fault has ended, and
+// still be in force when another begins.
+func degradesBetweenFaults(c *cell) bool {
 	_, timeout := c.timeout()
-	for i, f := range c.Faults {
-		isBrief := (f.Kind == fault.Pause || cutsLinks(f)) && c.lengthOf(f) <= timeout/8
-		isCause := func(t *results.Trial) bool { return t.Cause == results.Number(i) }
-		if len(c.Faults) > 1 && isBrief && !f.Measure && c.hasRow(isCause) {
-			return true
+	return slices.ContainsFunc(c.Faults, func(slow settings.FaultSpec) bool {
+		endsJustBefore := func(f settings.FaultSpec) bool {
+			gap := mean(&slow.At) - mean(&f.At)
+			return mayDepose(f) && gap > 0 && gap <= c.lengthOf(f)+timeout
 		}
-	}
-	return false
+		beginsDuring := func(f settings.FaultSpec) bool {
+			gap := mean(&f.At) - mean(&slow.At)
+			return gap > 0 && (slow.For == 0 || gap < time.Duration(slow.For))
+		}
+		return isKind(slow, fault.Link, fault.Disk, fault.Clock) && c.countFaults(endsJustBefore) > 0 && c.countFaults(beginsDuring) > 0
+	})
 }
 
 // mayEndInOutage reports whether a row can hide an outage at the end of its window.

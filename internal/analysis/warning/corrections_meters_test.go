@@ -34,21 +34,20 @@ func TestMeterCorrectionsMarkOnlyRowsThatCanChange(t *testing.T) {
 
 func TestCorrectionsOfOverlappingFaults(t *testing.T) {
 	for _, c := range []struct{ system, first, want string }{
-		{"raft", `"Kind": "pause", "For": "1ms"`, "brief-silence"},
-		{"raft", `"Kind": "pause", "For": "1s"`, ""},
+		{"raft", `"Kind": "pause", "For": "900ms"`, "survived-fault"},
+		{"raft", `"Kind": "pause", "For": "1ms"`, ""},
 		{"etcd", `"Kind": "stop"`, "handover-votes"},
 		{"raft", `"Kind": "stop"`, ""},
 	} {
 		row := results.NewTrial()
 		row.Mode = "sim"
 		row.System = c.system
-		row.Cause = 0
 		row.ElectMS = 200
 		row.Rounds = 1
 		d := &results.Data{Run: results.Run{Corrections: release15}, Trials: []results.Trial{row}}
 		d.Manifest.Cells = []results.Cell{{Mode: "sim", System: c.system,
 			Settings: []byte(`{"Raft": {"ElectionTimeout": "150ms-300ms"},
-				"Faults": [{` + c.first + `, "At": "2s"}, {"Kind": "clock", "At": "2.1s"}]}`)}}
+				"Faults": [{` + c.first + `, "At": "2s"}, {"Kind": "clock", "At": "3s"}, {"Kind": "crash", "At": "4s"}]}`)}}
 		if got := strings.Join(In(d).Outdated(IDOf(&d.Manifest.Cells[0])), " "); got != c.want {
 			t.Errorf("%+v has the corrections %q", c, got)
 		}
