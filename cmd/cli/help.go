@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
 )
 
@@ -24,7 +25,7 @@ Examples:
 {{end}}{{end}}
 {{wrapProse .Long}}
 
-{{.UsageString}}`
+{{commandsInPipe .}}{{.UsageString}}`
 
 // usageTemplate differs from cobra's in two ways: it wraps the flags, and it lists no commands.
 const usageTemplate = `Usage:
@@ -37,6 +38,7 @@ to read about one:    raftzab COMMAND --help
 {{end}}`
 
 func init() {
+	cobra.AddTemplateFunc("commandsInPipe", commandsInPipe)
 	cobra.AddTemplateFunc("wrapProse", wrapProse)
 	cobra.AddTemplateFunc("wrapFlags", func(c *cobra.Command) string { return c.Flags().FlagUsagesWrapped(helpWidth) })
 }
@@ -59,6 +61,14 @@ func addHelp(root *cobra.Command) {
 		}
 		describe(cmd, args)
 	}
+}
+
+// commandsInPipe completes the main help for scripts that search it for a command.
+func commandsInPipe(c *cobra.Command) string {
+	if escape.IsTerminal(c.OutOrStdout()) {
+		return ""
+	}
+	return commandGroups(c)
 }
 
 // commandGroups lists all commands under the titles of their groups.

@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"io/fs"
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -43,8 +45,31 @@ func TestEachHelpBeginsWithExamplesAndFitsASmallTerminal(t *testing.T) {
 	walk(root)
 }
 
+// A screen collects output, and claims to be a terminal.
+type screen struct{ strings.Builder }
+
+func (*screen) Stat() (fs.FileInfo, error) {
+	return fstest.MapFS{"tty": {Mode: fs.ModeCharDevice}}.Stat("tty")
+}
+
+func inTerminal(t *testing.T, args ...string) string {
+	t.Helper()
+	var out screen
+	code := execute(t.Context(), args, &out, &out)
+	if code != 0 {
+		t.Fatalf("%q has the exit code %d:\n%s", args, code, &out)
+	}
+	return out.String()
+}
+
+func TestListsAreCompleteInAPipe(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expectParts(t, "list", mustRun(t, "list"), inTerminal(t, "list", "--all"))
+	expectParts(t, "--help", mustRun(t, "--help"), "\n  verify ", "\n  merge ")
+}
+
 func TestTheHelpShowsTenCommandsAndTheWayToAll(t *testing.T) {
-	help := mustRun(t, "--help")
+	help := inTerminal(t, "--help")
 	if n := len(regexp.MustCompile(`(?m)^  raftzab [a-z]`).FindAllString(help, -1)); n != 10 {
 		t.Errorf("the help shows %d commands, want 10:\n%s", n, help)
 	}
@@ -62,7 +87,7 @@ func TestTheHelpShowsTenCommandsAndTheWayToAll(t *testing.T) {
 
 func TestListShowsTenScenariosAndTheWayToAll(t *testing.T) {
 	t.Chdir(t.TempDir())
-	list := mustRun(t, "list")
+	list := inTerminal(t, "list")
 	wantSmallTerminal(t, "list", list)
 	if n := len(regexp.MustCompile(`(?m)^[a-z]\S*  `).FindAllString(list, -1)); n != 10 {
 		t.Errorf("the list shows %d scenarios, want 10:\n%s", n, list)

@@ -16,6 +16,7 @@ import (
 	"raftzab/internal/files/glob"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
+	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
 )
 
@@ -27,11 +28,12 @@ func listCommand() *cobra.Command {
 		Short: "List the scenarios and systems",
 		Example: `  raftzab list
   raftzab list --all`,
-		Long: `List ten built-in scenarios for newcomers. The first three answer the main questions. Your own scenarios in the
+		Long: `In a terminal, list ten built-in scenarios for newcomers. The first three answer the main questions. Your own scenarios in the
 folder experiments follow, and then the names of the systems.
 
 --all lists all scenarios by topic. It also shows each system's sections in a scenario, its modes, and whether it runs on
-this machine. --json always has the complete list. raftzab manual systems shows what each system is, and what it supports.`,
+this machine. The list is always complete in a pipe, in a file and with --json.
+raftzab manual systems shows what each system is, and what it supports.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			all, err := loadInventory()
@@ -41,7 +43,7 @@ this machine. --json always has the complete list. raftzab manual systems shows 
 			case *asJSON:
 				return printJSON(cmd.OutOrStdout(), all)
 			}
-			return all.print(cmd.OutOrStdout(), complete)
+			return all.print(cmd.OutOrStdout(), complete || !escape.IsTerminal(cmd.OutOrStdout()))
 		},
 	}
 	asJSON = jsonFlag(cmd)

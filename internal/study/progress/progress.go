@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"math"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,7 +53,7 @@ func New(w io.Writer) *Display {
 	if t, ok := w.(*escape.Terminal); ok {
 		raw = t.Raw
 	}
-	return &Display{out: w, raw: raw, isTerminal: isTerminal(raw), nextLog: time.Now().Add(logInterval),
+	return &Display{out: w, raw: raw, isTerminal: escape.IsTerminal(raw), nextLog: time.Now().Add(logInterval),
 		estimate: estimator{cells: map[*run.Cell]time.Duration{}, liveLimit: math.MaxInt64}}
 }
 
@@ -238,13 +237,4 @@ func (p *Display) Summarize(sums []*run.Summary) {
 		}
 		fmt.Fprintln(p.out)
 	}
-}
-
-func isTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }

@@ -3,6 +3,7 @@ package escape
 import (
 	"fmt"
 	"io"
+	"io/fs"
 	"sync/atomic"
 )
 
@@ -12,6 +13,18 @@ type Terminal struct {
 	Raw io.Writer
 
 	split atomic.Bool // the last write ended with firstOfC1
+}
+
+// IsTerminal reports whether w writes to a terminal rather than to a pipe or a file.
+func IsTerminal(w io.Writer) bool {
+	switch w := w.(type) {
+	case *Terminal:
+		return IsTerminal(w.Raw)
+	case interface{ Stat() (fs.FileInfo, error) }:
+		info, err := w.Stat()
+		return err == nil && info.Mode()&fs.ModeCharDevice != 0
+	}
+	return false
 }
 
 // firstOfC1 is the first byte of the control characters U+0080 to U+009F in UTF-8.
