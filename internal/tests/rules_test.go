@@ -43,6 +43,7 @@ var floors = [][]string{
 	{"internal/column"},
 	{"results"},
 	{"internal/analysis/expression"},
+	{"internal/analysis/naming"},
 	{"internal/scenario/outline", "internal/catalog/registry", "internal/tests/clitest", "internal/machine/disturbance", "bench/internal/pool"},
 	{"internal/analysis", "internal/study/stamp", "bench/internal/panics", "plots/internal/canvas"},
 	{"internal/analysis/warning"},
@@ -76,7 +77,7 @@ var allowedImports = map[string][]string{
 	"plots":     {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks": {"bench/random", "internal/analysis/confidence", "internal/text/printable", "internal/column/latency",
 		"internal/analysis/warning", "internal/text/formula", "internal/settings", "results", "bench/metric", "bench/verdict",
-		"plots/figure", "plots/summary", "internal/analysis/expression",
+		"plots/figure", "plots/summary", "internal/analysis/expression", "internal/analysis/naming",
 		"internal/analysis", "internal/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
 		"internal/text/typeset", "plots/internal/canvas", "plots/internal/caption", "internal/text/number", "internal/analysis/answer", "internal/analysis/estimate"},
 	"plots/internal/caption": {"bench/fault", "results", "bench/verdict", "plots/figure", "internal/settings", "internal/analysis",
@@ -85,9 +86,13 @@ var allowedImports = map[string][]string{
 	"plots/internal/canvas": {"internal/text/formula", "internal/text/typeset"},
 	"plots/summary":         {"results", "bench/metric", "internal/analysis", "internal/text/number", "internal/analysis/estimate"},
 	"plots/figure": {"bench/fault", "protocols", "internal/column/latency", "internal/analysis/warning",
+		".", "internal/analysis/naming",
 		"internal/text/formula", "internal/settings", "internal/scenario/outline", "internal/analysis",
 		"internal/text/spelling", "internal/catalog", "internal/scenario/partition", "results", "bench/metric", "bench/verdict",
 		"internal/text/number", "internal/analysis/estimate", "internal/analysis/expression"},
+
+	"internal/analysis/naming": {"internal/text/number", "internal/analysis/expression"}, // keys must not depend on labels
+
 	"plots/browser":   {"internal/tests/need"},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
