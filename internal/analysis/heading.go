@@ -52,11 +52,8 @@ func Heading(text string) string {
 	if before == "median " {
 		return heading
 	}
-	return strings.TrimSuffix(before, "of ") + OfMedians + label + after
+	return strings.TrimSuffix(before, "of ") + "of per-trial median " + label + after
 }
-
-// OfMedians stands between a statistic and the label of a column that has the median of each trial.
-const OfMedians = "of per-trial median "
 
 // StatisticOfTrial returns the statistic, such as "median" or "p99", that gives a trial its one value in an expression.
 // It returns "" if the value is a single measurement.
@@ -86,7 +83,7 @@ func percentileOf(column string) string {
 	return last
 }
 
-// ShortHeading is like Heading, but does not say of what a latency's statistic is. CSV files and macros have these names.
+// ShortHeading is like Heading, but does not say of what a latency's statistic is.
 func ShortHeading(text string) string {
 	tree := expression.Parse(text)
 	if !IsOneStatistic(text) {

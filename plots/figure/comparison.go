@@ -2,6 +2,7 @@ package figure
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,6 +21,7 @@ type comparison struct {
 	named   map[string][]string // for each dimension that all operands name, their distinct values
 	keys    []string            // the dimensions in which the operands differ
 	formula string              // the expression in names, as in "Raft / Zab", if it is alone and spans a dimension
+	text    string              // the expression behind formula
 
 	// A swept key can apply to only some of the compared systems. This has its values, which the others are drawn at too.
 	swept map[string][]string
@@ -44,7 +46,8 @@ func (s *Source) comparisonOf(f *Figure, group []int) comparison {
 	}
 	c := s.compare(operands)
 	if len(group) == 1 && slices.ContainsFunc(c.keys, c.spans) {
-		c.formula = s.inNames(f, f.expressions()[group[0]], c.keys)
+		c.text = f.expressions()[group[0]]
+		c.formula = s.inNames(f, c.text, c.keys)
 	}
 	return c
 }
@@ -172,7 +175,8 @@ func (s *Source) operandName(f *Figure, o verdict.Operand, keys []string) string
 		}
 	}
 	if labels == nil && keys != nil {
-		return "each " + cmp.Or(map[string]string{"system": "system", "mode": "mode", "case": "case"}[keys[0]], "setting")
+		dimension := cmp.Or(map[string]string{"system": "system", "mode": "mode", "case": "case"}[keys[0]], "setting")
+		return fmt.Sprintf(s.Words().Each, dimension)
 	}
 	if len(labels) > 1 {
 		return labels[0] + " (" + strings.Join(labels[1:], ", ") + ")"

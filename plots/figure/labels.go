@@ -69,12 +69,12 @@ func isMilliseconds(text, label string) bool {
 func (s *Source) valueName(key, value string) string {
 	switch key {
 	case "system":
-		if system, isModel := strings.CutSuffix(value, " model"); isModel {
-			return catalog.TitleIn(system, "sim")
+		if c := s.cellOf(value, ""); c.Own != nil {
+			return c.Title()
 		}
-		return s.cellOf(value, "").Title()
+		return s.Words().System(value)
 	case "mode":
-		return map[string]string{"sim": "simulated", "live": "real"}[value]
+		return map[string]string{"sim": s.Words().Simulated, "live": s.Words().Live}[value]
 	case "case":
 		for _, c := range s.file.Cases {
 			if c.Name == value && c.Label != "" {
@@ -86,7 +86,7 @@ func (s *Source) valueName(key, value string) string {
 	if value == "" {
 		return ""
 	}
-	return settingInWords(key, value)
+	return s.Words().Setting(key, value)
 }
 
 // settingLabel adds the name of a key to the text of its value.

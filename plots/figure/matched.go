@@ -2,6 +2,7 @@ package figure
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"raftzab/bench/verdict"
@@ -19,6 +20,14 @@ func ZabTimeout(text json.RawMessage) string {
 		return ""
 	}
 	return Plain(timeout.String())
+}
+
+// matchedLabel returns the label of a Zab cell that belongs to one value of Raft's timeout.
+func (s *Source) matchedLabel(value string, cell json.RawMessage) string {
+	if own := settings.ZabTimeout(&settings.Of(cell).Zab); own != 0 {
+		return fmt.Sprintf(s.Words().Timeout, s.Words().Duration(own.String()))
+	}
+	return fmt.Sprintf(s.Words().MatchedTo, s.valueName("raft.election_timeout", value))
 }
 
 // isMatchedKey reports whether key is Raft's timeout, and a system with another protocol runs for each of its values.

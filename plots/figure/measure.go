@@ -61,7 +61,7 @@ func (s *Source) measurer(f *Figure, l *layout, group []int, missing *gaps) (*me
 		m.numbers = append(m.numbers, *compile(text, labels[i]))
 	}
 	if f.measuresX() {
-		m.x = compile(f.X, s.measureLabel(f, f.X, shortLabel))
+		m.x = compile(f.X, s.measureLabel(f, f.X, s.Words().Measure))
 	}
 	if f.Expected != "" {
 		m.expected = compile(f.Expected, "expected")

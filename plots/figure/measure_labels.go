@@ -2,6 +2,7 @@ package figure
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,7 +19,7 @@ func (s *Source) measureLabels(f *Figure) []string {
 		return f.Labels
 	}
 	labels := make([]string, len(f.expressions()))
-	for _, inWords := range []func(string) string{shortLabel, analysis.ShortHeading, analysis.Heading} {
+	for _, inWords := range []func(string) string{s.Words().Measure, s.Words().ShortHeading, s.Words().Heading} {
 		shorter := slices.Clone(labels)
 		for i, text := range f.expressions() {
 			if shorter[i] == "" || slices.Contains(slices.Delete(slices.Clone(shorter), i, i+1), shorter[i]) {
@@ -39,7 +40,7 @@ func (m *measurer) labelsWithStatistics() []string {
 			s := expression.Parse(o.Statistic).Statistic()
 			statistics = appendNew(statistics, cmp.Or(s.Name, o.Statistic))
 			if hasColumnLabel(s) {
-				labels[i] = m.s.measureLabel(m.f, x.text, analysis.Heading)
+				labels[i] = m.s.measureLabel(m.f, x.text, m.s.Words().Heading)
 			}
 		}
 	}
@@ -67,7 +68,8 @@ func (s *Source) measureLabel(f *Figure, text string, inWords func(statistic str
 	case *neutral == 0:
 		return s.inNames(f, text, keys) + ": " + inWords(first.Statistic)
 	case len(first.Fixed) == 0:
-		return unit.ReplaceAllString(inWords(first.Statistic), "") + ", relative to " + s.operandName(f, operands[1], keys)
+		measure := unit.ReplaceAllString(inWords(first.Statistic), "")
+		return fmt.Sprintf(s.Words().RelativeTo, measure, s.operandName(f, operands[1], keys))
 	}
 	return unit.ReplaceAllString(inWords(first.Statistic), "") + ", " + s.inNames(f, text, keys)
 }

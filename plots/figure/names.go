@@ -2,12 +2,14 @@ package figure
 
 import (
 	"encoding/json"
+	"fmt"
 	"image/color"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"raftzab/internal/analysis/naming"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 )
@@ -16,56 +18,56 @@ import (
 
 // A term is the value of one dimension, with the label that figures give it by default. Both are names of the
 // value.
-type term struct{ key, value, label string }
+type term struct {
+	key, value, label string
+	synonyms          [3]string // its labels in all vocabularies, so that a scenario survives their rewording
+}
 
-// spellings returns the names of a term. They include the labels of version 1.3, which had no per cent and no shape.
+// spellings returns the names of a term.
 func (t term) spellings() []string {
 	names := []string{t.value, t.label}
-	if short, _, ok := strings.Cut(t.label, shapePrefix); ok {
-		names = append(names, short)
-	}
-	if plain := t.plainLabel(); plain != t.label {
-		names = append(names, plain)
-	}
-	if isShareKey(t.key) {
-		names = append(names, settingLabel(t.key, Plain(t.value)))
+	for _, name := range t.synonyms {
+		if name != "" {
+			names = appendNew(appendNew(names, name), naming.In13(t.key, t.value, name))
+		}
 	}
 	return names
 }
 
-// plainLabel returns the label of version 1.4, which had the values of keys as a scenario spells them.
-func (t term) plainLabel() string {
-	if t.value == "" || !strings.Contains(t.key, ".") || t.label != settingInWords(t.key, t.value) {
-		return t.label
+// newTerm returns a term whose label the given function builds from the words of a source.
+func (s *Source) newTerm(f *Figure, key, value string, label func(*Source) string) term {
+	t := term{key: key, value: value, label: label(s)}
+	if f.usesNames() || s.file.Style.usesNames() {
+		t.synonyms = [...]string{label(s.in(naming.Keys)), label(s.in(naming.Keys14)), label(s.in(forPeople))}
 	}
-	return settingLabel(t.key, categoryLabel(t.key, t.value))
+	return t
 }
+
+func (s *Style) usesNames() bool { return len(s.Order)+len(s.Rename)+len(s.Colors) > 0 }
 
 // termOf returns the term of a value.
 func (s *Source) termOf(f *Figure, key, value string) term {
-	return term{key, value, s.valueLabel(f, key, value)}
+	return s.newTerm(f, key, value, func(s *Source) string { return s.valueLabel(f, key, value) })
 }
 
 // placeTerm returns the term of a row or a panel. If a sweep over Raft's timeout also has systems with other
 // timeouts, the label says whose timeout it is. The empty value stands for the systems that do not use a swept key.
 func (s *Source) placeTerm(f *Figure, key, value string) term {
-	t := s.termOf(f, key, value)
-	if value != "" && s.isMatchedKey(key) {
-		t.label = "Raft's " + t.label
+	switch {
+	case value != "" && s.isMatchedKey(key):
+		return s.newTerm(f, key, value, func(s *Source) string { return fmt.Sprintf(s.Words().OfRaft, s.valueName(key, value)) })
+	case value == "" && slices.Contains(sweptKeys(s.scope), key):
+		return s.newTerm(f, key, value, func(s *Source) string { return fmt.Sprintf(s.Words().NotVaried, key) })
 	}
-	if value == "" && slices.Contains(sweptKeys(s.scope), key) {
-		t.label = key + " not varied"
-	}
-	return t
+	return s.termOf(f, key, value)
 }
 
 // xTerm returns the term of a row or a column.
 func (s *Source) xTerm(f *Figure, key, value string) term {
-	t := s.placeTerm(f, key, value)
 	if f.hasColumns() && value != "" && slices.Contains(sweptKeys(s.scope), key) {
-		t.label = valueInWords(key, value)
+		return s.newTerm(f, key, value, func(s *Source) string { return s.Words().Value(key, value) })
 	}
-	return t
+	return s.placeTerm(f, key, value)
 }
 
 // in returns the name under which a table has the term, or "" if the table does not have the term.
@@ -91,7 +93,9 @@ func (f *Figure) labelOf(t term) string {
 func (s *Source) seriesTerms(f *Figure, l layout, p placement) []term {
 	terms := []term{s.termOf(f, "system", catalog.NameIn(p.system, p.mode)), s.termOf(f, "mode", p.mode)}
 	if p.system == "" {
-		terms[0] = term{"system", l.comparison.formula, l.comparison.formula}
+		terms[0] = s.newTerm(f, "system", l.comparison.formula, func(s *Source) string {
+			return s.inNames(f, l.comparison.text, l.comparison.keys)
+		})
 	}
 	for i, key := range l.by {
 		if key == "system" || key == "mode" || p.by[i] == "" {
@@ -101,10 +105,7 @@ func (s *Source) seriesTerms(f *Figure, l layout, p placement) []term {
 		if f.Mark == Heatmap && len(l.by) == 1 {
 			t = s.xTerm(f, key, p.by[i])
 		} else if key == "raft.election_timeout" && p.system != "" && s.cellOf(p.system, p.mode).Uses("zab.tick") {
-			t.label = "matched to " + t.label
-			if own := ZabTimeout(p.series.Cell); own != "" {
-				t.label = "timeout " + own
-			}
+			t = s.newTerm(f, key, p.by[i], func(s *Source) string { return s.matchedLabel(p.by[i], p.series.Cell) })
 		}
 		terms = append(terms, t)
 	}
@@ -157,7 +158,7 @@ func (f *Figure) rankOf(terms ...term) (rank []int) {
 }
 
 // heatTerms name the two ends of the colours of a heat map.
-var heatTerms = []term{{"phase", "low", "low"}, {"phase", "high", "high"}}
+var heatTerms = []term{{key: "phase", value: "low", label: "low"}, {key: "phase", value: "high", label: "high"}}
 
 // The type names lists what the names in the style of a figure can refer to.
 type names struct{ series, places, phases [][]term } // a place is a row or a panel

@@ -59,7 +59,7 @@ func (s *Source) LatencyOverTime(f *Figure, cell *results.Cell, windows [][]*res
 		if err != nil {
 			return nil, err
 		}
-		curve := Curve{Label: s.measureLabel(f, text, analysis.ShortHeading)}
+		curve := Curve{Label: s.measureLabel(f, text, s.Words().ShortHeading)}
 		if i < len(f.Labels) {
 			curve.Label = f.Labels[i]
 		}

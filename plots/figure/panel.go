@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/naming"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/latency"
 	"raftzab/results"
@@ -339,7 +340,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 		panel.FullParts = m.labelsWithStatistics()
 		for _, t := range m.columns {
 			panel.FullColumns = append(panel.FullColumns, f.labelOf(t))
-			panel.Columns = append(panel.Columns, cmp.Or(f.Rename[t.in(f.Rename)], t.plainLabel()))
+			panel.Columns = append(panel.Columns, cmp.Or(f.Rename[t.in(f.Rename)], s.in(naming.Keys14).placeTerm(f, t.key, t.value).label))
 		}
 	case Box:
 		for _, x := range m.numbers {

@@ -26,14 +26,14 @@ func (s *Source) partTerms(f *Figure, columns []string) (parts []term) {
 	sum := f.splitColumn()
 	if sum == "" {
 		for i, text := range f.expressions() {
-			parts = append(parts, term{"phase", text, s.measureLabels(f)[i]})
+			parts = append(parts, s.newTerm(f, "phase", text, func(s *Source) string { return s.measureLabels(f)[i] }))
 		}
 		return parts
 	}
 	for _, name := range columns {
 		if results.ColumnOf(name).PartOf == sum {
 			words := strings.TrimPrefix(name, strings.TrimSuffix(sum, "by_type"))
-			parts = append(parts, term{"phase", name, strings.ReplaceAll(words, "_", " ")})
+			parts = append(parts, term{key: "phase", value: name, label: strings.ReplaceAll(words, "_", " ")})
 		}
 	}
 	return parts
@@ -75,11 +75,11 @@ func (f *Figure) StacksShares() bool {
 // sumLabel returns the label for the axis of bars whose parts are not times.
 func (s *Source) sumLabel(f *Figure) string {
 	if f.StacksShares() {
-		return "trials (%)"
+		return s.Words().OfTrials
 	}
 	if len(f.expressions()) == 1 {
 		return s.measureLabels(f)[0]
 	}
 	first := results.ColumnOf(columnsIn(strings.Join(f.expressions(), " + "))[0])
-	return cmp.Or(results.ColumnOf(first.PartOf).Label, first.Unit, "number")
+	return cmp.Or(s.Words().Column(first.PartOf), first.Unit, s.Words().Count)
 }

@@ -2,6 +2,7 @@ package figure
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -145,9 +146,9 @@ func (s *Source) valueLabel(f *Figure, key, value string) string {
 			return names[n-1]
 		}
 		if value == "0" {
-			return "no leader"
+			return s.Words().NoLeader
 		}
-		return "server " + value
+		return fmt.Sprintf(s.Words().Server, value)
 	}
 	return s.valueName(key, value)
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/expression"
+	"raftzab/internal/analysis/naming"
 )
 
 // With measureKey in the key by, the measures of a cdf or a line are series of one panel.
@@ -23,18 +23,18 @@ func isStatisticOfTime(text string) bool {
 }
 
 // sharedAxisOf returns the label of the axis that a column can share with others.
-func sharedAxisOf(column verdict.Operand) string {
+func sharedAxisOf(column verdict.Operand, words *naming.Vocabulary) string {
 	name := column.Statistic
 	if names := columnsIn(name); len(names) > 0 {
 		name = names[0]
 	}
 	switch {
 	case expression.Parse(column.Statistic).Statistic().OfRequests():
-		return "latency (ms)"
+		return words.Latency
 	case strings.HasSuffix(name, "_ms"):
-		return "time (ms)"
+		return words.Time
 	}
-	return "value"
+	return words.Other
 }
 
 // checkSharedPanel returns a problem if the measures cannot share their axes.
@@ -48,7 +48,7 @@ func (f *Figure) checkSharedPanel(s verdict.Scope) []Problem {
 			return []Problem{{"by", `lines in one panel must be statistics of times, such as "median(elect_ms)"; remove "measure"`}}
 		}
 		if m, err := verdict.CompileMeasure(text, s); err == nil && len(m.Operands()) > 0 {
-			axes = appendNew(axes, sharedAxisOf(m.Operands()[0]))
+			axes = appendNew(axes, sharedAxisOf(m.Operands()[0], forPeople))
 		}
 	}
 	if len(axes) > 1 {
@@ -66,7 +66,7 @@ func (s *Source) seriesLabelOf(f *Figure, text string) string {
 	case f.Labels != nil:
 		return s.measureLabels(f)[i]
 	case f.Mark == Line:
-		return strings.TrimSuffix(s.measureLabel(f, text, analysis.Heading), " (ms)")
+		return strings.TrimSuffix(s.measureLabel(f, text, s.Words().Heading), " (ms)")
 	}
 	return strings.TrimSuffix(s.measureLabels(f)[i], " (ms)")
 }
@@ -82,7 +82,7 @@ func (s *Source) joinMeasures(f *Figure, panels []Panel) (joined []Panel) {
 			joined[i].Series = append(joined[i].Series, p.Series...)
 			continue
 		}
-		p.Axis = sharedAxisOf(operands[0])
+		p.Axis = sharedAxisOf(operands[0], s.Words())
 		joined = append(joined, p)
 	}
 	return joined

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/naming"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -23,7 +24,8 @@ type Source struct {
 	trials   map[string]trialCount           // see countTrials
 	measures map[string]*verdict.Measure     // results of compile
 
-	runs *analysis.RunChoice
+	runs  *analysis.RunChoice
+	words *naming.Vocabulary // nil for the labels that people read
 
 	planned bool // Leaders and roles are all possible values, and not those in the trials.
 }

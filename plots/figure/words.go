@@ -12,8 +12,7 @@ import (
 	"raftzab/internal/text/number"
 )
 
-// This file has the words of a paper for values that are code in a scenario, such as from = "node:2". The plain labels of
-// labels.go remain valid in the keys order, rename and colors, and as headings in CSV files.
+// This file has the words of a paper for values that are code in a scenario, such as from = "node:2".
 
 // phrases has the format for the values of a key. The keys of all faults have no number here.
 var phrases = map[string]string{
@@ -108,7 +107,7 @@ func (s *Source) LabelOf(f *Figure, key, value string) string {
 
 var percentileOfLatency = regexp.MustCompile(`^(p[\d.]+) of ((?:write|read) latency)`)
 
-// axisInWords returns the label of a measure as an axis has it. CSV files have the label itself.
+// axisInWords returns the label of a measure as an axis has it.
 func axisInWords(label string) string {
 	if label == "operations per second" {
 		return "throughput (operations/s)"

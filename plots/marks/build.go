@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
 	"raftzab/results"
@@ -41,27 +42,53 @@ type builder struct {
 	caption caption.Caption
 	table   []byte // the numbers, as CSV
 	tex     string // a table for LaTeX
+
+	onlyCSV  bool   // The drawing is not needed.
+	labelled []byte // a table as CSV, with labels instead of keys
 }
 
-// buildFigure builds a figure. If there are no data, the result is nil, and a warning says why.
-func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (*builder, error) {
-	ownFormulas := f.Formulas
+// newBuilder returns the builder of a figure, and the sheet that collects the warnings of its numbers.
+func (r *Request) newBuilder(s *figure.Source, f *figure.Figure) (*builder, *warning.Sheet, error) {
 	f = s.Styled(f)
 	if err := f.Validate(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cells, err := s.Placed(f)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cells = eachOnce(cells)
 	if builders[f.Mark] == nil {
-		return nil, fmt.Errorf("%q is not a mark; raftzab manual figures lists them", f.Mark)
+		return nil, nil, fmt.Errorf("%q is not a mark; raftzab manual figures lists them", f.Mark)
 	}
 	s, sheet := s.WithWarnings(f, cells)
 	b := &builder{Request: r, source: s, f: f, cells: cells, chart: newChart(f, nil)}
 	b.chart.live = figure.MeasuredIn(s.Data, cells)
 	b.chart.subject = caption.OnlySystem(cells)
+	return b, sheet, nil
+}
+
+// buildFigure builds a figure and its CSV file. If there are no data, the result is nil, and a warning says why.
+func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (*builder, error) {
+	b, err := r.buildDrawing(s, f)
+	if b == nil {
+		return nil, err
+	}
+	b.table, err = csvOf(s.Keyed(f))
+	if err != nil {
+		return nil, err
+	}
+	return b, nil
+}
+
+// buildDrawing is like buildFigure, but builds only what people read.
+func (r *Request) buildDrawing(s *figure.Source, f *figure.Figure) (*builder, error) {
+	ownFormulas := f.Formulas
+	b, sheet, err := r.newBuilder(s, f)
+	if err != nil {
+		return nil, err
+	}
+	s, f, cells := b.source, b.f, b.cells
 	drawn, err := builders[f.Mark](b)
 	if err != nil {
 		return nil, err
@@ -152,8 +179,11 @@ func withPanels(mark func(b *builder, published []cross) (drawn bool)) func(*bui
 		b.chart.remarks.Missing = numbers.Reasons
 		b.chart.leftOut = numbers.LeftOut
 		b.chart.setPanels(numbers.Panels)
+		if b.onlyCSV {
+			b.table = b.chart.csv()
+			return true, nil
+		}
 		published, err := b.readCrosses(b.chart, b.f)
-		b.table = b.chart.longTable()
 		if slices.Contains([]string{figure.Line, figure.Dots, figure.Bar}, b.f.Mark) {
 			b.chart.hideIntervals()
 		}

@@ -2,14 +2,10 @@ package marks
 
 import (
 	"slices"
-	"strings"
 
-	"raftzab/internal/analysis"
-	"raftzab/internal/analysis/expression"
-	"raftzab/internal/analysis/warning"
+	"raftzab/internal/analysis/naming"
 	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 // Scripts find the columns of a table by their headings. So the CSV file repeats a measure under each heading that a
@@ -21,26 +17,13 @@ type alias struct {
 	measure int
 }
 
-// releasedLabels has the labels of columns that have changed since a release.
-var releasedLabels = map[string]string{
-	"resume_p50_ms": "time until a client goes on (ms)",
-	"overlap_ms":    "time with two leaders (ms)",
-	"change_ms":     "time for the changes (ms)",
-	"outside":       "servers that do not serve",
-	"split_rounds":  "rounds with a split vote",
-}
-
 // releasedParts returns the headings that version 1.4 printed. They had other words for a statistic of the trials' medians.
 func (p *chart) releasedParts() []string {
 	first := &p.panels[0]
 	parts := slices.Clone(p.withFullHeadings().panels[0].Parts)
 	for j, text := range first.Expressions {
-		switch s := expression.Parse(text).Statistic(); {
-		case len(parts) == 1 || p.f.Labels != nil:
-		case s.Name == "median" && s.IsBare() && analysis.StatisticOfTrial(s.Column) == "median":
-			parts[j] = strings.Replace(parts[j], "median ", "median of trials' median ", 1)
-		default:
-			parts[j] = strings.Replace(parts[j], analysis.OfMedians, "of trials' median ", 1)
+		if len(parts) > 1 && p.f.Labels == nil {
+			parts[j] = naming.HeadingIn14(text, parts[j])
 		}
 	}
 	return parts
@@ -56,17 +39,7 @@ func (p *chart) aliases() (all []alias) {
 		return nil
 	}
 	for j, text := range expressions {
-		names := []string{text}
-		if s := expression.Parse(text).Statistic(); s.IsBare() && s.Name != "quantile" {
-			names = append(names, results.ColumnOf(s.Column).Label, releasedLabels[s.Column])
-		}
-		for _, column := range warning.ColumnsIn(text) { // a heading can also name its statistic
-			for _, heading := range []string{headings[j], analysis.Heading(text)} {
-				if label := analysis.Label(column); releasedLabels[column] != "" && strings.Contains(heading, label) {
-					names = append(names, strings.Replace(heading, label, releasedLabels[column], 1))
-				}
-			}
-		}
+		names := naming.Aliases(text, headings[j])
 		for i, name := range names {
 			if name != "" && !slices.Contains(headings, name) && !slices.Contains(names[:i], name) {
 				all = append(all, alias{name, j})
@@ -99,13 +72,13 @@ func (p *chart) addAliases(rows [][]string) {
 	}
 }
 
-// renameHeadings gives a table the headings that it has in print. Its former and its released headings become aliases.
-func (p *chart) renameHeadings(rows [][]string, printed []string) {
+// renameHeadings gives a table the headings that name their statistics. Its former and its released headings become aliases.
+func (p *chart) renameHeadings(rows [][]string, full []string) {
 	released := *p
 	released.panels = slices.Clone(p.panels)
 	released.panels[0].Parts = p.releasedParts()
-	former := slices.Clone(rows[0][:len(printed)])
-	copy(rows[0], printed)
+	former := slices.Clone(rows[0][:len(full)])
+	copy(rows[0], full)
 	for _, headings := range [][]string{former, released.spreadAcross().wideTable(csvDigits)[0]} {
 		for j, heading := range headings {
 			if slices.Contains(rows[0], heading) {

@@ -134,7 +134,7 @@ func Warnings(dir string, data *results.Data) *warning.Sheet {
 	declared, _ := r.lastDeclared(data)
 	source, figures := r.prepare(data, declared)
 	for i := range figures {
-		_, _ = r.buildFigure(source, &figures[i])
+		_, _ = r.buildDrawing(source, &figures[i])
 	}
 	return r.warnings
 }
@@ -149,7 +149,7 @@ func PGF(dir string, data *results.Data) map[string][]byte {
 	}
 	source, figures := r.prepare(data, declared)
 	for _, f := range figures {
-		if b, _ := r.buildFigure(source, &f); b != nil && f.Mark != figure.Table {
+		if b, _ := r.buildDrawing(source, &f); b != nil && f.Mark != figure.Table {
 			all[f.Name], _ = b.drawing.render("pgf")
 		}
 	}
@@ -287,6 +287,9 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 	}
 	if b.table != nil {
 		files = append(files, file{store.Figures + f.Name + ".csv", b.table})
+	}
+	if text := b.labelledCSV(); text != nil {
+		files = append(files, file{store.Figures + f.Name + store.Labelled, text})
 	}
 	if b.tex != "" {
 		files = append(files, file{store.Figures + f.Name + ".tex", []byte(typeset.TeXGroup(b.tex))})

@@ -23,7 +23,7 @@ type timeCurve struct {
 // curvesOf returns what a rate figure shows of a cell.
 func (b *builder) curvesOf(cell *results.Cell, r *rate) (curves []timeCurve, err error) {
 	if !b.f.ShowsLatencyOverTime() {
-		return []timeCurve{{"operations per second", r.points}}, nil
+		return []timeCurve{{b.source.Words().Throughput, r.points}}, nil
 	}
 	if math.IsNaN(float64(r.windows[0][0].WritesFailed)) {
 		b.missing = []string{"the run did not record latencies over time; run the scenario with this figure"}

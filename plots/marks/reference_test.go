@@ -60,6 +60,7 @@ func numbersAndCaptions(t *testing.T, dir string) map[string][]byte {
 		files[name+".txt"] = nil
 		if b != nil {
 			files[name+".csv"] = b.table
+			files[name+store.Labelled] = b.labelledCSV()
 			files[name+".txt"] = []byte(b.caption.Text)
 		}
 	}

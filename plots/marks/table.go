@@ -13,15 +13,12 @@ import (
 	"raftzab/internal/text/printable"
 )
 
-// printTable makes the three forms of a table: the CSV file, the LaTeX code and an image that looks like it.
+// printTable makes the forms of a table that people read: its labelled rows, the LaTeX code and an image that looks like it.
 func (b *builder) printTable([]cross) bool {
 	const allDigits = 12 // A column can have more decimals than the CSV file gives to its large numbers.
 	p, full := b.chart, b.chart.withFullHeadings()
-	rows := p.spreadAcross().wideTable(csvDigits)
-	p.addAliases(rows)
 	spread := full.spreadAcross()
 	exact := spread.wideTable(allDigits)
-	p.renameHeadings(rows, exact[0])
 	if j := slices.Index(exact[0], "mode"); j >= len(spread.panels[0].Parts) {
 		for _, row := range exact[1:] {
 			row[j] = cmp.Or(b.source.LabelOf(b.f, "mode", row[j]), row[j])
@@ -30,7 +27,7 @@ func (b *builder) printTable([]cross) bool {
 	cells := printable.Aligned(exact, printable.Layout{
 		Columns: len(spread.panels[0].Parts), Measures: len(p.panels[0].Parts), Digits: p.f.Digits, Intervals: p.f.ShowsIntervals(),
 	})
-	b.table, b.tex = escape.CSV(rows), printable.TeX(cells, full.spans()...)
+	b.labelled, b.tex = escape.CSV(spread.wideTable(csvDigits)), printable.TeX(cells, full.spans()...)
 	b.drawing = drawTable(cells, full.spans())
 	p.hideIntervals()
 	return true

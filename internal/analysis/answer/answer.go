@@ -3,6 +3,7 @@
 package answer
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"io/fs"
@@ -15,6 +16,7 @@ import (
 
 	"raftzab"
 	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/naming"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
@@ -63,6 +65,9 @@ var definitions = sync.OnceValue(func() (all map[string]definition) {
 
 var header = []string{"statistic", "system", "estimate", "disturbed", "warnings"}
 
+// labelHeader names the further columns of a file in which the labels differ from the keys in the first two columns.
+var labelHeader = []string{"statistic_label", "system_label"}
+
 // File returns the text of store.Answer. It returns nil if the scenario names no answer, or if no trial ran at its setting.
 func File(source *figure.Source) []byte {
 	x, ok := definitionOf(&source.Data.Manifest)
@@ -75,10 +80,19 @@ func File(source *figure.Source) []byte {
 	if err != nil || numbers.Panels == nil { // The run has skipped the cells that the condition names.
 		return nil
 	}
-	rows := [][]string{header}
+	rows, isReworded := [][]string{slices.Concat(header, labelHeader)}, false
 	for _, panel := range numbers.Panels {
 		for _, series := range panel.Series {
-			rows = append(rows, append(x.rowOf(&series), warningsOf(&series, sheet.Warnings())))
+			keys := []string{x.key(source.Data.Manifest.Scenario), nameOf(&series, naming.Keys)}
+			labels := []string{x.Label, nameOf(&series, source.Words())}
+			values := []string{x.estimateOf(&series), strconv.Itoa(series.Disturbed), warningsOf(&series, sheet.Warnings())}
+			rows = append(rows, slices.Concat(keys, values, labels))
+			isReworded = isReworded || !slices.Equal(keys, labels)
+		}
+	}
+	if !isReworded {
+		for i := range rows {
+			rows[i] = rows[i][:len(header)]
 		}
 	}
 	return escape.CSV(rows)
@@ -108,10 +122,11 @@ func Read(dir string) Answer {
 func parse(text []byte) (a Answer) {
 	rows, err := escape.FromCSV(text)
 	isShort := func(row []string) bool { return len(row) < len(header) }
-	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], header) || slices.ContainsFunc(rows, isShort) {
+	if err != nil || len(rows) == 0 || slices.ContainsFunc(rows, isShort) || !slices.Equal(rows[0][:len(header)], header) {
 		return a // A user's figure can have the same name.
 	}
 	for _, row := range rows[1:] {
+		copy(row[:len(labelHeader)], row[len(header):]) // labels, if any, replace the keys
 		a.Label = row[0]
 		a.Rows = append(a.Rows, Row{Name: row[1], Estimate: row[2], Disturbed: row[3] != "0"})
 		if row[4] != "" {
@@ -138,14 +153,24 @@ func (x definition) table() *figure.Figure {
 	return &figure.Figure{Name: "answer", Mark: figure.Table, X: "system", Y: x.Y, Where: x.Where}
 }
 
-func (x definition) rowOf(s *figure.Series) []string {
+// key returns the name by which programs find the answer.
+func (x definition) key(scenario string) string {
+	quantity := strings.TrimSuffix(x.Y+" where "+x.Where, " where ")
+	return cmp.Or(naming.OfScenario(scenario).Answers[quantity], quantity)
+}
+
+func nameOf(s *figure.Series, words *naming.Vocabulary) string {
+	mode := map[string]string{"sim": ", " + words.Simulated, "live": ", " + words.Live}[s.Mode]
+	return words.System(catalog.NameIn(s.System, s.Mode)) + mode
+}
+
+func (x definition) estimateOf(s *figure.Series) string {
 	e := estimate.OfValue(s.Points[0].Values[0])
 	e.Unit = x.Unit
 	if x.Unit == number.Percent {
 		e = e.InPercent()
 	}
-	mode := map[string]string{"sim": ", simulated", "live": ", real"}[s.Mode]
-	return []string{x.Label, catalog.TitleIn(s.System, s.Mode) + mode, e.Describe(), strconv.Itoa(s.Disturbed)}
+	return e.Describe()
 }
 
 // separator stands between the warnings of a row.

@@ -28,6 +28,17 @@ const (
 // TeXCaption is the end of the name of a figure's caption for LaTeX.
 const TeXCaption = ".caption.tex"
 
+// Labelled ends the name of a table's second CSV file, which exists only if the labels differ from the keys.
+const Labelled = ".labelled.csv"
+
+// PrintedCSV returns the name of the CSV file from which the figure "figures/NAME" is printed.
+func PrintedCSV(l *owned.List, stem string) string {
+	if l.Exists(stem + Labelled) {
+		return stem + Labelled
+	}
+	return stem + ".csv"
+}
+
 // Files returns the list of raftzab's files in a results folder.
 //
 // Folders of version 1.0 have no stored list. Files then lists the files in the manifest and the figures that
@@ -162,7 +173,7 @@ func laterFiles(f figure.Figure) (names, beginnings []string) {
 	case figure.Rate:
 		return []string{stem + ".csv"}, []string{"panel,series,mode,x,measure,"}
 	case figure.Table:
-		return []string{stem + ".tex", stem + ".png"},
+		return []string{stem + ".tex", stem + ".png", stem + Labelled},
 			[]string{"\\begingroup\n\\footnotesize\\setlength{\\tabcolsep}", "\\begingroup\n% pdfLaTeX lacks these characters"}
 	}
 	return nil, nil

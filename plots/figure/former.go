@@ -1,0 +1,53 @@
+package figure
+
+import (
+	_ "embed"
+	"iter"
+	"slices"
+	"sync"
+
+	"github.com/BurntSushi/toml"
+
+	"raftzab/internal/analysis/naming"
+	"raftzab/results"
+)
+
+//go:embed former.toml
+var formerText string
+
+// formerFigures returns the figures of former.toml by scenario.
+var formerFigures = sync.OnceValue(func() (all map[string][]Figure) {
+	_, err := toml.Decode(formerText, &all)
+	if err != nil {
+		panic(err) // the text is constant
+	}
+	return all
+})
+
+// Former yields the figures that earlier releases would have drawn from d, each with a source that uses that release's
+// keys. For each figure, the later release comes first.
+func Former(d *results.Data, file File) iter.Seq2[*Source, *Figure] {
+	if file.Figures == nil {
+		// Version 1.4 plotted outage_ms instead of the longest wait, and chose trials as it did for declared figures.
+		facts := FactsOf(d)
+		facts.waits = false
+		file.Figures = Default(ScopeOf(d), facts)
+	}
+	s, former := NewSource(d, file), formerFigures()[d.Manifest.Scenario]
+	return func(yield func(*Source, *Figure) bool) {
+		for _, f := range file.Figures {
+			source, keyed := s.Keyed(&f)
+			if slices.ContainsFunc(f.expressions(), naming.HasGroups) && !yield(source.in(naming.Keys15), keyed) {
+				return
+			}
+			source = source.in(naming.Keys14)
+			i := slices.IndexFunc(former, func(o Figure) bool { return o.Name == f.Name })
+			if i >= 0 && slices.ContainsFunc(s.builtIn().Figures, f.hasMeasuresOf) && !yield(source, &former[i]) {
+				return
+			}
+			if !yield(source, keyed) {
+				return
+			}
+		}
+	}
+}

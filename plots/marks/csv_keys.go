@@ -1,0 +1,62 @@
+package marks
+
+import (
+	"bytes"
+	"iter"
+
+	"raftzab/internal/text/escape"
+	"raftzab/internal/text/printable"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// csvOf returns the CSV file of a figure in the vocabulary of its source. It is nil if the figure has no numbers.
+func csvOf(s *figure.Source, f *figure.Figure) ([]byte, error) {
+	if f.Mark == figure.Timeline || f.Mark == figure.Visibility {
+		return nil, nil
+	}
+	b, _, err := new(Request).newBuilder(s, f)
+	if err != nil {
+		return nil, err
+	}
+	b.onlyCSV = true
+	_, err = builders[f.Mark](b)
+	return b.table, err
+}
+
+// csv returns the numbers of a chart, before any are hidden for drawing.
+func (p *chart) csv() []byte {
+	if p.f.Mark != figure.Table {
+		return p.longTable()
+	}
+	rows := p.spreadAcross().wideTable(csvDigits)
+	p.addAliases(rows)
+	p.renameHeadings(rows, p.withFullHeadings().spreadAcross().wideTable(csvDigits)[0])
+	return escape.CSV(rows)
+}
+
+// labelledCSV returns a table with its labels, from which reports and papers print it. It is nil if the keys read the same.
+func (b *builder) labelledCSV() []byte {
+	keyed, _ := escape.FromCSV(b.table)
+	if b.labelled == nil || bytes.Equal(escape.CSV(printable.WithoutAliases(keyed)), b.labelled) {
+		return nil
+	}
+	return b.labelled
+}
+
+// FormerCSV yields the CSV files that earlier releases would have written for the results in dir. It omits the figures that it
+// cannot compute.
+func FormerCSV(dir string, data *results.Data) iter.Seq2[*figure.Figure, []byte] {
+	return func(yield func(*figure.Figure, []byte) bool) {
+		declared, err := (&Request{Dir: dir}).lastDeclared(data)
+		if err != nil {
+			return
+		}
+		for source, f := range figure.Former(data, declared) {
+			text, err := csvOf(source, f)
+			if err == nil && text != nil && !yield(f, text) {
+				return
+			}
+		}
+	}
+}
