@@ -199,7 +199,7 @@ func readScenario(dir string) (*Scenario, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
-		numbers, err := list.Read(stem + ".csv")
+		numbers, err := list.Read(store.PrintedCSV(list, stem))
 		isTimeSeries := func(o figure.Figure) bool { return o.Name == f.Name && o.Mark == figure.Rate } // It has too many rows for a page.
 		if err == nil && !slices.ContainsFunc(declared, isTimeSeries) {
 			f.Table, err = tableOf("Numbers of this figure: "+f.Name, numbers, f.SVG == nil)
