@@ -40,6 +40,7 @@ type figureFiles struct {
 	imageName            string     // path in the folder of the paper
 	width, height        float64    // size of the image in inches
 	rows                 [][]string // rows of the CSV file, with the header
+	printed              [][]string // the same with labels instead of keys, for a table
 }
 
 // readFigures reads the figures in the order of their declarations, and the notes.
@@ -53,6 +54,9 @@ func (s *scenario) readFigures(dir string, d *results.Data) (err error) {
 		}
 		f := &figureFiles{name: filepath.Base(stem), label: s.key + "-" + macroName(filepath.Base(stem)), caption: string(caption)}
 		f.rows, err = readCSV(list, stem+".csv")
+		if err == nil {
+			f.printed, err = readCSV(list, store.PrintedCSV(list, stem))
+		}
 		isTable := func(o figure.Figure) bool { return o.Name == f.name && o.Mark == figure.Table }
 		if err == nil && !slices.ContainsFunc(declared, isTable) { // LaTeX sets a table from its numbers.
 			err = f.readImage(list, stem)
@@ -114,7 +118,7 @@ func (f *figureFiles) scale() float64 { return min(1, pageWidth/f.width, maxHeig
 // bodies returns the LaTeX code of the figure without its caption. A long table has one body for each page.
 func (f *figureFiles) bodies() []string {
 	if f.image == nil {
-		return tableOf(printable.Texts(f.rows)).pages()
+		return tableOf(printable.Texts(f.printed)).pages()
 	}
 	width := f.width * f.scale()
 	switch pgf := fmt.Sprintf(`{\figurefont\input{%s}}`, f.imageName); {

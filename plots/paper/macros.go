@@ -11,6 +11,8 @@ import (
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/printable"
+	"raftzab/plots/figure"
+	"raftzab/plots/marks"
 	"raftzab/results"
 )
 
@@ -95,11 +97,7 @@ func (s *scenario) addMacros() {
 		s.macros.add(x.macroKey, x.values)
 	}
 	for _, f := range s.figures {
-		if f.image == nil {
-			s.addTableMacros(f)
-		} else {
-			s.addFigureMacros(f)
-		}
+		s.macros.addFigure(f, f.image == nil)
 	}
 	for i, v := range s.verdicts() {
 		for j, n := range v.Numbers {
@@ -109,14 +107,41 @@ func (s *scenario) addMacros() {
 	}
 }
 
+// addFormerMacros adds the macros that only earlier releases defined. A name that is already taken keeps its meaning.
+func (s *scenario) addFormerMacros(dir string, d *results.Data) {
+	taken := map[macroKey]bool{}
+	for _, g := range s.macros.groups {
+		taken[g.macroKey] = true
+	}
+	for f, text := range marks.FormerCSV(dir, d) {
+		var former macros
+		rows, _ := escape.FromCSV(text) // package marks has just encoded it
+		former.addFigure(&figureFiles{name: f.Name, rows: rows}, f.Mark == figure.Table)
+		for _, g := range former.groups {
+			if !taken[g.macroKey] {
+				taken[g.macroKey] = true
+				s.macros.groups = append(s.macros.groups, g)
+			}
+		}
+	}
+}
+
+func (m *macros) addFigure(f *figureFiles, isTable bool) {
+	if isTable {
+		m.addTable(f)
+	} else {
+		m.addImage(f)
+	}
+}
+
 // verdictKey returns the key of number j of a scenario's verdict i.
 func verdictKey(v *results.Verdict, i, j int) macroKey {
 	return macroKey{"claim " + macroName(v.Claim), "rule " + strconv.Itoa(i+1), "number " + strconv.Itoa(j+1)}
 }
 
-// addFigureMacros adds the numbers that an image shows. The columns of its CSV file start with panel, series,
+// addImage adds the numbers that an image shows. The columns of its CSV file start with panel, series,
 // mode, x and measure. The other columns are statistics.
-func (s *scenario) addFigureMacros(f *figureFiles) {
+func (m *macros) addImage(f *figureFiles) {
 	const keyColumns = 5
 	if len(f.rows) == 0 || len(f.rows[0]) < keyColumns {
 		return
@@ -136,7 +161,7 @@ func (s *scenario) addFigureMacros(f *figureFiles) {
 				values = append(values, macroValue{macroName(f.rows[0][j]), escape.TeX(row[j])})
 			}
 		}
-		s.macros.add(k, values)
+		m.add(k, values)
 	}
 }
 
@@ -155,8 +180,8 @@ func estimateOfRow(header, row []string) number.Estimate {
 	return e
 }
 
-// addTableMacros adds the numbers of a table. The columns without a heading name the row.
-func (s *scenario) addTableMacros(f *figureFiles) {
+// addTable adds the numbers of a table. The columns without a heading name the row.
+func (m *macros) addTable(f *figureFiles) {
 	if len(f.rows) == 0 {
 		return
 	}
@@ -164,7 +189,8 @@ func (s *scenario) addTableMacros(f *figureFiles) {
 	for _, row := range printable.Rounded(f.rows)[1:] {
 		for j := first; j < len(row); j++ {
 			if row[j] != "" {
-				s.macros.add(macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}, []macroValue{{"value", texNumber(escape.TeX(row[j]))}})
+				k := macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}
+				m.add(k, []macroValue{{"value", texNumber(escape.TeX(row[j]))}})
 			}
 		}
 	}

@@ -136,6 +136,9 @@ func readScenario(dir string, names uniqueNames) (*scenario, error) {
 		return nil, err
 	}
 	s.addMacros()
+	if !incomplete {
+		s.addFormerMacros(dir, d)
+	}
 	return s, nil
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/glob"
+	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 	"raftzab/plots"
 	"raftzab/plots/summary"
@@ -282,6 +283,25 @@ func TestAMissingNumberIsAnError(t *testing.T) {
 				statistic, err, !exists, output)
 		}
 	}
+}
+
+func TestAbsentWarningsAreEmptyAndTablesPrintTheirLabels(t *testing.T) {
+	dir, out := writeResults(t, "some"), t.TempDir()
+	writeFigure(t, dir, "t", "A table.")
+	for name, text := range map[string]string{
+		"figures/t.csv": ",key\nrow,7\n", "figures/t.labelled.csv": ",reworded\nrow,7\n",
+		"figures/figures.toml": `figure = [{name = "t", mark = "table", y = "mean(votes)"}]`,
+	} {
+		clitest.WriteFile(t, filepath.Join(dir, name), text)
+	}
+	if _, err := Write([]string{dir}, out); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, read(t, out, "figures.tex"), "reworded")
+	output, _ := typesetWith(t, out, `\raftzab{some}{figure t}{row}{key, warnings}{value}
+\raftzab{some}{crash - burn, raft.check_quorum=true}{raft}{elect_ms}{left_out}
+\raftzab{some}{figure t}{row}{typo, warnings}{value}`)
+	contains(t, output, "There is no number raftzab/some/figure t/row/typo")
 }
 
 var macroLine = regexp.MustCompile(`(?m)^\\raftzabcell\{(.*?)\}% (.*)\{MEASURE\}\{STATISTIC\}$|^\\raftzabset\{(.*)/(.*?)\}\{(.*)\}$`)

@@ -37,7 +37,7 @@ func (s *scenario) rank() int {
 // the figure does not fit a page.
 func (f *figureFiles) extent() (columns int, height float64, ok bool) {
 	const charactersPerLine = 60
-	t := tableOf(printable.WithoutAliases(f.rows))
+	t := tableOf(printable.WithoutAliases(f.printed))
 	width, height, ok := t.width, t.height(t.rows...), true
 	if f.image != nil {
 		width, height, ok = f.width*f.scale(), f.height*f.scale(), f.scale() >= minScale

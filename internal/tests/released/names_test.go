@@ -34,8 +34,8 @@ type releasedNames struct {
 	Macros, Rows map[string][]string
 }
 
-// Papers and scripts look numbers up by macro name and row key. Both are built from labels, so rewording a label in
-// Go or in a scenario can break them. Drawing stored trials covers live series too, and keeps the test deterministic.
+// Papers and scripts look numbers up by macro name and row key. Both change if a label leaks into them, or if a figure
+// gets another layout. Drawing stored trials covers live series too, and keeps the test deterministic.
 func TestReleasedMacroNamesAndRowKeysStay(t *testing.T) {
 	need.Slow(t)
 	formats := imageFormats
@@ -71,7 +71,9 @@ func (r release) checkBuiltIn(t *testing.T, dir string) {
 	if _, err := marks.Draw(marks.Request{Dir: dir, Scenario: loaded[0].Text, Beside: os.DirFS(experiments)}); err != nil {
 		t.Fatal(err)
 	}
-	r.checkNames(t, "macros", want.Macros, macroNames(t, dir))
+	macros := macroNames(t, dir)
+	checkListedMacros(t, name, macros)
+	r.checkNames(t, "macros", want.Macros, macros)
 	r.checkNames(t, "row keys", want.Rows, rowKeys(t, dir))
 
 	// Some macro names come from the manifest, so the stored one would hide a renamed case or a moved rule.
