@@ -14,7 +14,7 @@ type writtenFigure struct {
 }
 
 func (w writing) figures() (all []writtenFigure) {
-	for _, section := range sectionsIn(w.tree["figure"]) {
+	for _, section := range w.Sections("figure") {
 		var f writtenFigure
 		for _, key := range textsIn(section["x"], section["by"], section["panel"], section["across"]) {
 			if key == "role" || key == "region" || key == "leader" {
