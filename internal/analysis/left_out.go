@@ -1,11 +1,12 @@
 package analysis
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"raftzab/internal/column/states"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -36,20 +37,26 @@ func LeftOutOf(s *results.Summary) int {
 // LateServers names the servers without which some trials began, as in "server 4" or "some of the servers 2, 4". It also
 // counts these trials.
 func LateServers(cells ...*Cell) (names string, trials int) {
-	var ids []string
+	var ids []int
 	for _, c := range cells {
 		trials += c.Count(func(t *results.Trial) bool { return t.LateServers != "" })
 		for _, t := range c.Rows {
-			ids = append(ids, strings.Fields(t.LateServers)...)
+			for field := range strings.FieldsSeq(t.LateServers) {
+				ids = append(ids, int(number.Parse(field)))
+			}
 		}
 	}
-	slices.SortFunc(ids, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
+	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	switch len(ids) {
 	case 0:
 		return "", 0
 	case 1:
-		return "server " + ids[0], trials
+		return fmt.Sprint("server ", ids[0]), trials
 	}
-	return "some of the servers " + strings.Join(ids, ", "), trials
+	const mostRanges = 3
+	if ranges := number.Ranges(ids); len(ranges) <= mostRanges {
+		return "some of the servers " + strings.Join(ranges, ", "), trials
+	}
+	return "some servers", trials
 }

@@ -49,6 +49,8 @@ type kind struct {
 
 	onlyStored bool // it concerns only the statistics in the files of a run; see Finder.ForStored
 
+	example func(g groups, columns []string) string // optional; ends the sentence with a finding in one of the shown columns
+
 	// sentence states the condition for a caption, so it has no advice and no TOML. It has no full stop.
 	sentence  func(g groups) string
 	remedy    string

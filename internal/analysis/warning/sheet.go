@@ -177,6 +177,9 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 		}
 	}
 	w.Text = k.sentence(g)
+	if k.example != nil {
+		w.Text += ", " + k.example(g, h.columns)
+	}
 	w.setScope(affected, shown)
 	if k.remedyFor != nil && k.remedyFor(g) != "" {
 		w.Remedy = k.remedyFor(g)

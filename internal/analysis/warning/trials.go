@@ -50,16 +50,27 @@ var replacedAttempts = dependence(&kind{
 // dependence completes a warning about live trials that depend on how they ran. The function control describes what it finds in a column.
 func dependence(k *kind, control func(c *cell, column string) string) *kind {
 	k.columns = allColumns
-	k.class = func(c *cell) (finding string) {
-		for i := 0; c.Mode == "live" && finding == "" && i < len(analysis.MainTimes); i++ {
-			finding = control(c, analysis.MainTimes[i])
+	findingIn := func(c *cell, columns ...string) (finding string) {
+		for _, main := range analysis.MainTimes {
+			if c.Mode == "live" && finding == "" && slices.ContainsFunc(columns, func(name string) bool { return isAkin(main, name) }) {
+				finding = control(c, main)
+			}
 		}
 		return finding
 	}
+	k.class = func(c *cell) string { return findingIn(c, analysis.MainTimes...) }
+	k.needless = func(c, _ *cell, column string) bool { return findingIn(c, column) == "" }
 	k.sentence = func(g groups) string {
-		return fmt.Sprintf("Live trials depend on how they ran: in one cell of %s, %s", g.first().Title(), g[0].class)
+		return "Live trials depend on how they ran: in one cell of " + g.first().Title()
 	}
+	k.example = func(g groups, columns []string) string { return cmp.Or(findingIn(g.first(), columns...), g[0].class) }
 	return k
+}
+
+// isAkin reports whether a column is a main time, or another time of its family, such as a phase or a percentile.
+func isAkin(main, column string) bool {
+	name := results.ColumnOf(main).Family
+	return column == main || name != "" && strings.HasSuffix(column, "_ms") && slices.Contains(family(name), column)
 }
 
 var shortWarmup = &kind{

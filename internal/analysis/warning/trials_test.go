@@ -1,0 +1,43 @@
+package warning
+
+import (
+	"strings"
+	"testing"
+
+	"raftzab/internal/analysis"
+	"raftzab/results"
+)
+
+func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
+	d := &results.Data{Run: results.Run{Corrections: Corrections()}}
+	d.Manifest.Cells = []results.Cell{{Mode: "live", System: "zab", Settings: []byte(`{"Workload": {"Clients": 1, "Reads": 0.5}}`)}}
+	for i := range 60 {
+		row := results.NewTrial()
+		row.Mode, row.System, row.Trial, row.Boot, row.Outcome = "live", "zab", i, results.Number(i/10*10), results.OK
+		row.ElectMS = results.Number(100 + i%7 + 100*min(1, i%10))
+		row.CommitP50 = row.ElectMS
+		d.Trials = append(d.Trials, row)
+	}
+	for shown, want := range map[string]string{"leader": "", "stale": "", "elect_ms": "elect_ms", "write_latency_ms": "commit_p50_ms"} {
+		sheet, got := In(d).Sheet(), ""
+		sheet.AddAll(shown)
+		for _, w := range sheet.Warnings() {
+			if w.Name == sharedStart.name {
+				got = w.Text
+			}
+		}
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("a figure of %s has the warning %q, want one about %q", shown, got, want)
+		}
+	}
+}
+
+func TestLateServersAreNotListedOneByOne(t *testing.T) {
+	for late, want := range map[string]string{"4": "server 4", "1 2 3 4 10": "some of the servers 1-4, 10", "1 3 5 7": "some servers"} {
+		var c analysis.Cell
+		c.Add(&results.Trial{LateServers: late})
+		if got, _ := analysis.LateServers(&c); got != want {
+			t.Errorf("the late servers %s are %q, want %q", late, got, want)
+		}
+	}
+}
