@@ -73,7 +73,7 @@ func (s *Source) CompleteCaption(caption, name string, declared []Figure) string
 	sheet := s.Warnings().ForStored().Among(idsOf(cells)).Sheet()
 	sheet.AddAll(declared[i].columns()...)
 	for _, w := range sheet.Warnings() {
-		if !strings.Contains(caption, w.Text) {
+		if !strings.Contains(caption, w.Text) && !strings.Contains(caption, strings.ReplaceAll(w.Text, " %", "%")) {
 			caption = strings.TrimSpace(caption) + " " + w.Sentence() + "."
 		}
 	}
