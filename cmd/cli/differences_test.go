@@ -76,7 +76,7 @@ func TestADifferenceThatNoKeyRemovesIsNamedToo(t *testing.T) {
 
 func TestALatencyThatFallsOnAFailedRequestIsCensored(t *testing.T) {
 	out, caption := runAndCaption(t, "observe = '2s'; workload = {clients = 3, rate = 1000}; fault = [{at = '1s', kind = 'crash', target = 'leader'}]", "median(commit_p99_ms)")
-	if !strings.Contains(oneLine(out), "fall on a failed request") || strings.Contains(caption, "are left out") {
+	if !strings.Contains(oneLine(out), "fall on a failed request") || strings.Contains(caption, "are excluded") {
 		t.Errorf("the output should count the trials as censored:\n%s\n%s", out, caption)
 	}
 }

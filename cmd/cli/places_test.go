@@ -80,8 +80,8 @@ figure = [{name = "f", mark = "dots", y = "mean(stale)", by = "region"}]`)
 		t.Errorf("share of stale reads = %v, want at least 0.15 in far and at most 0.01 in near", stale)
 	}
 	caption, _ := os.ReadFile(filepath.Join(dir, "figures", "f.txt"))
-	if !regexp.MustCompile("Readers in far use the nearest observer.*2 observers").Match(caption) {
-		t.Errorf("caption = %s\nwant the readers' region and server, and then the 2 observers", caption)
+	if !regexp.MustCompile("2 observers.*Readers in far use the nearest observer").Match(caption) {
+		t.Errorf("caption = %s\nwant the 2 observers, and then the readers' region and server", caption)
 	}
 }
 

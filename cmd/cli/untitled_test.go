@@ -46,8 +46,8 @@ func TestAScenarioWithoutTitleAndQuestionLeavesNoGaps(t *testing.T) {
 	expectParts(t, "run with a title", mustRun(t, "run", "titled.toml"), "\ntitled: A title\n")
 	expectParts(t, "run of two files", "\n"+mustRun(t, "run", "bare.toml", "titled.toml"), "\nbare\n", " A title\n")
 	caption := string(read(t, "results/bare/figures/time.txt"))
-	if !strings.HasPrefix(caption, "The leader crashes. 3 Raft servers") {
-		t.Errorf("caption = %q, want one that begins with the fault and the system", caption)
+	if strings.Contains(caption, "bare") || !strings.Contains(caption, ". The leader crashes. Setup: 3 Raft servers") {
+		t.Errorf("caption = %q, want the quantity, the fault and the system, but no file name", caption)
 	}
 	mustRun(t, "report")
 	expectParts(t, "report.html", reportPage(t), "<h2>bare</h2>", "<summary><b>bare</b></summary>", "<h2>A title</h2>")

@@ -7,47 +7,81 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 )
 
-// ByKey returns the settings of a cell in a manifest as texts, by the keys of a scenario file. It omits zero and empty values.
-// It reads the JSON itself, so it also has the parameters of registered systems, and the keys of later versions.
-func ByKey(text json.RawMessage) map[string]string {
+// Values returns the settings of a cell in a manifest, by the keys of a scenario file. It omits a zero only where that means
+// "not set". It reads the JSON itself, so it also has the parameters of registered systems, and the keys of later versions.
+func Values(text json.RawMessage) map[string]any {
 	var tree any
 	json.Unmarshal(text, &tree) // a cell without settings has no keys
-	flat := map[string]string{}
-	flatten(flat, "", tree, reflect.TypeFor[Settings]())
+	flat := map[string]any{}
+	flatten(flat, "", tree, reflect.StructField{Type: reflect.TypeFor[Settings]()})
 	return flat
 }
 
-var zeroTexts = []string{"", "0", "false", "constant(0s)", "0s", "0s-0s"}
+// ByKey returns the non-zero Values as texts.
+func ByKey(text json.RawMessage) map[string]string {
+	texts := map[string]string{}
+	for key, v := range Values(text) {
+		if text := fmt.Sprint(v); !IsZero(text) {
+			texts[key] = text
+		}
+	}
+	return texts
+}
 
-// flatten adds the JSON value v, which has the Go type t. That type is nil if it is unknown.
-func flatten(flat map[string]string, path string, v any, t reflect.Type) {
+// IsZero reports whether the text of a stored value is that of its type's zero.
+func IsZero(text string) bool {
+	return slices.Contains([]string{"", "0", "false", "constant(0s)", "0s", "0s-0s"}, text)
+}
+
+// flatten adds the JSON value v of a field. The field's type is nil if it is unknown.
+func flatten(flat map[string]any, path string, v any, field reflect.StructField) {
 	switch v := v.(type) {
 	case map[string]any:
 		for name, x := range v {
-			if f := fieldOf(t, name); keyOf(f) != "-" {
-				flatten(flat, join(path, keyOf(f)), x, f.Type)
+			if f := fieldOf(field.Type, name); keyOf(f) != "-" {
+				flatten(flat, join(path, keyOf(f)), x, f)
 			}
 		}
 	case []any:
 		if len(v) > 0 {
 			if _, section := v[0].(map[string]any); !section {
-				flat[path] = fmt.Sprint(v)
+				flat[path] = v
 				return
 			}
 		}
 		for i, x := range v {
-			flatten(flat, fmt.Sprintf("%s[%d]", path, i), x, t)
+			flatten(flat, fmt.Sprintf("%s[%d]", path, i), x, field)
 		}
 	case nil:
 	default:
-		if text := fmt.Sprint(v); !slices.Contains(zeroTexts, text) {
-			flat[path] = text
+		if !IsZero(fmt.Sprint(v)) || v != "" && canBeZero(field) {
+			flat[path] = v
 		}
 	}
 }
+
+// canBeZero reports whether zero is a value of a field, as opposed to the absence of one.
+func canBeZero(f reflect.StructField) bool {
+	return f.Type == nil || f.Type.Kind() == reflect.Pointer || f.Tag.Get("default")+f.Tag.Get("required")+f.Tag.Get("unit") != ""
+}
+
+// DefaultOf returns the tag "default" of a key outside of lists, or "".
+func DefaultOf(key string) string { return defaults()[key] }
+
+var defaults = sync.OnceValue(func() map[string]string {
+	all, t := map[string]string{}, reflect.TypeFor[Settings]()
+	for f := range t.Fields() {
+		all[keyOf(f)] = f.Tag.Get("default")
+	}
+	for _, k := range Keys {
+		all[k.Name] = t.FieldByIndex(k.index).Tag.Get("default")
+	}
+	return all
+})
 
 // fieldOf returns a field of a section, or of the sections in a list. An unknown field has only its name.
 func fieldOf(t reflect.Type, name string) reflect.StructField {
@@ -89,7 +123,7 @@ type Key struct {
 
 	Only    string // the systems that support it, with commas; "" if all that read its section do
 	Else    string // why the other systems do not; optional
-	Caption string // the words before its value in captions; "" if only notes.csv has it
+	Caption string // the words before its value in captions; optional
 
 	index []int // of its field in Settings
 }

@@ -54,7 +54,7 @@ func TestAHeatMapIsWhiteWhereTheSystemsAreEqual(t *testing.T) {
 func TestACaptionSaysWhetherAMedianIsOfTrialsOrOfRequests(t *testing.T) {
 	d := measured(t, loadBase+"mark = 'dots'\ny = 'median(write_latency_ms)'")
 	for y, want := range map[string]string{
-		"median(commit_p50_ms)":    "Each trial counts with its median",
+		"median(commit_p50_ms)":    "Each trial contributes its median",
 		"median(write_latency_ms)": "requests per value",
 	} {
 		b, _ := build(t, d, loadBase+"mark = 'dots'\nband = [50, 99]\ny = '"+y+"'")

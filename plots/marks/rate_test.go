@@ -32,7 +32,7 @@ func TestASlowDiskIsLabelledWithItsTime(t *testing.T) {
 	text := strings.Replace(steadyRate, "uniform(2s, 3s)", "2s", 1)
 	b, _ := build(t, measured(t, text), text)
 	texts := styledFigure{drawing: b.drawing}.texts()
-	if !slices.Contains(texts, "disk: follower, fsync 20 ms") || !strings.Contains(b.caption.Text, "takes 20 ms") {
+	if !slices.Contains(texts, "disk: follower, fsync 20 ms") || !strings.Contains(b.caption.Text, "fsync latency of 20 ms") {
 		t.Errorf("the texts are %q, and the caption is %q", texts, b.caption.Text)
 	}
 }

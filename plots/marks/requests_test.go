@@ -76,7 +76,8 @@ func TestFiguresOfRequests(t *testing.T) {
 	})
 	t.Run("means and boxes warn of failures", func(t *testing.T) {
 		for keys, want := range map[string]string{
-			"mark = 'bar'\ny = 'mean(write_latency_ms)'": "means leave them out", "mark = 'box'\ny = 'write_latency_ms'": "count as longer",
+			"mark = 'bar'\ny = 'mean(write_latency_ms)'": "means exclude them",
+			"mark = 'box'\ny = 'write_latency_ms'":       "rank as the slowest",
 		} {
 			b, _ := build(t, d, loadBase+keys)
 			if !strings.Contains(b.caption.Text, want) {
@@ -95,7 +96,7 @@ func TestFiguresOfRequests(t *testing.T) {
 		if look(0, 0) != look(1, 0) || look(0, 1) != look(1, 1) || look(0, 0) == look(0, 1) {
 			t.Errorf("the marks are %v %v and %v %v, want one for each rate", look(0, 0), look(0, 1), look(1, 0), look(1, 1))
 		}
-		if want := "4 clients, values of 128 bytes"; !strings.Contains(b.caption.Text, want) {
+		if want := "writes only, 128-byte values"; !strings.Contains(b.caption.Text, want) {
 			t.Errorf("the caption lacks %q: %s", want, b.caption.Text)
 		}
 	})

@@ -3,13 +3,12 @@ package paper
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/study/store"
 	"raftzab/plots/figure"
-	"raftzab/plots/report"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -26,14 +25,19 @@ func methodOf(main []*scenario, total int) string {
 	}
 	b.WriteString("\n\n")
 	writeSystems(&b, main)
-	fmt.Fprintf(&b, "\\paragraph{Statistics.} Intervals are 95\\,\\%% confidence intervals. They need at least %d trials. ", results.LeastForInterval)
-	b.WriteString("Quantiles have intervals from order statistics, shares have modified Wilson intervals, " +
+	fmt.Fprintf(&b, "\\paragraph{Statistics.} Intervals are 95\\%% confidence intervals. They need at least %d trials. ",
+		results.LeastForInterval)
+	b.WriteString("Quantiles have intervals from order statistics, proportions have modified Wilson intervals, " +
 		"and means have Student's intervals with a correction for skewness. " +
 		"Differences and ratios combine these intervals by the method of variance estimates recovery. " +
 		"Trials that share a start of the servers count as one cluster. ")
 	b.WriteString("A trial that reaches the time limit is \\emph{censored}: only a lower bound of its time is known. " +
 		"A statistic that such trials can change is given by its bounds. Each caption states the number of trials.\n\n")
-	b.WriteString("\\subsection{Settings}\n\n")
+	b.WriteString("\\subsection{Settings}\n\nA setting has its default value wherever none is listed. " +
+		"Rows marked Raft or Zab apply to all implementations of that protocol, unless they name some. " +
+		"Faults are listed in time order, with times counted from the start of a trial; " +
+		"a number in square brackets is the position of a fault in the scenario file. " +
+		"The observation period starts at the first fault, or after the warm-up if there is none.\n\n")
 	for _, s := range main {
 		s.writeSettings(&b)
 	}
@@ -86,11 +90,14 @@ func titleOf(c *results.Cell) string {
 // writeSettings writes a paragraph with the trials, the settings and the command of a scenario.
 func (s *scenario) writeSettings(b *strings.Builder) {
 	m := &s.data.Manifest
-	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.) %s", prose(s.title), s.key, prose(s.trialsText()))
+	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.)", prose(s.title), s.key)
+	if m.Shard != "" {
+		b.WriteString(" " + prose("Only shard "+m.Shard+" of the trials ran."))
+	}
 	if n := s.data.Run.Deferred; n > 0 {
 		fmt.Fprintf(b, " Of the live trials, %d did not fit into the time budget.", n)
 	} else if m.Interrupted {
-		b.WriteString(" The run was interrupted, so some of these trials are missing.")
+		b.WriteString(" The run was interrupted, so some trials are missing.")
 	}
 	var notRun []string
 	for _, l := range s.data.Run.LeftOut {
@@ -101,71 +108,21 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 		notRun = appendNew(notRun, " "+prose(fmt.Sprintf("Not run: %s (%s).", who, l.Mode)))
 	}
 	b.WriteString(strings.Join(notRun, ""))
-	conditions := (&report.Scenario{Data: s.data}).Conditions()
-	conditions = append(conditions, s.sweeps(fmt.Sprint(conditions))...)
-	conditions = append(conditions, report.Condition{What: "seed and commit", Is: fmt.Sprintf("%d; %.12s", m.Seed, m.Commit)})
 	b.WriteString("\n\n{\\footnotesize\\raggedright\\leftskip=1.15in\\smallskip\n")
-	for _, c := range conditions {
-		b.WriteString(settingLine(c.What, prose(c.Is)))
+	rows := describe.Of(m, m.Cells).Rows()
+	for i, row := range rows {
+		if i > 0 && row.What == rows[i-1].What {
+			row.What = ""
+			b.WriteString(`\vskip2pt`)
+		}
+		b.WriteString(settingLine(row.What, prose(row.Is)))
 	}
+	b.WriteString(settingLine("seed and commit", prose(fmt.Sprintf("%d; %.12s", m.Seed, m.Commit))))
 	b.WriteString(settingLine("command", `\texttt{`+prose(store.Command(s.data))+"}") + "}\n\n")
 }
 
-// settingLine returns a line of the list of settings. Unlike a table, the list can continue in the next column.
+// settingLine returns a line of the list of settings. Unlike a table, the list can continue in the next column. A label
+// that is wider than its column pushes the text to the right.
 func settingLine(name, tex string) string {
-	return `\noindent\llap{\makebox[1.15in][l]{\emph{` + prose(name) + `}}}` + tex + "\\par\n"
-}
-
-// trialsText states the systems and the numbers of trials of each mode.
-func (s *scenario) trialsText() string {
-	var sentences []string
-	for _, mode := range [][2]string{{"sim", "Simulated"}, {"live", "Real"}, {"conversation", "Scripted"}} {
-		var titles []string
-		var trials []int
-		for _, c := range s.data.Manifest.Cells {
-			if c.Mode == mode[0] {
-				titles, trials = appendNew(titles, titleOf(&c)), append(trials, c.Trials)
-			}
-		}
-		if titles == nil {
-			continue
-		}
-		count := strconv.Itoa(slices.Min(trials))
-		if most := slices.Max(trials); most > slices.Min(trials) {
-			count += " to " + strconv.Itoa(most)
-		}
-		sentences = append(sentences, fmt.Sprintf("%s: %s, with n = %s for each combination.", mode[1], andList(titles), count))
-	}
-	if shard := s.data.Manifest.Shard; shard != "" {
-		sentences = append(sentences, "Only part "+shard+" of these trials ran.")
-	}
-	return strings.Join(sentences, " ")
-}
-
-// sweeps returns the cases and the swept keys. It omits the values of a key if they are durations
-// that the given text has.
-func (s *scenario) sweeps(shown string) (all []report.Condition) {
-	var cases, keys []string
-	for _, c := range s.data.Manifest.Cells {
-		cases = appendNew(cases, c.Case)
-		for _, x := range c.Swept {
-			keys = appendNew(keys, x.Key)
-		}
-	}
-	if len(cases) > 1 {
-		all = append(all, report.Condition{What: "cases", Is: shortList(cases, 8)})
-	}
-	for _, key := range keys {
-		var values []string
-		for _, c := range s.data.Manifest.Cells {
-			if i := slices.IndexFunc(c.Swept, func(x results.Setting) bool { return x.Key == key && x.Value != "" }); i >= 0 {
-				values = appendNew(values, c.Swept[i].Value)
-			}
-		}
-		if slices.ContainsFunc(values, func(v string) bool { return !strings.HasSuffix(v, "s") || !strings.Contains(shown, v) }) {
-			key += " = " + shortList(values, 8)
-		}
-		all = append(all, report.Condition{What: "varied", Is: key})
-	}
-	return all
+	return `\noindent\hskip-1.15in\sbox0{\emph{` + prose(name) + `}\enspace}\ifdim\wd0<1.15in\wd0=1.15in\fi\box0{}` + tex + "\\par\n"
 }

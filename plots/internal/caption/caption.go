@@ -3,7 +3,7 @@
 //
 // A caption is a list of short sentences, in this order:
 //
-//	conditions.go  the title, and the settings that all cells share; with fault.go, places.go, load.go, period.go and clients.go
+//	conditions.go  the title, and the settings that all cells share; with places.go, load.go, period.go and clients.go
 //	marks.go       how to read this type of figure
 //	statistics.go  the number of trials; tally.go counts them
 //	incomplete.go  the trials that are unfinished or left out
@@ -11,7 +11,7 @@
 //	origin.go      what was measured
 //	warnings.go    why numbers can mislead
 //
-// A caption does not repeat the legend. Further settings go to the file of [Notes].
+// A caption does not repeat the legend. Package describe words settings and faults, and [Notes] has those it omits.
 package caption
 
 import (
@@ -25,6 +25,7 @@ import (
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -79,6 +80,7 @@ type draft struct {
 	Subject
 	cells []results.Cell // those of Placed
 	live  []figure.Measured
+	setup *describe.Setup
 
 	sentences []string
 }
@@ -88,6 +90,7 @@ func newDraft(s Subject) *draft {
 	for _, p := range s.Placed {
 		c.cells = append(c.cells, *p.Cell)
 	}
+	c.setup = describe.Of(&s.Data.Manifest, c.cells)
 	return c
 }
 
@@ -97,8 +100,11 @@ func (c *draft) addf(format string, args ...any) {
 	if s != "" && s[0] < utf8.RuneSelf && !strings.HasPrefix(s, "n = ") {
 		s = strings.ToUpper(s[:1]) + s[1:]
 	}
-	c.add(s)
+	c.add(tightPercent(s))
 }
+
+// tightPercent removes the space that tables and labels have before a percent sign.
+func tightPercent(text string) string { return strings.ReplaceAll(text, " %", "%") }
 
 // add adds a sentence as typed. It adds a full stop if the sentence has no end.
 func (c *draft) add(s string) {

@@ -22,11 +22,16 @@ func captionOf(mark string, v verdict.Value, remarks Remarks) Caption {
 	})
 }
 
+// draftOf returns an empty caption for a figure of one cell.
+func draftOf(y string, cell results.Cell) *draft {
+	return newDraft(Subject{Figure: &figure.Figure{Y: y}, Data: &results.Data{}, Placed: []figure.Placed{{Cell: &cell}}})
+}
+
 // Three of ten elections are censored.
 func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 	for _, mark := range []string{figure.Phases, figure.Dots} {
 		c := captionOf(mark, verdict.Value{N: 10, Censored: 3}, Remarks{})
-		for _, want := range []string{"Up to 30 % of trials ended before the measurement was complete", " simulated"} {
+		for _, want := range []string{"Up to 30% of the trials ended before the measurement was complete", " simulated"} {
 			if !strings.Contains(c.Text, want) {
 				t.Errorf("%s: %q is not in %s", mark, want, c.Text)
 			}
@@ -37,7 +42,7 @@ func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 func TestRemarksFollowTheStatistics(t *testing.T) {
 	c := captionOf(figure.Line, verdict.Value{N: 1000}, Remarks{Pooled: []string{"case"}, Hidden: []string{"3 above"}})
 	const want = "Elections. Medians, n = 1,000 simulated trials. " +
-		"Trials are pooled, regardless of case. Values beyond the axes: 3 above.\n"
+		"Trials are pooled regardless of case. Values beyond the axes: 3 above.\n"
 	if c.Text != want || c.Footer != "" {
 		t.Errorf("caption = %q, want only the text %q", c, want)
 	}
@@ -48,7 +53,7 @@ func TestCaptionsNameCellsWithOnlyLeftOutTrials(t *testing.T) {
 	cell.Add(&results.Trial{States: "trial:no_leader"})
 	c := draft{Subject: Subject{Figure: &figure.Figure{}, Source: figure.NewSource(&results.Data{}, figure.File{})}}
 	c.addLeftOutTrials(&tally{}, []*analysis.Cell{cell})
-	if want := "All trials are left out for Zab, far."; !strings.Contains(c.String(), want) {
+	if want := "All trials are excluded for Zab, far."; !strings.Contains(c.String(), want) {
 		t.Errorf("the caption lacks %q: %s", want, c.String())
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -32,42 +31,41 @@ func (c *draft) addClients() {
 		}
 	}
 	if own != nil && (stock != nil || c.showsOnAnyAxis(dependsOnClients)) {
-		c.add("Own clients are those of raftzab, which reconnect within 2 ms")
+		c.add("The testbed's own clients reconnect within 2 ms")
 	}
 	if stock != nil {
-		c.addf("Stock clients use %s", describeLibraries(stock))
+		c.addf("Stock clients use %s", c.describeLibraries(stock))
 	}
-	keys, size := sharedSetting(preloaded, "workload.keys"), sharedSetting(preloaded, "workload.value_size")
-	keys, size = figure.Plain(keys), figure.Plain(size)
+	keys, size := c.sharedBy(preloaded, "workload.keys"), c.sharedBy(preloaded, "workload.value_size")
 	switch {
 	case keys != "" && size != "":
-		c.addf("The servers start with %s keys of %s bytes", keys, size)
+		c.addf("The servers start with %s keys of %s", keys, size)
 	case size != "":
-		c.addf("The servers start with all keys, of %s bytes each", size)
+		c.addf("The servers start with all keys, of %s each", size)
 	case keys != "":
 		c.addf("The servers start with %s keys", keys)
 	}
 }
 
-// addWriters says that all writers use the leader, because the usual clients of ZooKeeper and etcd use any server.
-func (c *draft) addWriters() {
+// writesAtLeader reports whether all writers use the leader, unlike the standard clients of ZooKeeper and etcd.
+func (c *draft) writesAtLeader() bool {
 	isElsewhere := func(cell results.Cell) bool {
 		region, attach := placeOf(&cell, true)
 		finding := settings.Of(cell.Settings).Workload.FindLeader
 		return attach != "leader" || finding == "asked" || region != "" // placeNotes describes writers with a region
 	}
 	cells := c.cellsWhere(warning.DependsOnWriters)
-	c.addIf(len(cells) > 0 && !slices.ContainsFunc(cells, isElsewhere), "Writers use the leader")
+	return len(cells) > 0 && !slices.ContainsFunc(cells, isElsewhere)
 }
 
 // describeLibraries names each library, with the settings that all its cells share.
-func describeLibraries(cells []results.Cell) string {
+func (c *draft) describeLibraries(cells []results.Cell) string {
 	var libraries labels
 	for _, cell := range cells {
 		alike := slices.DeleteFunc(slices.Clone(cells), func(o results.Cell) bool { return o.System != cell.System })
 		var shared []string
 		for _, key := range []string{"deadline", "session_timeout", "keepalive", "keepalive_timeout"} {
-			if value := sharedSetting(alike, "clients."+key); value != "" {
+			if value := c.sharedBy(alike, "clients."+key); value != "" {
 				shared = append(shared, strings.ReplaceAll(key, "_", " ")+" "+value)
 			}
 		}

@@ -3,7 +3,6 @@ package caption
 import (
 	"testing"
 
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -17,13 +16,14 @@ func TestCaptionsNameTheClientsOfProducts(t *testing.T) {
 		cell    results.Cell
 		y, want string
 	}{
-		{cell("live", "zookeeper", "{}"), "mean(outage_ms)", "Own clients are those of raftzab, which reconnect within 2 ms.\n"},
+		{cell("live", "zookeeper", "{}"), "mean(outage_ms)", "The testbed's own clients reconnect within 2 ms.\n"},
 		{cell("live", "zookeeper", "{}"), "mean(rounds)", "\n"},
 		{cell("sim", "zookeeper", "{}"), "mean(outage_ms)", "\n"},
 		{stock, "mean(rounds)",
-			"Stock clients use go-zookeeper/zk (deadline 5 s, session timeout 18 s). The servers start with 1000000 keys of 128 bytes.\n"},
+			"Stock clients use go-zookeeper/zk (deadline 5 s, session timeout 18 s). " +
+				"The servers start with 1,000,000 keys of 128 bytes.\n"},
 	} {
-		got := draft{Subject: Subject{Figure: &figure.Figure{Y: c.y}}, cells: []results.Cell{c.cell}}
+		got := draftOf(c.y, c.cell)
 		got.addClients()
 		if got.String() != c.want {
 			t.Errorf("the caption of %s is %q, want %q", c.y, got.String(), c.want)

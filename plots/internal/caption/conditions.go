@@ -3,35 +3,34 @@ package caption
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
-// shareOfStale lists the column whose value depends most on the number of keys.
-var shareOfStale = []string{"stale"}
-
 // addConditions adds the title and caption from the scenario, and the conditions that all cells share.
 func (c *draft) addConditions() {
-	f := c.Figure
-	c.add(f.Title)
-	c.add(f.Caption)
+	c.addTitle()
+	c.add(c.Figure.Caption)
 	c.addFault()
-	for _, note := range placeNotes(c.cells) {
-		c.addf("%s", note)
-	}
 	c.addCluster()
 	c.addLeader()
 	c.addLoad()
+	for _, note := range placeNotes(c.cells) {
+		c.addf("%s", note)
+	}
+	c.addRouting()
+	c.addClients()
 	c.addPeriod()
 	c.addRuns()
-	c.addClients()
-	c.addReads()
-	c.addWriters()
 	c.addBackoff()
 	c.addf("%s", figure.MatchedNote(c.Placed))
 	c.addIf(c.dependsOnTimeouts(), figure.EtcdNote(c.Placed))
@@ -40,15 +39,64 @@ func (c *draft) addConditions() {
 	}
 }
 
-// addCluster adds the size of the cluster, its delay and its timeouts.
+// addTitle completes the title of the scenario, which rarely says what one of its figures shows.
+func (c *draft) addTitle() {
+	switch title, shown := c.Figure.Title, c.quantities(); {
+	case shown == "", title != "" && !c.setup.IsScenarioTitle(title):
+		c.add(title)
+	case title == "", strings.ContainsAny(title, ":?."):
+		c.add(title)
+		c.addf("%s", shown)
+	default:
+		c.add(title + ": " + shown)
+	}
+}
+
+var unitOfAxis = regexp.MustCompile(` \((m?s|%)\)$`)
+
+// quantities says what the axes show.
+func (c *draft) quantities() string {
+	var shown labels
+	for _, p := range c.Panels {
+		shown.add(unitOfAxis.ReplaceAllString(cmp.Or(p.FullAxis, p.Axis), ""))
+	}
+	text := strings.Join(shown, " and ")
+	isInTitle := strings.Contains(strings.ToLower(c.Figure.Title), strings.ToLower(text))
+	switch mark := c.Figure.Mark; {
+	case text == "", mark == figure.Table, mark == figure.Phases, isInTitle:
+		return ""
+	case mark == figure.Rate:
+		return text + " over time"
+	case mark == figure.Line && c.Panels[0].XAxis != "":
+		return text + " vs. " + cmp.Or(keyNames[c.Figure.X], unitOfAxis.ReplaceAllString(c.Panels[0].XAxis, ""))
+	}
+	return text
+}
+
+var leaderCrash = regexp.MustCompile(`(?i)crash.*leader|leader.*crash`)
+
+// addFault describes the faults, unless the title or the scenario's own caption has the same words. A mere mention such as
+// "failures" does not say what failed.
+func (c *draft) addFault() {
+	f, text := c.Figure, c.setup.Faults()
+	isSaid := strings.Contains(strings.ToLower(f.Title+" "+f.Caption), strings.ToLower(text))
+	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(f.Title)
+	c.addIf(!isSaid && !isInTitle, text)
+	c.addIf(strings.Contains(text, "are cut") && slices.ContainsFunc(c.cells, cutsOneWay),
+		"A one-way cut also blocks TCP acknowledgements, which soon stalls the other direction")
+}
+
+// cutsOneWay reports whether a cell cuts one direction of a stream.
+func cutsOneWay(c results.Cell) bool {
+	s := settings.Of(c.Settings)
+	isOneWay := func(f settings.FaultSpec) bool { return f.Kind == fault.Cut && !f.Both }
+	return s.Network.Channel != settings.Datagram && slices.ContainsFunc(s.Faults, isOneWay)
+}
+
+// addCluster adds the size of the cluster, its network, its timeouts and its options.
 func (c *draft) addCluster() {
-	var where []string
-	addCount := func(noun, key string) {
-		if n := sharedSetting(c.cells, key); n == "1" {
-			where = append(where, "1 "+noun)
-		} else if n != "" {
-			where = append(where, n+" "+noun+"s")
-		}
+	if len(c.cells) == 0 || c.cells[0].Mode == "conversation" {
+		return
 	}
 	server := "server"
 	if slices.ContainsFunc(c.cells, func(c results.Cell) bool { return settings.Of(c.Settings).Cluster.Observers > 0 }) {
@@ -57,30 +105,66 @@ func (c *draft) addCluster() {
 	if name := OnlySystem(c.Placed); !strings.Contains(c.Figure.Title+c.Figure.Caption, name) {
 		server = name + " " + server
 	}
-	addCount(server, "cluster.voters")
-	if where == nil && len(c.cells) > 0 {
-		where = append(where, c.rangeOfVoters()+server+"s")
+	parts := []string{cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),
+		c.count("cluster.observers", "observer"), delayOf(c.cells),
+		c.phrase("network.loss", "%s packet loss"), c.phrase("network.bandwidth", "%s links"), c.fsync(), c.timeouts()}
+	parts = slices.Concat(parts, c.setup.Options(c.isOption), c.processors())
+	c.addList("Setup", append(parts, c.setup.Exceptions()))
+}
+
+// addList adds the non-empty parts after a heading.
+func (c *draft) addList(heading string, parts []string) {
+	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+	c.addIf(len(parts) > 0, heading+": "+strings.Join(parts, ", "))
+}
+
+// phrase formats the value that all cells share for a key. It returns "" if they differ, or if the value is zero.
+func (c *draft) phrase(key, format string) string {
+	value := c.setup.Shared(key)
+	if slices.Contains([]string{"", "0", "0%", "0 ms", "unlimited"}, value) {
+		return ""
 	}
-	addCount("observer", "cluster.observers")
-	where = append(where, c.network()...)
-	if c.shows(shareOfStale) {
-		addCount("key", "workload.keys")
+	return fmt.Sprintf(format, value)
+}
+
+func (c *draft) count(key, noun string) string {
+	switch n := c.phrase(key, "%s"); n {
+	case "":
+		return ""
+	case "1":
+		return "1 " + noun
+	default:
+		return n + " " + noun + "s"
 	}
-	const timeout = "raft.election_timeout"
-	raft := cmp.Or(sharedValue(c.cells, timeout, raftTimeout), bySystem(c.cells, timeout, raftTimeout))
-	if raft != "" {
-		where = append(where, "election timeout "+raft)
+}
+
+func (c *draft) timeouts() string {
+	const key = "raft.election_timeout"
+	raft := cmp.Or(sharedValue(c.cells, key, raftTimeout), bySystem(c.cells, key, raftTimeout))
+	switch zab := sharedValue(c.cells, "zab.tick", figure.ZabTimeout); {
+	case !c.dependsOnTimeouts() || raft+zab == "":
+		return ""
+	case raft == "":
+		return "Zab timeout " + zab
+	case zab == "":
+		return "election timeout " + raft
+	default:
+		return "election timeout " + raft + " (Zab: " + zab + ")"
 	}
-	if zab := sharedValue(c.cells, "zab.tick", figure.ZabTimeout); zab != "" {
-		if raft == "" {
-			zab = "timeout " + zab
-		}
-		where = append(where, "Zab's "+zab)
+}
+
+// isOption selects the keys that a caption names if the user has set them. The costs in [cpu] are too many for that.
+func (c *draft) isOption(k settings.Key) bool {
+	switch k.Name {
+	case "raft.election_timeout", "zab.tick", "zab.sync_limit", "zab.init_limit", "zab.jvm", "zab.jvm_warmup", "zab.shared_cores",
+		"zab.first_leader":
+		return false
+	case "raft.prevote", "raft.check_quorum", "zab.finalize_wait":
+		return c.dependsOnTimeouts()
+	case "network.channel", "network.duplicate", "network.reorder", "cluster.behind", "cluster.snapshot_entries":
+		return true
 	}
-	if !c.dependsOnTimeouts() {
-		where = slices.DeleteFunc(where, isTimeout.MatchString)
-	}
-	c.addf("%s", strings.Join(append(where, c.taggedSettings()...), ", "))
+	return k.Section == "raft" || k.Section == "zab" || k.Caption != "" && k.Section != "cpu"
 }
 
 // bySystem lists the values of a key if each system has its own, and else returns "". No warning names differences that
@@ -103,8 +187,8 @@ func bySystem(cells []results.Cell, key string, valueOf func(json.RawMessage) st
 
 // addBackoff names a limit of TCP's back-off that is not the usual one of Linux.
 func (c *draft) addBackoff() {
-	if limit := sharedSetting(c.cellsWhere(warning.DependsOnBackoff), "network.rto_max"); limit != "" {
-		c.addf("TCP waits at most %s before it retransmits", limit)
+	if limit := c.sharedBy(c.cellsWhere(warning.DependsOnBackoff), "network.rto_max"); limit != "" {
+		c.addf("TCP's retransmission timeout is capped at %s", limit)
 	}
 }
 
@@ -119,34 +203,20 @@ func (c *draft) cellsWhere(meets func(cell *results.Cell, column string) bool) [
 	})
 }
 
-// taggedSettings describes the shared keys that have the tag "caption". The costs in [cpu] are too many for a caption.
-func (c *draft) taggedSettings() (parts []string) {
-	for _, k := range settings.Keys {
-		if k.Caption == "" || k.Section == "cpu" {
-			continue
-		}
-		switch value := sharedSetting(c.cells, k.Name); value {
-		case "":
-		case "true":
-			parts = append(parts, k.Caption)
-		default:
-			parts = append(parts, k.Caption+" "+value)
-		}
-	}
-	return parts
-}
-
 // raftTimeout returns the election timeout of most servers, formatted for readers. It returns "" if the settings do not say.
 func raftTimeout(text json.RawMessage) string {
 	if timeout := settings.UsualTimeout(settings.Of(text)); timeout.Max > 0 {
-		return figure.Plain(timeout.String())
+		return describe.Time(timeout.String())
 	}
 	return ""
 }
 
-// sharedSetting returns the value of a key that all cells share, formatted for readers. See sharedValue.
-func sharedSetting(cells []results.Cell, key string) string {
-	return figure.Plain(sharedValue(cells, key, func(text json.RawMessage) string { return settings.ByKey(text)[key] }))
+// sharedBy returns the formatted value of a key, if some of the figure's cells agree on it.
+func (c *draft) sharedBy(cells []results.Cell, key string) string {
+	if len(cells) == 0 {
+		return ""
+	}
+	return describe.Of(&c.Data.Manifest, cells).Shared(key)
 }
 
 // sharedValue returns what valueOf says about the settings of all cells to which a key applies. It returns "" if the values

@@ -3,7 +3,6 @@ package caption
 import (
 	"testing"
 
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -11,9 +10,9 @@ func TestCaptionsNameTheTimeoutsAndDelaysThatTheServersHave(t *testing.T) {
 	const settings = `{"Cluster": {"Voters": 2}, "Network": {"Delay": "5ms"}, "Raft": {"ElectionTimeout": "150ms-300ms"},
 		"Nodes": [{"ID": [1, 2], "Timeout": "80ms-85ms"}], "Links": [{"From": [1], "To": [2], "Both": true, "Delay": "9ms"}]}`
 	cell := results.Cell{Mode: "sim", System: "raft", Settings: []byte(settings)}
-	got := draft{Subject: Subject{Figure: &figure.Figure{}}, cells: []results.Cell{cell}}
+	got := draftOf("", cell)
 	got.addCluster()
-	if want := "2 servers, one-way delay 9 ms, election timeout 80-85 ms.\n"; got.String() != want {
+	if want := "Setup: 2 Raft servers, one-way delay 9 ms, election timeout 80-85 ms.\n"; got.String() != want {
 		t.Errorf("the caption is %q, want %q", got.String(), want)
 	}
 }
@@ -22,14 +21,14 @@ func TestCaptionsNameEqualConditionsWhereTheyMatter(t *testing.T) {
 	const settings = `{"Cluster": {"Voters": 3}, "Network": {"RTOMax": "1s"}, "Workload": {"Clients": 1},
 		"Writers": {"Attach": "leader"}, "Faults": [{"Kind": "isolate", "For": "5s"}]}`
 	for _, c := range []struct{ system, y, want string }{
-		{"zab", "mean(commit_p50_ms)", "Writers use the leader.\n"},
+		{"zab", "mean(commit_p50_ms)", "Writes go to the leader.\n"},
 		{"raft", "mean(commit_p50_ms)", "\n"},
-		{"zab", "mean(down_ms)", "TCP waits at most 1 s before it retransmits.\n"},
+		{"zab", "mean(down_ms)", "TCP's retransmission timeout is capped at 1 s.\n"},
 		{"zab", "mean(rounds)", "\n"},
 	} {
 		cell := results.Cell{Mode: "sim", System: c.system, Settings: []byte(settings)}
-		got := draft{Subject: Subject{Figure: &figure.Figure{Y: c.y}}, cells: []results.Cell{cell}}
-		got.addWriters()
+		got := draftOf(c.y, cell)
+		got.addRouting()
 		got.addBackoff()
 		if got.String() != c.want {
 			t.Errorf("the caption of %s in %s is %q, want %q", c.y, c.system, got.String(), c.want)

@@ -13,7 +13,7 @@ import (
 // requestPercentiles lists the percentiles of a trial's requests.
 var requestPercentiles = []string{"commit_p50_ms", "commit_p99_ms", "read_p50_ms", "read_p99_ms", "t_p99_ms"}
 
-const arrowsAndSpans = "These trials leave some values open, so only their bounds are drawn"
+const arrowsAndSpans = "Values that depend on these censored trials are drawn as bounds"
 
 // openValues says how each mark shows the values that unfinished trials leave open.
 var openValues = map[string]string{
@@ -21,17 +21,17 @@ var openValues = map[string]string{
 	figure.Dots:    arrowsAndSpans,
 	figure.Bar:     arrowsAndSpans,
 	figure.Box:     "A percentile that these trials can change is drawn at its lower bound, with an arrow",
-	figure.Heatmap: "Grey: these trials leave the value open",
-	figure.Phases:  "These trials count with what they have reached, so a bar with ≥ shows lower bounds",
-	figure.Table:   "If these open trials can change a value, the table gives its bounds",
-	figure.Map:     "≥ and ?: these trials leave the value open",
+	figure.Heatmap: "Grey values depend on these censored trials",
+	figure.Phases:  "These trials are censored, so a bar with ≥ shows lower bounds",
+	figure.Table:   "Values that depend on these censored trials are given as bounds",
+	figure.Map:     "Values marked ≥ or ? depend on these censored trials",
 }
 
 // addUnfinished says how many trials have no exact value, and how the figure shows them.
 func (c *draft) addUnfinished(t *tally) {
 	which := "Some trials"
 	if t.censored >= 0.01 {
-		which = "Up to " + number.Share(t.censored) + " of trials"
+		which = "Up to " + number.Share(t.censored) + " of the trials"
 	}
 	why := "ended before the measurement was complete"
 	if c.shows(requestPercentiles) {
@@ -39,7 +39,7 @@ func (c *draft) addUnfinished(t *tally) {
 	}
 	c.addIf(t.censored > 0, which+t.ofSeries(t.censoredSeries)+" "+why)
 	c.addIf(t.open, openValues[t.mark])
-	c.addIf(c.Remarks.OpenShares, "Shaded: the area in which these trials can place the curve")
+	c.addIf(c.Remarks.OpenShares, "Shading shows the resulting bounds on the curve")
 }
 
 // irregularCells returns the cells of the figure with their rows. It returns nil if all trials began as planned.
@@ -68,12 +68,11 @@ func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
 		withoutFault = max(withoutFault, noLeader+noFault)
 	}
 	add := func(n int, which string) {
-		c.addIf(n > 0, which+" are left out, up to "+number.Count(n)+" per value")
+		c.addIf(n > 0, which+" are excluded (up to "+number.Count(n)+" per value)")
 	}
 	add(t.absent, "Trials without this measurement")
 	add(t.unfinished, "Trials that ended before a condition was decided")
-	add(withoutFault, "Trials whose first leader or fault never came")
-	c.addIf(t.unfinished+withoutFault > 0, "A longer time limit may include them")
+	add(withoutFault, "Trials that never elected an initial leader or reached the fault")
 	c.addLeftOutCells(cells)
 }
 
@@ -89,7 +88,7 @@ func (c *draft) addLeftOutCells(cells []*analysis.Cell) {
 	if len(names) > mostNames {
 		names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
 	}
-	c.addIf(names != nil, "All trials are left out for "+strings.Join(names, "; "))
+	c.addIf(names != nil, "All trials are excluded for "+strings.Join(names, "; "))
 }
 
 // cellName returns a name such as "Zab, crash, delay 400 ms".

@@ -3,12 +3,11 @@ package caption
 import (
 	"encoding/json"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/column"
 	"raftzab/internal/settings"
-	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -17,60 +16,69 @@ import (
 var dependsOnLoad = append([]string{"read_latency_ms", "read_p50_ms", "read_p99_ms", "reads", "reads_failed", "writes_failed"},
 	dependsOnDisk...)
 
-// addLoad adds the load and the limits that all cells share, if the figure depends on them.
+func (c *draft) showsLoad() bool {
+	return c.Figure.Mark == figure.Rate || c.showsOnAnyAxis(dependsOnLoad)
+}
+
+// addLoad adds the workload that all cells share, if the figure depends on it.
 func (c *draft) addLoad() {
-	if c.Figure.Mark != figure.Rate && !c.showsOnAnyAxis(dependsOnLoad) {
+	isStaleness := func(name string) bool {
+		family := results.ColumnOf(name).Family
+		return family == column.Staleness || family == column.Visibility
+	}
+	showsStaleness := c.Figure.Mark == figure.Visibility || slices.ContainsFunc(c.columns(), isStaleness)
+	if !c.showsLoad() && !showsStaleness {
 		return
 	}
-	var parts []string
-	add := func(before, key string, factor float64, after string) {
-		value, _, _ := strings.Cut(sharedSetting(c.cells, key), " (") // The notes have the shape of a distribution.
-		if x, err := strconv.ParseFloat(value, 64); err == nil {
-			value = number.Setting(x * factor)
-		}
-		if value == "1" && after == " clients" {
-			after = " client"
-		}
-		if value != "" {
-			parts = append(parts, before+value+after)
-		}
+	client := "closed-loop client"
+	if slices.ContainsFunc(c.cells, func(cell results.Cell) bool { return !settings.HasClosedLoop(settings.Of(cell.Settings)) }) {
+		client = "client"
 	}
-	add("", "workload.clients", 1, " clients")
-	add("", "workload.rate", 1, " operations/s")
-	add("", "workload.reads", 100, " % reads")
-	add("values of ", "workload.value_size", 1, " bytes")
-	add("fsync ", "disk.fsync", 1, "")
-	if instant := c.instantFsync(); instant != "" {
-		parts = append(parts, instant)
+	parts := []string{c.count("workload.clients", client), c.phrase("workload.rate", "%s operations/s"),
+		c.phrase("workload.reads", "%s reads")}
+	if c.setup.Shared("workload.reads") == "0%" {
+		parts = append(parts, "writes only")
 	}
-	add("", "cpu.quota", 100, " % of a core per server")
+	if showsStaleness {
+		parts = append(parts, c.count("workload.keys", "key"), c.phrase("workload.skew", "Zipf skew %s"))
+	}
+	if c.showsLoad() {
+		parts = append(parts, strings.Replace(c.phrase("workload.value_size", "%s values"), " bytes", "-byte", 1))
+	}
+	c.addList("Workload", parts)
+}
+
+func (c *draft) processors() (parts []string) {
+	if !c.showsLoad() {
+		return nil
+	}
 	hasCosts := func(cell results.Cell) bool {
 		return cell.Mode == "sim" && settings.HasCosts(&settings.Of(cell.Settings).CPU)
 	}
 	if slices.ContainsFunc(c.cells, hasCosts) {
 		parts = append(parts, "modelled CPU costs")
 	}
-	c.addf("%s", strings.Join(parts, ", "))
+	if quota := c.count("cpu.quota", "core"); quota != "" {
+		parts = append(parts, quota+" per server")
+	}
+	return parts
 }
 
 // dependsOnDisk lists the columns that include the time of a write.
 var dependsOnDisk = []string{"throughput_ops_s", "write_latency_ms", "commit_p50_ms", "commit_p99_ms", "writes"}
 
-// instantFsync returns the words for simulated disks that take no time, because readers would assume real ones. It returns ""
-// if the figure shows no such writes.
-func (c *draft) instantFsync() string {
-	simulated := slices.DeleteFunc(slices.Clone(c.cells), func(cell results.Cell) bool { return cell.Mode != "sim" })
-	writes := func(cell results.Cell) bool { return attachOf(&cell, true) != "" }
-	takesTime := func(cell results.Cell) bool { return settings.ByKey(cell.Settings)["disk.fsync"] != "" }
-	switch {
-	case !c.showsThroughputOverTime() && !c.showsOnAnyAxis(dependsOnDisk):
+// fsync describes the simulated disks. Beside writes it also mentions disks that take no time, as readers would assume real ones.
+func (c *draft) fsync() string {
+	writes := func(cell results.Cell) bool { return cell.Mode == "sim" && attachOf(&cell, true) != "" }
+	showsWrites := (c.showsThroughputOverTime() || c.showsOnAnyAxis(dependsOnDisk)) && slices.ContainsFunc(c.cells, writes)
+	switch value := c.setup.Shared("disk.fsync"); {
+	case value == "", value == "0 ms" && !showsWrites:
 		return ""
-	case !slices.ContainsFunc(simulated, writes) || slices.ContainsFunc(simulated, takesTime):
-		return ""
-	case len(simulated) < len(c.cells):
-		return "simulated fsync 0 ms"
+	case slices.ContainsFunc(c.cells, func(cell results.Cell) bool { return cell.Mode != "sim" }):
+		return "simulated fsync " + value
+	default:
+		return "fsync " + value
 	}
-	return "fsync 0 ms"
 }
 
 func (c *draft) showsThroughputOverTime() bool {
@@ -83,10 +91,22 @@ func attachOf(cell *results.Cell, writers bool) string {
 	return attach
 }
 
-// addReads names the read mode, which decides both the speed and the freshness of reads.
-func (c *draft) addReads() {
+// addRouting says which servers get the requests.
+func (c *draft) addRouting() {
+	switch reads := c.reads(); {
+	case !c.writesAtLeader():
+		c.addf("%s", reads)
+	case reads == "":
+		c.add("Writes go to the leader")
+	default:
+		c.addf("%s; writes go to the leader", reads)
+	}
+}
+
+// reads names the read mode, which decides both the speed and the freshness of reads.
+func (c *draft) reads() string {
 	if !c.showsThroughputOverTime() && !slices.ContainsFunc(c.columns(), isOfRequests) {
-		return
+		return ""
 	}
 	cells := slices.DeleteFunc(slices.Clone(c.cells), func(cell results.Cell) bool { return attachOf(&cell, false) == "" })
 	modeOf := func(text json.RawMessage) string {
@@ -94,16 +114,14 @@ func (c *draft) addReads() {
 	}
 	mode := sharedValue(cells, "workload.read_mode", modeOf)
 	if mode == "" {
-		c.addf("%s", bySystem(cells, "workload.read_mode", modeOf))
-		return
+		return bySystem(cells, "workload.read_mode", modeOf)
 	}
 	isElsewhere := func(cell results.Cell) bool {
 		region, attach := placeOf(&cell, false)
 		return attach != attachOf(&cells[0], false) || region != "" // placeNotes describes readers with a region
 	}
 	if slices.ContainsFunc(cells, isElsewhere) {
-		c.addf("Clients use %s", mode)
-		return
+		return "clients use " + mode
 	}
-	c.addf("%s go to %s", mode, warning.Servers[attachOf(&cells[0], false)])
+	return mode + " go to " + warning.Servers[attachOf(&cells[0], false)]
 }

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -38,16 +39,16 @@ func (c *draft) addMark() {
 		c.addHeatmap(t)
 	case figure.Phases:
 		if c.Figure.StacksShares() {
-			c.addStatistics(t, wording{statistics: fmt.Sprintf("Shares of the trials, n = %s", t.trials)})
+			c.addStatistics(t, wording{statistics: fmt.Sprintf("Fractions of n = %s", t.sizes())})
 			break
 		}
 		what := "trials"
 		if c.Figure.StacksTimes() {
 			what = "elections"
 		}
-		means := fmt.Sprintf("Means of %s %s, with 95 %% intervals of the sum", t.trials, what)
+		means := fmt.Sprintf("Means of %s %s, with 95%% intervals of the sum", t.trials, what)
 		if t.tooFew {
-			means += fmt.Sprintf(" from %d trials on", results.LeastForInterval)
+			means += fmt.Sprintf(" where n ≥ %d", results.LeastForInterval)
 		}
 		c.addStatistics(t, wording{statistics: means})
 	case figure.Timeline:
@@ -55,7 +56,7 @@ func (c *draft) addMark() {
 	case figure.Rate:
 		c.addRate()
 	case figure.Visibility:
-		c.addf("%s reads of followers; whiskers are 95 %% intervals", number.Count(c.Remarks.Reads))
+		c.addf("%s follower reads; whiskers are 95%% intervals", number.Count(c.Remarks.Reads))
 	case figure.Map:
 		c.addStatistics(t, wording{statistics: t.plain()})
 	default: // such as a table
@@ -77,7 +78,7 @@ var keyNames = map[string]string{
 func (c *draft) addLine(t *tally) {
 	c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: linesOrPoints, arrows: t.arrowsMean()})
 	if key := c.Panels[0].Along; key != "" {
-		c.addf("The points of a line differ in the %s", cmp.Or(keyNames[key], figure.KeyName(key)))
+		c.addf("Each line is traced by varying the %s", cmp.Or(keyNames[key], figure.KeyName(key)))
 	}
 }
 
@@ -110,15 +111,14 @@ func (c *draft) addHeatmap(t *tally) {
 	}
 	c.addStatistics(t, wording{statistics: t.plain(), arrows: arrows})
 	if c.Remarks.Undecided != "" {
-		c.addf("Values in parentheses: the 95 %% interval contains %s, or there are too few trials for one", c.Remarks.Undecided)
+		c.addf("Values in parentheses: the 95%% interval contains %s, or there are too few trials for one", c.Remarks.Undecided)
 	}
 }
 
 func (c *draft) addTimeline() {
 	c.add("One trial each")
-	c.add("Upper strips: whose leadership a server accepts; " +
-		"lower strips: the answers to its clients' writes, at the time of sending")
-	c.add("A split cell had two answers")
+	c.add("For each server, the upper strip shows which leader it follows, and the lower strip the outcome of the writes " +
+		"sent to it (split where outcomes differ)")
 }
 
 // addRate counts the trials in the fullest window of each series.
@@ -143,22 +143,22 @@ func (c *draft) addRate() {
 			endsDiffer = endsDiffer || len(s.Points) > 0 && s.Points[len(s.Points)-1].Values[0].N < most
 		}
 	}
-	window := "window"
+	window := "windows"
 	if windows != nil {
-		window += " of " + alternatives(windows)
+		window += " of " + describe.Alternatives(windows)
 	}
-	c.addKey(c.Remarks.FaultSpans, "Grey: a fault lasts")
+	c.addKey(c.Remarks.FaultSpans, "Grey areas mark faults")
 	if c.Figure.ShowsLatencyOverTime() {
-		c.addf("Each value pools the requests of %s trials that were due in one %s", trials, window)
-		c.addIf(hasIntervals, "Bands: 95 % intervals, where both ends are known")
+		c.addf("Requests are grouped by their scheduled start into %s, pooled over n = %s trials", window, trials)
+		c.addIf(hasIntervals, "Bands: 95% intervals, where both ends are known")
 	} else {
-		c.addf("Means of %s trials for each %s", trials, window)
+		c.addf("Means of %s trials, in %s", trials, window)
 		c.addIf(endsDiffer, "The trials ended at different times, so the last values have fewer trials")
-		c.addIf(hasIntervals, "Bands: 95 % intervals")
-		c.addIf(hasOpenEnds, "Where a band reaches the upper edge, the trials give the interval no bound")
+		c.addIf(hasIntervals, "Bands: 95% intervals")
+		c.addIf(hasOpenEnds, "A band that reaches the upper edge is unbounded")
 	}
-	c.addIf(omitsFailures, "Means leave out the failed requests")
-	c.addIf(c.Remarks.FaultsDiffer, "The faults came at different times, and are drawn as in the first trial")
+	c.addIf(omitsFailures, "Means exclude failed requests")
+	c.addIf(c.Remarks.FaultsDiffer, "Fault times vary; those of the first trial are marked")
 }
 
 // Band says which percentiles the key band shades.
@@ -184,8 +184,8 @@ func (c *draft) addRemarks() {
 	for _, key := range r.Pooled {
 		pooled = append(pooled, cmp.Or(keyNames[key], figure.KeyName(key)))
 	}
-	c.addIf(pooled != nil, "Trials are pooled, regardless of "+strings.Join(pooled, " and "))
-	c.addIf(r.Unanimous, "Values that are the same in all trials have no interval")
+	c.addIf(pooled != nil, "Trials are pooled regardless of "+strings.Join(pooled, " and "))
+	c.addIf(r.Unanimous, "No interval is drawn where all trials agree")
 	for _, reason := range r.Missing {
 		c.addf("Values are missing where %s", reason)
 	}

@@ -2,13 +2,11 @@ package caption
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -69,77 +67,15 @@ func notesOf(d *results.Data) (all []note) {
 			addNote("difference", c.System, n)
 		}
 	}
-	all = append(all, settingsNotes(m.Cells)...)
+	for _, n := range describe.Of(m, m.Cells).Notes() {
+		all = append(all, note{n.Topic, n.Of, n.Text})
+	}
 	for _, o := range r.Observed {
 		if o != warning.Saturation {
 			addNote("observed", "live", o)
 		}
 	}
 	return all
-}
-
-// settingsNotes returns one note for each setting and each group of cells. All cells of a group have the same
-// value. The function uses the first of these groupings that fits:
-//
-//  1. all cells together
-//  2. by system
-//  3. by case
-//  4. by case, system and mode
-func settingsNotes(cells []results.Cell) (all []note) {
-	flat := make([]map[string]string, len(cells))
-	keys := map[string]string{}
-	for i := range cells {
-		flat[i] = settings.ByKey(cells[i].Settings)
-		maps.Copy(keys, flat[i])
-	}
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if slices.ContainsFunc(cells[0].Swept, func(s results.Setting) bool { return s.Key == key }) {
-			continue
-		}
-		for _, of := range []func(c *results.Cell) string{
-			func(*results.Cell) string { return "all" },
-			func(c *results.Cell) string { return c.System },
-			func(c *results.Cell) string { return c.Case },
-			func(c *results.Cell) string { return strings.TrimSpace(c.Case + " " + c.System + " " + c.Mode) },
-		} {
-			if notes, ok := groupedNotes(cells, flat, key, of); ok {
-				all = append(all, notes...)
-				break
-			}
-		}
-	}
-	return all
-}
-
-// groupedNotes returns one note per group of cells for the setting with the given key. The argument groupOf
-// returns the group of a cell. The result ok is false if the value differs within a group.
-func groupedNotes(
-	cells []results.Cell,
-	flat []map[string]string,
-	key string,
-	groupOf func(*results.Cell) string,
-) (all []note, ok bool) {
-	texts := map[string]string{} // by group
-	for i := range cells {
-		if !cells[i].Uses(key) {
-			continue
-		}
-		n := note{"setting", groupOf(&cells[i]), scenarioKey(key, &cells[i]) + " = " + flat[i][key]}
-		if text, seen := texts[n.of]; !seen {
-			all, texts[n.of] = append(all, n), n.text
-		} else if text != n.text {
-			return nil, false
-		}
-	}
-	return slices.DeleteFunc(all, func(n note) bool { return strings.HasSuffix(n.text, "= ") }), true
-}
-
-// scenarioKey returns the key as a scenario has it. The parameters of a registered system stand in a section with its name.
-func scenarioKey(key string, c *results.Cell) string {
-	if name, ok := strings.CutPrefix(key, "params."); ok {
-		return c.System + "." + name
-	}
-	return key
 }
 
 func shortCommit(commit string) string { return commit[:min(12, len(commit))] }

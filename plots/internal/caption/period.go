@@ -21,10 +21,15 @@ func (c *draft) addPeriod() {
 		s := settings.Of(cell.Settings)
 		return len(s.Faults) == 0 || s.Observe == 0
 	}
+	isCount := func(name string) bool { return results.ColumnOf(name).Family == column.Stability }
+	observe := c.setup.Shared("observe")
+	if observe != "" && slices.ContainsFunc(c.columns(), isCount) && !slices.ContainsFunc(c.columns(), isOfRequests) {
+		c.addf("Each trial is observed for %s", observe)
+		return
+	}
 	if slices.ContainsFunc(c.cells, lacksWindow) || c.Figure.Mark == figure.Rate {
 		return
 	}
-	observe := sharedSetting(c.cells, "observe")
 	end := "the end of the trial"
 	if observe != "" {
 		end = observe + " after it"
@@ -32,13 +37,13 @@ func (c *draft) addPeriod() {
 	lead := sharedValue(c.cells, "workload.from", leadOf)
 	switch columns := c.columns(); {
 	case !slices.ContainsFunc(columns, isOfRequests):
-		c.addIf(observe != "" && slices.ContainsFunc(columns, isOfService), "Trials last "+observe+" from the first fault")
+		c.addIf(observe != "" && slices.ContainsFunc(columns, isOfService), "Trials end "+observe+" after the first fault")
 	case lead == "0s":
-		c.addf("Requests count from the first fault until %s", end)
+		c.addf("Requests are measured from the first fault until %s", end)
 	case lead != "":
-		c.addf("Requests count from %s before the first fault until %s", figure.Plain(lead), end)
+		c.addf("Requests are measured from %s before the first fault until %s", figure.Plain(lead), end)
 	default:
-		c.add("Requests can count from before the first fault")
+		c.add("The measurement can include requests from before the first fault")
 	}
 }
 
@@ -72,7 +77,7 @@ func (c *draft) addRuns() {
 	columns := c.columns()
 	showsBoth := slices.ContainsFunc(columns, needsProbes) && slices.ContainsFunc(columns, needsNone)
 	c.addIf(showsBoth && slices.ContainsFunc(c.Placed, mixes),
-		"Each simulated trial ran twice: times of writes come from a run with clients, and the other values from a run without")
+		"Each simulated trial ran twice: write times come from a run with clients, and the other values from a run without")
 	ranOnceOrIdle := func(p figure.Placed) bool { return !p.Probed || !ranTwice(p) }
 	c.addIf(len(c.Placed) > 0 && slices.ContainsFunc(columns, needsNone) && !slices.ContainsFunc(c.Placed, ranOnceOrIdle),
 		"Clients write during the elections")

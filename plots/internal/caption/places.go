@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/settings"
-	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -30,11 +30,9 @@ func leaderNote(text json.RawMessage) string {
 	case leader.Who == fault.Nobody:
 		return ""
 	case leader.Who == fault.Random:
-		return "Each trial draws its first leader"
-	case leader.Who == fault.Fixed && int(leader.Node) <= len(cluster.Regions):
-		return "The first leader is in " + cluster.Regions[leader.Node-1]
+		return "The initial leader is chosen at random"
 	}
-	return "The first leader is " + figure.TargetName(cluster.Leader)
+	return "The initial leader is " + describe.OneOf(cluster.Leader, cluster.Regions)
 }
 
 // placeNotes returns one sentence on the place of the readers, and one on that of the writers. They have only what all

@@ -3,12 +3,12 @@ package caption
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -40,20 +40,6 @@ func (c *draft) rangeOfVoters() string {
 	return fmt.Sprintf("%d to %d ", counts[0], counts[len(counts)-1])
 }
 
-// network describes the delay, the loss and the bandwidth, as far as all cells share them.
-func (c *draft) network() (parts []string) {
-	if delay := delayOf(c.cells); delay != "" {
-		parts = append(parts, delay)
-	}
-	if loss := number.Parse(sharedSetting(c.cells, "network.loss")); loss > 0 {
-		parts = append(parts, number.Setting(100*loss)+" % packet loss")
-	}
-	if bits := number.Parse(sharedSetting(c.cells, "network.bandwidth")); bits > 0 {
-		parts = append(parts, "links of "+number.Setting(bits/1e6)+" Mbit/s")
-	}
-	return parts
-}
-
 // delayOf describes the one-way delay. If the cells have different delays, it gives the least and the greatest.
 func delayOf(cells []results.Cell) string {
 	var all []string
@@ -67,25 +53,23 @@ func delayOf(cells []results.Cell) string {
 	}
 	slices.SortFunc(all, func(a, b string) int { return cmp.Or(cmp.Compare(figure.Size(a), figure.Size(b)), cmp.Compare(a, b)) })
 	all = slices.Compact(all)
-	last := len(all) - 1
+	last, byLink := len(all)-1, ""
+	if most > 1 {
+		byLink = " depending on the link"
+	}
 	switch {
 	case all == nil:
 		return ""
 	case last == 0:
-		return "one-way delay " + figure.Plain(all[0])
+		return "one-way delay " + describe.Time(all[0])
 	case last == 1:
-		return "one-way delay " + figure.Plain(all[0]) + " or " + figure.Plain(all[1])
+		return "one-way delay " + describe.Alternatives(slices.Compact([]string{describe.Time(all[0]), describe.Time(all[1])})) + byLink
 	case !(figure.Size(all[0]) < figure.Size(all[last])): // Measured delays have no size.
 		return "several one-way delays"
 	}
-	text := fmt.Sprintf("one-way delays of %s to %s ms", number.Format(figure.Size(all[0])), number.Format(figure.Size(all[last])))
-	if most > 1 {
-		text += " that differ between links"
-	}
-	return text
+	return fmt.Sprintf("one-way delay %s to %s ms%s",
+		number.Format(figure.Size(all[0])), number.Format(figure.Size(all[last])), byLink)
 }
-
-var isTimeout = regexp.MustCompile(`^(election timeout|Zab's) `)
 
 // dependsOnTimeouts is false for the requests of a healthy cluster, in which no timeout ends.
 func (c *draft) dependsOnTimeouts() bool {

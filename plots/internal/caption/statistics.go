@@ -23,8 +23,8 @@ func (c *draft) addStatistics(t *tally, w wording) {
 	c.addIf(len(t.trials) > 0, w.statistics)
 	c.addIf(c.Remarks.OpenEnds, "Dotted whiskers have no bound, because "+t.whyOpenEnds())
 	c.addIf(t.openEnds != nil && t.mark == figure.Table, "No bound: "+t.whyOpenEnds())
-	c.addIf(t.wide, "The requests of one trial are alike, so some intervals are much wider than the trials' range")
-	c.addIf(t.requests == 0 && c.shows(medianOfTrial), "Each trial counts with its median")
+	c.addIf(t.wide, "Requests within a trial are correlated, so some intervals are much wider than the trials' range")
+	c.addIf(t.requests == 0 && c.shows(medianOfTrial), "Each trial contributes its median")
 	c.addKey(t.singles, "Small dots: single trials")
 	c.addKey(live && sim, w.bothModes)
 	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.Figure.Title), "real"), "Real processes")
@@ -74,9 +74,9 @@ func (c *draft) addFailures(t *tally) {
 	hasMean := slices.ContainsFunc(append([]string{c.Figure.X, c.Figure.Y}, c.Figure.Measures...), hasMeanLatency)
 	text := fmt.Sprintf("up to %s of the requests%s failed", number.Share(t.failed), t.ofSeries(t.failedSeries))
 	if hasMean {
-		text += "; means leave them out"
+		text += "; means exclude them"
 	} else {
-		text += "; they count as longer than all others"
+		text += "; they rank as the slowest"
 	}
 	c.addf("%s", text)
 }
@@ -119,9 +119,10 @@ func (t *tally) withIntervals() string {
 	case !t.intervals:
 		return t.plain()
 	case t.tooFew:
-		return fmt.Sprintf("%s, n = %s; with 95 %% intervals from %d trials on%s", t.words, t.sizes(), results.LeastForInterval, t.exceptions())
+		return fmt.Sprintf("%s, n = %s; with 95%% intervals where n ≥ %d%s",
+			t.words, t.sizes(), results.LeastForInterval, t.exceptions())
 	}
-	return fmt.Sprintf("%s with 95 %% confidence intervals%s, n = %s", t.words, t.exceptions(), t.sizes())
+	return fmt.Sprintf("%s with 95%% confidence intervals%s, n = %s", t.words, t.exceptions(), t.sizes())
 }
 
 var extremes = regexp.MustCompile(`maxima|minima`)
@@ -136,7 +137,7 @@ func (t *tally) exceptions() string {
 }
 
 var statistics = map[string]string{
-	"median": "medians", "mean": "means", "share": "shares", "max": "maxima", "min": "minima", "quantile": "percentiles",
+	"median": "medians", "mean": "means", "share": "proportions", "max": "maxima", "min": "minima", "quantile": "percentiles",
 }
 
 // statisticsOf names the statistics that a figure shows, such as "ratios of medians".

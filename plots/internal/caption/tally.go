@@ -146,7 +146,7 @@ func (t trialCount) String() string {
 		return number.Count(t[mode][1])
 	}
 	if len(t) == 2 && t["sim"] != t["live"] {
-		return text("sim") + " simulated, " + text("live") + " real"
+		return text("sim") + " simulated and " + text("live") + " real"
 	}
 	if _, live := t["live"]; live {
 		return text("live")

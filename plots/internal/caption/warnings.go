@@ -4,12 +4,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 )
 
 // addWarnings states the condition of each warning. The remedies are for the terminal.
@@ -18,9 +18,9 @@ func (c *draft) addWarnings() {
 		switch {
 		case w.Name == warning.WithoutFailures: // addFailures says this, with the share
 		case c.Figure.Mark == figure.Table && w.Name != warning.Disturbed:
-			c.add(number.Signs(w.Name) + " " + c.sentenceOf(w))
+			c.add(number.Signs(w.Name) + " " + tightPercent(c.sentenceOf(w)))
 		default:
-			c.add(c.sentenceOf(w)) // it can begin with a name such as etcd/raft
+			c.add(tightPercent(c.sentenceOf(w))) // it can begin with a name such as etcd/raft
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (c *draft) sentenceOf(w warning.Warning) string {
 				labels[i] = "“" + labels[i] + "”"
 			}
 		}
-		parts = append(parts, alternatives(labels))
+		parts = append(parts, describe.Alternatives(labels))
 	}
 	if parts == nil && w.Partly {
 		parts = []string{"some values"}
@@ -50,25 +50,6 @@ func (c *draft) sentenceOf(w warning.Warning) string {
 		return text
 	}
 	return strings.Replace(text+" (only for "+strings.Join(parts, "; ")+")", ") (only", "; only", 1)
-}
-
-// alternatives joins texts as in "a, b or c". A last word that all texts share stands only once, as in "5 or 9 servers".
-func alternatives(texts []string) string {
-	last := len(texts) - 1
-	if last == 0 {
-		return texts[0]
-	}
-	others := slices.Clone(texts[:last])
-	ending := texts[last][max(0, strings.LastIndexByte(texts[last], ' ')):]
-	isOther := func(text string) bool {
-		return !strings.HasSuffix(text, ending) || strings.IndexFunc(text, unicode.IsDigit) != 0
-	}
-	if !slices.ContainsFunc(others, isOther) {
-		for i := range others {
-			others[i] = strings.TrimSuffix(others[i], ending)
-		}
-	}
-	return strings.Join(others, ", ") + " or " + texts[last]
 }
 
 func (c *draft) isDisturbed() bool {

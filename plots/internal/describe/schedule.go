@@ -1,0 +1,252 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/internal/settings"
+	"raftzab/results"
+)
+
+// These limits keep a caption readable. The method section has none.
+const (
+	mostClauses = 4
+	mostValues  = 4
+	mostLetters = 200 // of alternative faults
+)
+
+// amounts lists the keys of sections whose values can be replaced by several, without changing the sentence around them.
+var amounts = []string{"at", "for", "every", "down", "up", "spread", "delay", "loss", "duplicate", "reorder", "bandwidth",
+	"fsync", "skew", "back", "drift", "groups", "clock_skew", "clock_drift", "election_timeout", "term"}
+
+// A schedule has the faults of a cell in time order.
+type schedule []event
+
+func scheduleOf(c *cell, sections []section) (all schedule) {
+	for i := range min(len(sections), len(c.settings.Faults)) {
+		all = append(all, event{&c.settings.Faults[i], i, sections[i]})
+	}
+	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.At.Mean(), b.At.Mean()) })
+	return all
+}
+
+// exactFaults lists all faults of a cell with all their keys. It adds their positions in the file where these are not
+// obvious, because sweeps and columns refer to them.
+func (s *Setup) exactFaults(c *cell) string {
+	all := scheduleOf(c, s.withSweeps(c, "fault", c.sections("fault")))
+	isSwept := slices.ContainsFunc(c.Swept, func(x results.Setting) bool { return strings.HasPrefix(x.Key, "fault[") })
+	isNumbered := len(all) > 1 && isSwept || !slices.IsSortedFunc(all, func(a, b event) int { return a.index - b.index })
+	var parts []string
+	for _, e := range all {
+		text := join(" ", e.words.take("at", "at $,"), e.clause().String())
+		if isNumbered {
+			text += fmt.Sprintf(" [fault %d]", e.index)
+		}
+		parts = append(parts, text)
+	}
+	return cmp.Or(strings.Join(parts, "; "), "none")
+}
+
+// Faults summarizes the faults of all cells in one sentence for a caption, or returns "" if there are none.
+func (s *Setup) Faults() string {
+	var all, merged []schedule
+	for _, c := range s.cells {
+		if one := briefSchedule(c); one != nil {
+			all = append(all, one)
+		}
+	}
+	shapes, groups := groupBy(all, schedule.shape)
+	for _, shape := range shapes {
+		merged = append(merged, merge(groups[shape]))
+	}
+	text := either(merged)
+	switch isOptional := len(all) < len(s.cells); {
+	case all == nil:
+		return ""
+	case text == "":
+		return overview(merged, isOptional)
+	case isOptional:
+		return "in the cases with a fault, " + text
+	}
+	return text
+}
+
+func briefSchedule(c *cell) schedule {
+	all := scheduleOf(c, c.sections("fault"))
+	isEveryone := func(t fault.Target) bool {
+		return t.Who == fault.Listed && len(t.Nodes) == c.settings.Cluster.Servers()
+	}
+	for i, e := range all {
+		for key, text := range e.words {
+			e.words[key] = brief(text)
+		}
+		omitted := []string{"at", "measure", "phase"}
+		if e.Kind != fault.Add {
+			omitted = append(omitted, "ready")
+		}
+		if isEveryone(e.From) && (isEveryone(e.To) || e.To.Who == fault.Nobody) {
+			omitted = append(omitted, "from", "to")
+		}
+		maps.DeleteFunc(e.words, func(key, _ string) bool { return slices.Contains(omitted, key) })
+		// Gaps are true whatever the origin of a figure's time axis is.
+		if i > 0 && e.At.Shape == random.Constant && all[i-1].At.Shape == random.Constant && !e.Ready && !e.CaughtUp {
+			e.words["at"] = duration((settings.Mean(&e.At) - settings.Mean(&all[i-1].At)).String())
+		}
+	}
+	return all
+}
+
+// shape is equal for schedules that differ only in amounts.
+func (all schedule) shape() (text string) {
+	for _, e := range all {
+		words := maps.Clone(e.words)
+		for _, key := range amounts {
+			words[key] = words.take(key, "set")
+		}
+		text += fmt.Sprint(words)
+	}
+	return text
+}
+
+// merge combines schedules of one shape into one that lists their amounts.
+func merge(all []schedule) schedule {
+	merged := slices.Clone(all[0])
+	for i := range merged {
+		words := section{}
+		for key := range merged[i].words {
+			values := distinct(all, func(one schedule) string { return one[i].words[key] })
+			slices.SortStableFunc(values, func(a, b string) int { return cmp.Compare(sizeOf(a), sizeOf(b)) })
+			words[key] = Alternatives(values)
+			if len(values) > mostValues {
+				words[key] = values[0] + " to " + values[len(values)-1]
+			}
+		}
+		if words["groups"] != merged[i].words["groups"] {
+			words["groups"] = varyingGroups
+			delete(words, "target")
+		}
+		merged[i].words = words
+	}
+	return merged
+}
+
+// either words alternative schedules, or returns "" if they do not fit into a sentence.
+func either(all []schedule) string {
+	if texts := distinct(all, schedule.String); len(texts) == 1 {
+		return texts[0]
+	}
+	var clauses []clause
+	for _, one := range all {
+		if len(one) > 1 {
+			return ""
+		}
+		delete(one[0].words, "order") // the labels of the cases tell such variants apart
+		delete(one[0].words, "handover")
+		clauses = append(clauses, one[0].clause())
+	}
+	subjects, bySubject := groupBy(clauses, func(c clause) string { return c.subject })
+	predicates, byPredicate := groupBy(subjects, func(subject string) string {
+		endings, byEnding := groupBy(bySubject[subject], func(c clause) string { return c.ending })
+		return strings.Join(distinct(endings, func(ending string) string {
+			return join(" ", Alternatives(distinct(byEnding[ending], func(c clause) string { return c.predicate })), ending)
+		}), ", or ")
+	})
+	text := strings.Join(distinct(predicates, func(p string) string { return Alternatives(byPredicate[p]) + " " + p }), ", or ")
+	if len(text) > mostLetters {
+		return ""
+	}
+	return text
+}
+
+// overview words a fault that all schedules share, and names the kinds of the others.
+func overview(all []schedule, isOptional bool) string {
+	var shared string
+	others := slices.Concat(all...)
+	for _, e := range all[0] {
+		isSame := func(o event) bool { return o.clause() == e.clause() }
+		if !isOptional && !slices.ContainsFunc(all, func(one schedule) bool { return !slices.ContainsFunc(one, isSame) }) {
+			shared, others = e.clause().String(), slices.DeleteFunc(others, isSame)
+			break
+		}
+	}
+	nouns := list(distinct(others, func(e event) string { return kinds[e.Kind].noun }), "and")
+	switch {
+	case shared == "":
+		return "the injected faults (" + nouns + ") vary by case"
+	case nouns == "":
+		return shared + " one or more times"
+	}
+	return shared + "; the other faults (" + nouns + ") vary by case"
+}
+
+// String words a schedule from briefSchedule.
+func (all schedule) String() string {
+	var parts []string
+	for len(all) > 0 {
+		if len(parts) >= mostClauses && len(all) > 1 {
+			return fmt.Sprintf("%s; %d more faults follow", strings.Join(parts, "; "), len(all))
+		}
+		text, n := all.series()
+		switch gap := all[0].words["at"]; {
+		case parts == nil:
+		case gap == "":
+			text = "then " + text
+		case gap == "0 ms":
+			text = "at the same time, " + text
+		default:
+			text = "after " + gap + ", " + text
+			if len(parts) > 1 {
+				text = strings.Replace(text, "after", "after another", 1)
+			}
+		}
+		parts, all = append(parts, text), all[n:]
+	}
+	return strings.Join(parts, "; ")
+}
+
+// series words the first n faults together, if they differ in at most one amount.
+func (all schedule) series() (text string, n int) {
+	with := func(e event, key, value string) clause {
+		e.words = maps.Clone(e.words)
+		e.words[key] = value
+		return e.clause()
+	}
+	text, n = all[0].clause().String(), 1
+	for n < len(all) && all[n].clause() == all[0].clause() {
+		n++
+	}
+	count := cmp.Or(map[int]string{2: "twice"}[n], fmt.Sprint(n, " times"))
+	for _, key := range []string{"delay", "loss", "bandwidth", "fsync"} {
+		var values []string
+		for _, e := range all {
+			if e.words[key] == "" || with(e, key, "x") != with(all[0], key, "x") {
+				break
+			}
+			values = append(values, e.words[key])
+		}
+		if len(values) > n {
+			text, n, count = with(all[0], key, list(values, "and then")).String(), len(values), ""
+		}
+	}
+	if n == 1 {
+		return text, n
+	}
+	switch gaps, _ := groupBy(all[1:n], func(e event) string { return e.words["at"] }); {
+	case len(gaps) > 1 || gaps[0] == "":
+	case gaps[0] == "0 ms":
+		count = join(" ", count, "at once")
+	case count == "":
+		count = "one step every " + gaps[0]
+	default:
+		count += ", " + gaps[0] + " apart"
+	}
+	if count != "" {
+		text += " (" + count + ")"
+	}
+	return text, n
+}

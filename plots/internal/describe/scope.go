@@ -1,0 +1,162 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A dimension is "system", "mode", "case" or a swept key.
+
+var modes = map[string]string{"sim": "simulated", "live": "live", "conversation": "scripted"}
+
+func (c *cell) coordinate(dimension string) string {
+	switch dimension {
+	case "system":
+		if c.Own != nil { // titles need not be unique
+			return c.System
+		}
+		if c.System == c.Protocol() { // the bare name would also mean the protocol
+			return "our " + c.Title()
+		}
+		return c.Title()
+	case "mode":
+		return cmp.Or(modes[c.Mode], c.Mode)
+	case "case":
+		return c.Case
+	}
+	if c.sweepsAllPartitions(dimension) {
+		return "all"
+	}
+	return c.swept(dimension)
+}
+
+func (c *cell) sweepsAllPartitions(key string) bool {
+	return lastPart(key) == "groups" && c.written["sweep."+key] == "all" && c.written["run.sweep."+key] == nil
+}
+
+func (c *cell) position(dimensions []string) (text string) {
+	for _, d := range dimensions {
+		text += c.coordinate(d) + "\x00"
+	}
+	return text
+}
+
+func (s *Setup) sweptKeys() (keys []string) {
+	for _, c := range s.cells {
+		for _, x := range c.Swept {
+			if !slices.Contains(keys, x.Key) {
+				keys = append(keys, x.Key)
+			}
+		}
+	}
+	return keys
+}
+
+func (s *Setup) dimensions() []string {
+	return append([]string{"system", "mode", "case"}, s.sweptKeys()...)
+}
+
+func coordinates(cells []*cell, dimension string) []string {
+	values, _ := groupBy(cells, func(c *cell) string { return c.coordinate(dimension) })
+	return values
+}
+
+// sweptValues lists the values of a swept key in some cells.
+func sweptValues(cells []*cell, key, conjunction string) string {
+	values := distinct(cells, func(c *cell) string { return c.swept(key) })
+	if len(values) >= mostValues && slices.ContainsFunc(cells, func(c *cell) bool { return c.sweepsAllPartitions(key) }) {
+		return fmt.Sprintf("all %d partial partitions", len(values))
+	}
+	values = distinct(values, func(value string) string { return format(key, value) })
+	if strings.Contains(strings.Join(values, ""), " and ") {
+		return strings.Join(values, " / ")
+	}
+	return list(values, conjunction)
+}
+
+// A variant is a text, and the cells for which it holds. The scope is "" if it holds for all.
+type variant struct{ text, scope string }
+
+// variants groups cells by a text, and names each group with as few dimensions as tell the groups apart.
+func (s *Setup) variants(cells []*cell, textOf func(*cell) string) (all []variant) {
+	texts, groups := groupBy(cells, textOf)
+	if len(texts) == 1 {
+		return []variant{{text: texts[0]}}
+	}
+	needed := s.dimensions()
+	if separates([]string{"mode"}, groups) {
+		needed = []string{"mode"}
+	}
+	for i := len(needed) - 1; i >= 0; i-- {
+		if fewer := slices.Delete(slices.Clone(needed), i, i+1); separates(fewer, groups) {
+			needed = fewer
+		}
+	}
+	for _, text := range texts {
+		scopes := distinct(boxes(groups[text], needed), func(box []*cell) string { return scopeOf(box, cells, needed) })
+		all = append(all, variant{text, cmp.Or(strings.Join(scopes, "; "), "elsewhere")})
+	}
+	return all
+}
+
+func separates(dimensions []string, groups map[string][]*cell) bool {
+	seen := map[string]string{}
+	for text, cells := range groups {
+		for _, c := range cells {
+			at := c.position(dimensions)
+			if other, ok := seen[at]; ok && other != text {
+				return false
+			}
+			seen[at] = text
+		}
+	}
+	return true
+}
+
+// boxes divides cells into groups that each contain all combinations of their coordinates.
+func boxes(cells []*cell, dimensions []string) (all [][]*cell) {
+	for _, c := range cells {
+		all = append(all, []*cell{c})
+	}
+	for _, along := range slices.Backward(dimensions) {
+		sides, groups := groupBy(all, func(box []*cell) (side string) {
+			for _, d := range dimensions {
+				if d != along {
+					side += fmt.Sprintf("%q", slices.Sorted(slices.Values(coordinates(box, d))))
+				}
+			}
+			return side
+		})
+		all = nil
+		for _, side := range sides {
+			all = append(all, slices.Concat(groups[side]...))
+		}
+	}
+	return all
+}
+
+// scopeOf names the coordinates of a box in those dimensions in which it does not span all cells.
+func scopeOf(box, all []*cell, dimensions []string) string {
+	var parts []string
+	for _, d := range dimensions {
+		coordinate := func(c *cell) string { return c.coordinate(d) }
+		switch values := distinct(box, coordinate); {
+		case len(values) == len(distinct(all, coordinate)):
+		case len(values) == 0:
+			parts = append(parts, d+" not varied")
+		case d == "system", d == "mode":
+			parts = append(parts, list(values, "and"))
+		case d == "case" && len(values) == 1:
+			parts = append(parts, "case "+values[0])
+		case d == "case":
+			parts = append(parts, "cases "+list(values, "and"))
+		case slices.Contains(coordinates(box, d), ""):
+			parts = append(parts, d+" = "+sweptValues(box, d, "or")+" or not varied")
+		default:
+			parts = append(parts, d+" = "+sweptValues(box, d, "or"))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
