@@ -11,11 +11,10 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/catalog"
-	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/printable"
-	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -164,112 +163,13 @@ func (s *Scenario) comparisonTable() *Table {
 // A Condition is a setting and the values that it has in the cells.
 type Condition struct{ What, Is string }
 
-// shownSettings lists the settings that the page shows. Each entry has a key, a label, and a scope. The scope selects
-// the cells to which the setting applies (see scopeApplies).
-var shownSettings = []struct{ key, what, of string }{
-	{"cluster.voters", "voters", ""}, {"cluster.observers", "observers", ""},
-	{"network.delay", "delay, one way", "network"}, {"network.loss", "loss", "network"}, {"network.channel", "channels", "sim"},
-	{"disk.fsync", "fsync", "sim"}, {"cpu.message", "computing, per message", "sim"},
-	{"cpu.request", "computing, per request", "sim"}, {"cpu.entry", "computing, per entry", "sim"},
-	{"cpu.io", "computing, per send or receive", "sim"},
-	{"cpu.syscall", "computing, per system call", "sim"}, {"cpu.kilobyte", "computing, per kB", "sim"},
-	{"timeouts", "timeouts", ""},
-	{"raft.election_timeout", "Raft: election timeout", "raft"}, {"raft.heartbeat", "Raft: heartbeat", "raft"},
-	{"zab.tick", "Zab: tick", "zab"}, {"zab.sync_limit", "Zab: syncLimit", "zab"}, {"zab.finalize_wait", "Zab: finalizeWait", "zab"},
-	{"probe.interval", "a probe each", ""}, {"workload.clients", "clients", ""}, {"workload.rate", "operations per second", ""},
-	{"workload.reads", "share of reads", ""}, {"workload.read_mode", "reads are", "reads"},
-	{"observe", "watched for", ""}, {"limit", "censored after", ""},
-}
-
-// Conditions returns the settings under which a scenario ran. If a setting differs between cells, the result
-// lists the different values.
+// Conditions returns the settings under which a scenario ran.
 func (s *Scenario) Conditions() (all []Condition) {
 	if s.Data == nil {
 		return nil
 	}
-	values := make([][]string, len(shownSettings))
-	const unset = "none" // shown only beside other values
-	var faults []string
-	for i := range s.Data.Manifest.Cells {
-		c := &s.Data.Manifest.Cells[i]
-		byKey := settings.ByKey(c.Settings)
-		if c.Mode == "conversation" || len(byKey) == 0 {
-			continue // Skip conversations, which state their own conditions, and unknown formats.
-		}
-		for j, k := range shownSettings {
-			for _, text := range settingTexts(c, k.key, byKey[k.key]) {
-				text = cmp.Or(text, unset)
-				if scopeApplies(k.of, c, byKey) && !slices.Contains(values[j], text) {
-					values[j] = append(values[j], text)
-				}
-			}
-		}
-		if text := describeFaults(byKey); !slices.Contains(faults, text) {
-			faults = append(faults, text)
-		}
-	}
-	for j, k := range shownSettings {
-		if len(values[j]) > 0 && !slices.Equal(values[j], []string{unset}) {
-			all = append(all, Condition{k.what, joinValues(values[j])})
-		}
-	}
-	if len(faults) > 0 {
-		all = append(all, Condition{"faults", joinValues(faults)})
+	for _, row := range describe.Of(&s.Data.Manifest, s.Data.Manifest.Cells).Rows() {
+		all = append(all, Condition(row))
 	}
 	return all
-}
-
-// joinValues joins values with semicolons. If there are more than nine, it lists only the first eight.
-func joinValues(values []string) string {
-	if n := len(values); n > 9 {
-		values = append(slices.Clone(values[:8]), fmt.Sprintf("and %d more", n-8))
-	}
-	return strings.Join(values, "; ")
-}
-
-// settingTexts returns the values that a key has in a cell. The argument text is the value in the key's own section, which
-// [[link]] and [[node]] can override.
-func settingTexts(c *results.Cell, key, text string) []string {
-	switch x, err := strconv.ParseFloat(text, 64); {
-	case key == "network.delay":
-		return figure.Delays(c)
-	case key == "raft.election_timeout" && text != "":
-		text = settings.UsualTimeout(settings.Of(c.Settings)).String()
-	case err == nil:
-		text = number.Setting(x)
-	}
-	return []string{text}
-}
-
-// scopeApplies reports whether settings of the given scope affect cell c.
-func scopeApplies(of string, c *results.Cell, byKey map[string]string) bool {
-	switch of {
-	case "network":
-		return !c.OnLoopback()
-	case "sim":
-		return c.Mode != "live"
-	case "raft", "zab":
-		return c.Uses(of)
-	case "reads":
-		return byKey["workload.reads"] != ""
-	}
-	return true
-}
-
-// describeFaults lists the faults of a cell in order.
-func describeFaults(byKey map[string]string) string {
-	parts := []struct{ key, before string }{
-		{"target", "of "}, {"from", "from "}, {"to", "to "}, {"fsync", "with fsync "}, {"at", "at "}, {"for", "for "}}
-	var faults []string
-	valueOf := func(key string) string { return byKey[fmt.Sprintf("fault[%d].%s", len(faults), key)] } // of the next fault
-	for valueOf("kind") != "" {
-		text := valueOf("kind")
-		for _, k := range parts {
-			if v := valueOf(k.key); v != "" {
-				text += " " + k.before + v
-			}
-		}
-		faults = append(faults, text)
-	}
-	return cmp.Or(strings.Join(faults, ", then "), "none")
 }
