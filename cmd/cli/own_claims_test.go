@@ -28,7 +28,7 @@ func TestAnOwnClaimReachesAllOutputsAsText(t *testing.T) {
 		"## Own claims of mine", `| **my_H1** Raft &lt;b>wins&lt;/b> \| 100 % &amp; more. | **holds** |`,
 		"1 of 1 kept their verdict")
 	expectParts(t, "report.html", reportPage(t),
-		"<b>my_H1</b> Raft &lt;b&gt;wins&lt;/b&gt;", `<div id="mine/my_H1">`, `<a href="#mine%2fmy_H1">`)
+		"<small>my_H1", "<span>Raft &lt;b&gt;wins&lt;/b&gt;", `<div id="mine/my_H1">`, `<a href="#mine%2fmy_H1">`)
 	mustRun(t, "paper")
 	expectParts(t, "the paper", string(read(t, "results/paper/claims.tex")), `my\_H1 & mine & Raft`, `100 \% \& more.`)
 }

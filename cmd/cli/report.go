@@ -22,7 +22,7 @@ func reportCommand() *cobra.Command {
 		Example: `  raftzab report
   raftzab report /tmp/mine --out /tmp`,
 		Long: `Write report.html and CLAIMS.md from the results in DIR. CLAIMS.md has the verdict on each claim. report.html
-opens with the answers of your own scenarios, or with how Raft and Zab differ. It also has all figures and tables, the
+opens with the answers of your own scenarios, then those of the three main questions. It has all figures and tables, the
 settings of each run, and interactive diagrams of elections. Outside a clone, it has these diagrams only if the results
 include election-latency. The page is a single file and works offline. The same results give the same file.
 

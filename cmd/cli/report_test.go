@@ -125,7 +125,7 @@ func TestAProgramWithoutTheLabWritesTheReportAndSaysWhatIsMissing(t *testing.T) 
 func TestOneScenarioDoesNotDecideAClaimOutsideAClone(t *testing.T) {
 	t.Chdir(t.TempDir())
 	mustRun(t, "run", "observers-election", "--systems", "zab", "--trials", "20", "--report")
-	wantInFile(t, "results", "CLAIMS.md", `holds in the parts tested<br>Published: undecided\..*observers-live has not run`)
+	wantInFile(t, "results", "CLAIMS.md", `holds in the parts tested<br>Reference: undecided\..*observers-live has not run`)
 }
 
 func TestAShortRunSaysWhatItFoundAndWhatItLacks(t *testing.T) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -28,6 +29,42 @@ func followLink(b *browser.Page, id string) {
 	b.Screenshot(id)
 }
 
+// layoutFaults is a script that lists what a reader of the opening would miss.
+const layoutFaults = `await Promise.all([...document.images].filter(i => i.src).map(i => i.decode()));
+	const faults = [], root = document.documentElement, box = e => e.getBoundingClientRect();
+	if (box(document.images[0]).top > innerHeight - 100) faults.push("no figure begins on the first screen");
+	if (root.scrollWidth > root.clientWidth) faults.push("the page scrolls sideways");
+	for (const e of document.querySelectorAll(".card, .card :is(.image, table, th, td)"))
+		if (e.scrollWidth > e.clientWidth + 1 || box(e).right > root.clientWidth) faults.push("too wide: " + e.outerHTML.slice(0, 80));
+	for (const i of document.querySelectorAll(".questions img"))
+		if (box(i).width < i.naturalWidth) faults.push("smaller than in print: " + i.alt);
+	for (const p of document.querySelectorAll(".finding"))
+		if (innerWidth > 1200 && box(p).bottom > innerHeight) faults.push("below the first screen: " + p.textContent);
+	return faults`
+
+func TestTheOpeningFitsALaptopAndAPhone(t *testing.T) {
+	need.Slow(t)
+	dir, files := writeResults(t)
+	reference, _ := committedReport(t)
+	for name, r := range map[string]*Report{"reference": reference, "first-run": asFirstRun(t), "own": read(t, dir, files)} {
+		t.Run(name, func(t *testing.T) {
+			b := browser.Open(t, []byte(html(t, r)), 1366, 768, "img[src]")
+			for _, size := range [][2]int64{{1366, 768}, {390, 844}} {
+				b.Do(chromedp.EmulateViewport(size[0], size[1]))
+				for _, fault := range browser.Evaluate[[]string](b, layoutFaults) {
+					t.Errorf("at %d pixels: %s", size[0], fault)
+				}
+				b.Screenshot(fmt.Sprint(name, "-", size[0]))
+			}
+			browser.Evaluate[string](b, `return location.hash = "R3"`)
+			if !browser.Evaluate[bool](b, `return document.getElementById("R3").checkVisibility()`) {
+				t.Error("the anchor of a claim does not unfold its topic")
+			}
+			b.Sound()
+		})
+	}
+}
+
 func TestAReaderWalksThroughThePage(t *testing.T) {
 	need.Slow(t)
 	r, text := committedReport(t)
@@ -52,6 +89,13 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 		return shown.length < 2 ? -1 : shown.filter(i => !i.naturalWidth).length`)
 	if violation != 0 {
 		t.Errorf("%d pictures are broken; -1: that of the scenario is not loaded", violation)
+	}
+
+	browser.Evaluate[bool](b, `document.querySelectorAll(".questions details").forEach(d => d.open = true); return true`)
+	awaitToggles(b)
+	caption := browser.Evaluate[string](b, `return document.querySelector(".questions .scroll caption").textContent`)
+	if caption != byName(r, "failover").timeouts {
+		t.Errorf("a table has the caption %q instead of its timeouts", caption)
 	}
 
 	// Sort the cells by wall time, in both directions.
@@ -82,6 +126,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 
 	// Step through an election until Raft and Zab each have a new leader.
 	followLink(b, "elections")
+	browser.Evaluate[bool](b, `return document.querySelector("section.spacetime").closest("details").open = true`)
 	browser.Evaluate[bool](b, `for (let i = 0; i < 400; i++) document.querySelector("section.spacetime button[name=next]").click(); return true`)
 	leaders := browser.Evaluate[[]string](b, `return [...document.querySelector("section.spacetime").querySelectorAll("svg.plot")].map(p => [...p.querySelectorAll("g.node[data-role=leader][data-active=true]")].map(g => g.dataset.epoch).join())`)
 	if !slices.Equal(leaders, []string{"2", "2"}) {
@@ -91,7 +136,9 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 
 	// On a phone nothing is wider than the page.
 	b.Do(chromedp.EmulateViewport(390, 844))
-	if wide := browser.Evaluate[int](b, `document.querySelectorAll(".entry").forEach(d => d.open = true); return document.documentElement.scrollWidth`); wide > 390 {
+	wide := browser.Evaluate[int](b, `document.querySelectorAll(".topic, .entry").forEach(d => d.open = true);
+		return document.documentElement.scrollWidth`)
+	if wide > 390 {
 		t.Errorf("in a window of 390 pixels the page is %d wide", wide)
 	}
 	b.Screenshot("phone")

@@ -5,27 +5,39 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis/conclusion"
-	"raftzab/internal/files/owned"
 	"raftzab/internal/study/store"
 )
 
-// Conclusion returns the summary with which the page begins, and the command experiments ends. It returns nil if the results
-// lack a main question. It also returns nil for the reference results, which it would only compare with themselves.
+// Conclusion returns the summary that the page shows, and that ends the command experiments. It returns nil if the results
+// lack a main scenario. It also returns nil for the reference results, which it would only compare with themselves.
 func (r *Report) Conclusion() *conclusion.Conclusion {
-	if owned.IsReference(r.dir) {
+	if isReference(r) {
 		return nil
 	}
 	var scenarios []conclusion.Scenario
 	for _, s := range r.Ran() {
 		if s.isBuiltIn() {
-			scenarios = append(scenarios, conclusion.Scenario{Data: s.Data, Question: s.question, Safety: s.safety})
+			scenarios = append(scenarios, s.concluded())
 		}
 	}
-	var claims []conclusion.Claim
-	for _, c := range r.Claims {
-		claims = append(claims, conclusion.Claim{ID: c.ID, Status: c.Status(), HasVerdict: c.hasVerdict()})
+	return conclusion.Of(scenarios, r.standings())
+}
+
+func (s *Scenario) concluded() conclusion.Scenario {
+	return conclusion.Scenario{Data: s.Data, Question: s.question, Safety: s.safety}
+}
+
+// alarmsOf returns the facts that belong above the answers. It omits violations, which the page links to their scenarios.
+func alarmsOf(c *conclusion.Conclusion) (texts []string) {
+	if c == nil {
+		return nil
 	}
-	return conclusion.Of(scenarios, claims)
+	for _, f := range c.Facts {
+		if f.IsAlarm && f.Label != conclusion.SafetyLabel {
+			texts = append(texts, f.Text)
+		}
+	}
+	return texts
 }
 
 // completion returns the command that runs all trials of a scenario, or "" if neither the tier nor --mode has omitted any.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/catalog"
 	"raftzab/internal/scenario/editor"
@@ -20,6 +21,8 @@ import (
 var (
 	//go:embed page.html
 	page string
+	//go:embed opening.html
+	openingPage string
 	//go:embed style.css
 	style string
 	//go:embed script.js
@@ -49,17 +52,30 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"figureAnchor":    figureAnchor,
 	"claimAnchor":     claimAnchor,
 	"inSample":        inSample,
-	"published":       publishedBeside,
-	"countStatuses":   countStatuses,
 	"completion":      completion,
 	"explainStatuses": explainStatuses,
 	"hasScenario":     hasScenario,
 	"fullTime":        fullTime,
 	"labFile":         func() string { return LabFile },
-}).Parse(page))
 
-// verdictSymbols holds a symbol for each verdict, so readers can distinguish verdicts without colour.
-var verdictSymbols = map[string]string{results.Holds: "✓", results.Limited: "◐", results.Refuted: "✗", results.Undecided: "?", results.NotMeasured: "○"}
+	"scope":              scopeOf,
+	"alarms":             alarmsOf,
+	"bar":                barStyle,
+	"features":           featuresOf,
+	"claimTopics":        claimTopics,
+	"isReference":        isReference,
+	"wasStopped":         analysis.WasStopped,
+	"timeouts":           timeoutsOf,
+	"partTimeouts":       partTimeouts,
+	"differenceTimeouts": differenceTimeouts,
+}).Parse(page + openingPage))
+
+// verdictSymbols holds a symbol for each verdict and standing, so readers can distinguish them without colour.
+var verdictSymbols = map[string]string{
+	results.Holds: "✓", results.Limited: "◐", results.Refuted: "✗", results.Undecided: "?", results.NotMeasured: "○",
+	string(conclusion.Confirmed): "✓", string(conclusion.Consistent): "◐", string(conclusion.Contradicted): "✗",
+	string(conclusion.Untested): "○",
+}
 
 // svgDataURL returns an SVG image as a data URL. The page does not use inline SVG, because the element IDs of
 // different images would collide.

@@ -48,6 +48,7 @@ func copyReference(t *testing.T, name string) string {
 func listEntry(t *testing.T, dir string) string {
 	t.Helper()
 	_, list, _ := strings.Cut(html(t, read(t, dir, t.TempDir())), `<section id="scenarios">`)
+	_, list, _ = strings.Cut(list, `class="entry"`)
 	entry, _, _ := strings.Cut(list, "</summary>")
 	return entry
 }

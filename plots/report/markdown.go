@@ -12,6 +12,7 @@ import (
 
 	"raftzab"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/conclusion"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/store"
 	"raftzab/internal/text/escape"
@@ -41,6 +42,9 @@ func (r *Report) markdownFor(out string) []byte {
 	statuses := explainStatuses(r)
 	if statuses != "" {
 		statuses = "\n" + statuses + "\n"
+	}
+	if !isReference(r) {
+		statuses += "\nThis run bears on the reference verdicts as follows. " + conclusion.ListClaims(r.standings()) + "\n"
 	}
 	w.WriteString(`# Claims
 
@@ -165,7 +169,7 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 	}
 	lines := []string{verdict}
 	if published := publishedBeside(c); published != "" {
-		lines = append(lines, "Published: "+published+".")
+		lines = append(lines, "Reference: "+published+".")
 	}
 	for _, caveat := range c.But {
 		lines = append(lines, escape.Markdown(caveat))

@@ -2,9 +2,12 @@ package report
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"raftzab/internal/analysis/conclusion"
+	"raftzab/internal/scenario/headline"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -31,14 +34,107 @@ func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 	if len(r.Answers()) > 0 || r.Headline() == nil || len(r.Differences()) != 3 {
 		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and three", len(r.Answers()), r.Headline() != nil, r.Differences())
 	}
-	from := 0
-	for _, next := range []string{`class="failover"`, "<img ", `class="election-rounds"`, "<img ", `class="stale-reads"`, "<img ",
-		`class="differences"`, `id="elections"`, `class="spacetime"`, `id="claims"`, `id="scenarios"`} {
-		i := strings.Index(page[from:], next)
-		if i < 0 {
-			t.Fatalf("%q is not where it should be", next)
+	wantInOrder(t, page, "We compared <strong>real servers of our Raft, hashicorp/raft", "ZooKeeper 3.",
+		`id="answer.failover"`, "our Zab recovers faster after a crash", "<img ", "Timeout 400-800 ms for Raft and 600 ms for Zab",
+		`id="answer.election-rounds"`, "our Raft splits votes more often", "<img ", "Timeout 300-600 ms",
+		`id="answer.stale-reads"`, "our Zab serves fresher", "<img ", "Timeout 300-600 ms",
+		"Epochs and myid", "<img ", "Observers", "In the simulator, going from 0 to 16 observers", "<img ", `id="lab"`,
+		`id="elections"`, "Medians of simulated trials. Timeout: ", `class="spacetime"`, `id="claims"`, `id="scenarios"`)
+	if strings.Contains(page, "This run</small>") {
+		t.Error("the reference results are compared with themselves")
+	}
+}
+
+// asFirstRun returns the report on the committed results as if a user had measured them. The caller may change its scenarios.
+func asFirstRun(t *testing.T) *Report {
+	t.Helper()
+	committed, _ := committedReport(t)
+	r := &Report{Claims: committed.Claims, Elections: committed.Elections}
+	for _, s := range committed.Scenarios {
+		r.Scenarios = append(r.Scenarios, new(*s))
+	}
+	return r
+}
+
+// withTroubles returns a first run without ZooKeeper, with a slow Zab, a violation and an interrupted scenario.
+func withTroubles(t *testing.T) *Report {
+	t.Helper()
+	r := asFirstRun(t)
+	for _, name := range headline.Scenarios {
+		s := byName(r, name)
+		d, err := results.Load(s.dir) // a clone lacks some simulated trials
+		if d == nil {
+			t.Fatalf("cannot load %s: %v", name, err)
 		}
-		from += i
+		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.System == "zookeeper" })
+		d.Run.Cells = slices.DeleteFunc(d.Run.Cells, func(c results.CellRun) bool { return c.System == "zookeeper" })
+		d.Run.LeftOut = []results.LeftOut{{System: "zookeeper", Reason: "no Java"}}
+		for i := range d.Trials {
+			if row := &d.Trials[i]; row.System == "zab" && row.Case == "silent" {
+				row.OutageMS *= 3
+			}
+		}
+		s.Data, s.question = d, conclusion.QuestionOf(d)
+	}
+	s := byName(r, "hops")
+	s.Data = new(*s.Data)
+	s.Data.Manifest.Interrupted, s.Data.Run.Violated = true, 1
+	s.safety = conclusion.SafetyOf(s.Data)
+	return r
+}
+
+func TestTroublesStandAboveTheAnswers(t *testing.T) {
+	need.Slow(t)
+	wantInOrder(t, html(t, withTroubles(t)), "and our Zab</strong>", "SAFETY WAS VIOLATED", "Real ZooKeeper did NOT run",
+		"INTERRUPTED in hops", "DIFFERS", `id="answer.failover"`, "reference: ", "ZooKeeper</th>\n<td><em>not run", `id="summary"`)
+}
+
+// Links from other pages use these anchors.
+func TestThePageKeepsItsAnchors(t *testing.T) {
+	need.Slow(t)
+	r := asFirstRun(t)
+	page := html(t, r)
+	want := strings.Fields("summary elections lab claims scenarios answer.failover answer.election-rounds answer.stale-reads")
+	for _, c := range r.Claims {
+		want = append(want, c.ID)
+	}
+	for _, s := range r.Scenarios {
+		want = append(want, s.Name)
+		for _, f := range s.Figures {
+			want = append(want, "figure."+s.Name+"."+f.Name)
+		}
+	}
+	count := map[string]int{}
+	for _, rest := range strings.Split(page, ` id="`) {
+		id, _, _ := strings.Cut(rest, `"`)
+		count[id]++
+	}
+	for _, id := range want {
+		if count[id] != 1 {
+			t.Errorf("the anchor %s occurs %d times", id, count[id])
+		}
+	}
+	if strings.Contains(page, `class="alarm"`) {
+		t.Errorf("a run that equals the reference raises alarms: %q", alarmsOf(r.Conclusion()))
+	}
+}
+
+func TestTheWinsOfTheHighestIDAreCounted(t *testing.T) {
+	d := &results.Data{Manifest: results.Manifest{Scenario: "who-wins"}, Trials: []results.Trial{
+		{Mode: "sim", Case: "equal", System: "zab", Leader: 4}, {Mode: "sim", Case: "equal", System: "zab", Leader: 3},
+		{Mode: "sim", Case: "epoch", System: "zab", Leader: 2}, {Mode: "sim", Case: "equal", System: "raft", Leader: 1},
+	}}
+	wantInOrder(t, describeWinners(d), "1 of 2 simulated elections in our Zab", "0 of 1 in our Raft")
+}
+
+func TestScenariosNameTheirTimeouts(t *testing.T) {
+	r, _ := committedReport(t)
+	wantInOrder(t, byName(r, "election-rounds").timeouts, "Timeout: 300-600 ms (Raft, hashicorp/raft); 450 ms (Zab, ZooKeeper).")
+	wantInOrder(t, byName(r, "failover").timeouts, "varies from 100-200 ms to 1-2 s (Raft")
+	for _, s := range r.Ran() {
+		if s.timeouts == "" && s.Name != "conversations" {
+			t.Errorf("the tables of %s name no timeout", s.Name)
+		}
 	}
 }
 
@@ -67,7 +163,7 @@ func TestDifferencesMatchTheResults(t *testing.T) {
 func TestTheTableOfACrashStandsUnderItsOwnHeading(t *testing.T) {
 	_, page := committedReport(t)
 	above, _, found := strings.Cut(page, `<table class="differences">`)
-	heading, _, _ := strings.Cut(above[strings.LastIndex(above, "<h2>"):], "</h2>")
+	heading, _, _ := strings.Cut(above[strings.LastIndex(above, "<h3>"):], "</h3>")
 	if !found || !strings.Contains(heading, "after a crash") {
 		t.Errorf("the table of a crash is missing, or stands under the heading %q", heading)
 	}

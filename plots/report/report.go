@@ -60,10 +60,13 @@ type Scenario struct {
 	warnings scenarioWarnings
 	answer   answer.Answer
 	safety   conclusion.Safety
+	timeouts string
 
 	// These need the rows, and are empty if data files are missing.
-	sample   map[ruleKey]results.Verdict // see judgeSample
-	question *conclusion.Question
+	sample  map[ruleKey]results.Verdict // see judgeSample
+	winners string                      // see describeWinners
+
+	question *conclusion.Question // needs only the live rows, which a clone has of the reference results
 }
 
 // A ruleHeader is what the report shows of a rule that has no verdict.
@@ -165,8 +168,13 @@ func readScenario(dir string) (*Scenario, error) {
 	}
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
+		s.winners = describeWinners(whole)
+	}
+	isMissing := func(f results.File) bool { return slices.Contains(whole.Missing, f.Name) }
+	if whole != nil && !slices.ContainsFunc(d.Run.Files, isMissing) {
 		s.question = conclusion.QuestionOf(whole)
 	}
+	s.timeouts = describeTimeouts(d.Manifest.Cells)
 	s.safety = conclusion.SafetyOf(cmp.Or(whole, d))
 	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
 	s.warnings = s.findWarnings(source.Warnings(), isOld && errRows != nil)

@@ -7,6 +7,8 @@ const build = () => {
     if (data.closest("details:not([open])")) continue;
     const { Head, Rows } = JSON.parse(data.textContent);
     const table = document.createElement("table");
+    const timeouts = data.closest("[data-timeouts]")?.dataset.timeouts;
+    if (timeouts) table.createCaption().textContent = timeouts;
     const head = table.createTHead().insertRow(), body = table.createTBody();
     const rows = Rows.map(cells => {
       const row = body.insertRow();
@@ -44,6 +46,15 @@ const build = () => {
 document.addEventListener("toggle", build, true);
 build();
 
+// Most anchors are inside folded topics, which not every browser opens by itself.
+const reveal = hash => {
+  const target = document.getElementById(decodeURIComponent(hash.slice(1)));
+  for (let fold = target?.closest("details"); fold; fold = fold.parentNode.closest("details")) fold.open = true;
+  target?.scrollIntoView();
+};
+addEventListener("hashchange", () => reveal(location.hash));
+for (const link of document.querySelectorAll('a[href^="#"]')) link.onclick = () => reveal(link.hash);
+
 // The lab's page is missing in a clone, and beside a report that was sent alone. A link to the lab then leads to an
 // explanation. A local page cannot fetch files, but it can try to load one as a script.
 // The browser then logs a syntax error, which does no harm.
@@ -57,3 +68,4 @@ for (const link of document.querySelectorAll("a.lab")) link.onclick = async e =>
   document.querySelector("#lab .warning").hidden = found;
   location.assign(found ? link.href : "#lab");
 };
+reveal(location.hash);

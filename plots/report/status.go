@@ -94,29 +94,5 @@ func explainStatuses(r *Report) string {
 	}
 	return "These results lack the trials or the real servers to decide some claims. " +
 		"The status of such a claim says what they do show: in a small sample, in the simulator, or in the parts tested. " +
-		"A published verdict comes from the reference results, and is no result of this run."
-}
-
-// A statusCount is the number of claims that have a status.
-type statusCount struct {
-	Status, Verdict string
-	N               int
-}
-
-// countStatuses counts the built-in claims by status. Verdicts come first.
-func countStatuses(r *Report) (all []statusCount) {
-	for _, t := range r.Tallies() {
-		for _, c := range r.Claims {
-			if c.Verdict != t.Verdict {
-				continue
-			}
-			i := slices.IndexFunc(all, func(n statusCount) bool { return n.Status == c.Status() })
-			if i < 0 {
-				i = len(all)
-				all = append(all, statusCount{Status: c.Status(), Verdict: c.Verdict})
-			}
-			all[i].N++
-		}
-	}
-	return all
+		"The reference verdict beside it is not a result of this run."
 }

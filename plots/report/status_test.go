@@ -9,7 +9,7 @@ import (
 	"raftzab/results"
 )
 
-var publishedOfE4 = regexp.MustCompile(`Each round of ZooKeeper.*[Pp]ublished: undecided`)
+var publishedOfE4 = regexp.MustCompile(`Each round of ZooKeeper.*Reference: undecided`)
 
 func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 	const open = results.NotMeasured
@@ -53,12 +53,10 @@ func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 		s := scenarioWith("x", verdicts...)
 		s.sample = sample
 		r := &Report{Scenarios: []*Scenario{s}, Claims: collectClaims([]*Scenario{s})}
-		for name, text := range map[string]string{"CLAIMS.md": string(r.Markdown()), "the page": html(t, r)} {
-			text = strings.NewReplacer("*", "", "</span><span><b>E4", "<br>", " |", "<br>").Replace(text)
-			hasPublished := publishedOfE4.MatchString(text)
-			if !strings.Contains(text, " "+c.want+"<br>") || hasPublished == (c.want == results.Holds) {
-				t.Errorf("%+v: %s lacks the status %q, or the published verdict", c.rules, name, c.want)
-			}
+		text := strings.NewReplacer("*", "", " |", "<br>").Replace(string(r.Markdown()))
+		if !strings.Contains(text, " "+c.want+"<br>") || publishedOfE4.MatchString(text) == (c.want == results.Holds) {
+			t.Errorf("%+v: CLAIMS.md lacks the status %q, or the reference verdict", c.rules, c.want)
 		}
+		wantInOrder(t, html(t, r), "Each round of ZooKeeper", "Reference</small> undecided", `id="E4"`, "<b>"+c.want+"</b>", `id="E5"`)
 	}
 }

@@ -6,11 +6,8 @@ import (
 	"strings"
 
 	"raftzab/bench/metric"
+	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/published"
-	"raftzab/internal/analysis/warning"
-	"raftzab/internal/scenario/headline"
-	"raftzab/internal/text/number"
-	"raftzab/plots/figure"
 )
 
 // Intervals cover only the variation between trials, so a comparison with another machine needs a margin. The published
@@ -21,36 +18,27 @@ const (
 	marginMS    = 1
 )
 
-// An agreement collects the comparisons of points with the published ones.
-type agreement struct {
-	agreeing, differing int
-	tooFew              int      // points without an interval
-	differences         []string // one for each quantity
-	hasReal             bool
-}
+var agreementRule = fmt.Sprintf("A value agrees with the reference if their 95%% intervals overlap, "+
+	"after a margin of %.0f%% for the difference between machines.", 100*marginShare)
 
-// add compares the points of the four systems in a mode.
-func (a *agreement) add(quantity string, p *Panel, mode string) {
-	var differing []string
-	for _, system := range headline.Systems {
-		point := p.shown(system, mode)
-		want, isPublished := p.published(system, mode, p.RealPosition())
-		switch {
-		case point == nil || !isPublished:
-		case !HasInterval(point) || math.IsInf(point.Values[0].Interval.High, 0) && point.Values[0].Needs != "":
-			a.tooFew++
-		case agrees(*point.Values[0].Interval, want, p.Milliseconds):
-			a.agreeing++
-		default:
-			a.differing++
-			value := p.inUnit(number.Estimate{Value: want.Value})
-			differing = append(differing, fmt.Sprintf("%s (%s)", figure.SystemName(system), value))
-		}
+// An agreement is the outcome of comparing a value with the reference.
+type agreement int
+
+const (
+	noReference agreement = iota
+	tooFewTrials
+	agreeing
+	differing
+)
+
+func agreementOf(got verdict.Value, want published.Point, isTime bool) agreement {
+	switch {
+	case got.Interval == nil || math.IsInf(got.Interval.High, 0) && got.Needs != "":
+		return tooFewTrials
+	case agrees(*got.Interval, want, isTime):
+		return agreeing
 	}
-	a.hasReal = a.hasReal || mode == live
-	if differing != nil {
-		a.differences = append(a.differences, quantity+" of "+warning.JoinWords(differing))
-	}
+	return differing
 }
 
 // agrees reports whether an interval overlaps the published one with its margin.
@@ -62,23 +50,34 @@ func agrees(got metric.Interval, want published.Point, isTime bool) bool {
 	return got.Low <= want.High+margin && got.High >= want.Low-margin
 }
 
-func (a *agreement) String() (text string) {
-	points := counted(a.agreeing+a.differing, "point")
-	if !a.hasReal {
-		points = counted(a.agreeing+a.differing, "simulated point")
+// describeAgreement counts the values that agree with the reference, and spells out each one that does not.
+func describeAgreement(answers []*Answer) Fact {
+	count := map[agreement]int{}
+	var differences []string
+	for _, m := range measurementsOf(answers) {
+		var values []string
+		for _, c := range m.Cells {
+			count[c.agreement]++
+			if c.Differs() {
+				values = append(values, fmt.Sprintf("%s has %s instead of %s", c.Name, c.Text(), c.referenceMean))
+			}
+		}
+		if values != nil {
+			differences = append(differences, m.Label()+": "+strings.Join(values, ", ")+".")
+		}
 	}
-	margin := fmt.Sprintf("with a margin of %.0f %%", 100*marginShare)
+	f := Fact{Label: "Reference", IsAlarm: differences != nil}
+	compared := counted(count[agreeing]+count[differing], "value")
 	switch {
-	case a.differing > 0:
-		text = fmt.Sprintf("This run DIFFERS from the published results in %d of %s, even %s. Published were: %s.",
-			a.differing, points, margin, strings.Join(a.differences, "; "))
-	case a.agreeing > 0:
-		text = fmt.Sprintf("This run agrees with the published results in %s, %s for the machine.", points, margin)
+	case f.IsAlarm:
+		f.Text = fmt.Sprintf("This run DIFFERS from the reference in %d of %s. %s",
+			count[differing], compared, strings.Join(differences, " "))
+	case count[agreeing] == 0:
+		f.Text = "Too few trials for a comparison with the reference results."
+	case count[tooFewTrials] > 0:
+		f.Text = fmt.Sprintf("Agrees in %s; too few trials to compare %d more.", compared, count[tooFewTrials])
 	default:
-		return "This run has too few trials for a comparison with the published results."
+		f.Text = "Agrees with the reference results in all " + compared + "."
 	}
-	if a.tooFew > 0 {
-		text += fmt.Sprintf(" Too few trials for a comparison: %s.", counted(a.tooFew, "point"))
-	}
-	return text
+	return f
 }

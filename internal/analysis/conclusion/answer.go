@@ -1,85 +1,103 @@
 package conclusion
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"raftzab/internal/analysis"
-	"raftzab/internal/analysis/expression"
-	"raftzab/internal/analysis/winner"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
+	"raftzab/results"
 )
 
 // A quantity is one panel of a main question.
 type quantity struct {
-	name     string
-	scenario string
-	panel    string // the end of its title
-	unit     string
-	finding  string // a format for the protocols with the lower and the higher value
+	Name, Unit string
+	Heading    string // of its column in the report
+	title      string // the end of the panel's title
+	when       string // tells it from the other quantity of its question, after a space
 }
 
-var quantities = []quantity{
-	{
-		name: "failover after a crash", scenario: "failover", panel: "crashes", unit: "ms",
-		finding: "%s recovers from a crash sooner than %s",
+// A topic has the wording of a main question.
+type topic struct {
+	quantities []quantity
+	predicate  string // of the system with the lower value
+	ofHigher   bool   // the predicate describes the system with the higher value instead
+	condition  func(*settings.Settings) string
+}
+
+var topics = map[string]topic{
+	"failover": {
+		quantities: []quantity{
+			{Name: "Failover after a crash", Unit: "ms", Heading: "crash", title: "crashes", when: " after a crash"},
+			{Name: "Failover, silent failure", Unit: "ms", Heading: "silent", title: "silent", when: " after a silent failure"},
+		},
+		predicate: "recovers faster",
+		condition: func(s *settings.Settings) string { return "a " + raftTimeout(s) + " timeout" },
 	},
-	{
-		name: "silent failover", scenario: "failover", panel: "silent", unit: "ms",
-		finding: "%s recovers from a silent failure sooner than %s",
+	"election-rounds": {
+		quantities: []quantity{{Name: "Elections with split votes", Unit: "%", Heading: "more than one round"}},
+		predicate:  "splits votes more often",
+		ofHigher:   true,
+		condition: func(s *settings.Settings) string {
+			return "a " + raftTimeout(s) + " timeout and a " + delay(s) + " delay"
+		},
 	},
-	{
-		name: "second rounds", scenario: "election-rounds", unit: "%",
-		finding: "%s needs a second round less often than %s",
-	},
-	{
-		name: "stale time", scenario: "stale-reads", unit: "ms",
-		finding: "followers are stale for less time in %s than in %s",
+	"stale-reads": {
+		quantities: []quantity{{Name: "Read staleness window", Unit: "ms", Heading: "staleness window"}},
+		predicate:  "serves fresher follower reads",
+		condition: func(s *settings.Settings) string {
+			return fmt.Sprintf("%s writes/s at the leader and a %s delay", number.Format(s.Workload.Rate*(1-s.Workload.Reads)), delay(s))
+		},
 	},
 }
 
-// An Answer has one sentence on a quantity, and at most two rows of numbers.
+func raftTimeout(s *settings.Settings) string { return figure.Plain(s.Raft.ElectionTimeout.String()) }
+
+func delay(s *settings.Settings) string { return figure.Plain(s.Network.Delay.String()) }
+
+// An Answer answers a main question at the setting at which real servers run.
 type Answer struct {
-	Sentence string
-	Rows     []Row
+	Sentence     Sentence // compares our Raft with our Zab
+	Second       Sentence // says where the order reverses, or compares the two products
+	Setting      string
+	Measurements []Measurement // nil if the question is unanswered
+	Warnings     []warning.Warning
+
+	topic topic
+	data  *results.Data
 }
 
-func (a Answer) isDisturbed() bool {
-	return slices.ContainsFunc(a.Rows, func(r Row) bool { return strings.Contains(strings.Join(r.Texts, ""), number.DisturbedSign) })
-}
-
-// answer returns the answer from a main question, which can be nil, and compares its points with the published ones.
-// The sentence rests on real servers if these show a difference, and otherwise on the simulator.
-func (q quantity) answer(main *Question, with *agreement) (a Answer, ok bool) {
-	p := main.panel(q.panel)
-	if p == nil {
-		return a, false
+// AnswerOf returns the answer of a main scenario. If the scenario lacks its numbers, the sentence says so.
+func AnswerOf(s Scenario) *Answer {
+	name := s.Data.Manifest.Scenario
+	a := &Answer{topic: topics[name], data: s.Data}
+	for _, q := range a.topic.quantities {
+		p := s.Question.panel(q.title)
+		if p != nil && p.settingsAt(p.RealPosition()) != nil {
+			a.Measurements = append(a.Measurements, measure(q, p))
+		}
 	}
-	hasReal := p.Positions(live) != nil
-	finding, inSimulator := q.compare(p, live), q.compare(p, simulated)
-	switch {
-	case finding != "":
-		a.Rows = []Row{p.realRow(), p.publishedRow(live)}
-	case hasReal:
-		a.Rows = []Row{p.simulatedRow(), p.realRow()}
-	default:
-		a.Rows = []Row{p.simulatedRow(), p.publishedRow(simulated)}
+	if a.Measurements == nil {
+		why := "lacks the trials for an answer"
+		if analysis.WasStopped(s.Data) {
+			why = "was interrupted before it had an answer"
+		}
+		a.Sentence = plain("The scenario " + name + " " + why + ".")
+		return a
 	}
-	if finding == "" && inSimulator != "" {
-		finding = "in the simulator, " + inSimulator
-	} else if finding == "" {
-		finding = q.name + ": these trials show no difference between Raft and Zab"
-	}
-	a.Sentence = fmt.Sprintf("%s (%s; %s).", capital(finding), q.unit, p.setting())
-	if hasReal {
-		with.add(q.name, p, live)
-	} else {
-		with.add(q.name, p, simulated)
-	}
-	return a, true
+	p := a.Measurements[0].panel
+	at := p.settingsAt(p.RealPosition())
+	a.Setting = fmt.Sprintf("Timeout %s for Raft and %s for Zab, %d servers, one-way delay %s.",
+		raftTimeout(at), figure.Plain(settings.ZabTimeout(&at.Zab).String()), at.Cluster.Voters, delay(at))
+	a.Sentence = slices.Concat(plain("With "+a.topic.condition(at)+", "), a.compare("raft", "zab"))
+	a.Second = a.secondSentence()
+	a.Warnings = s.Question.Warnings
+	return a
 }
 
 // panel returns the panel whose title has the given end, or nil. The question can be nil.
@@ -92,28 +110,14 @@ func (q *Question) panel(end string) *Panel {
 	return nil
 }
 
-// compare returns the finding on Raft and Zab in a mode, or "" if neither wins.
-func (q quantity) compare(p *Panel, mode string) string {
-	switch p.RaftAgainstZab(mode, p.RealPosition()) {
-	case winner.Better:
-		return fmt.Sprintf(q.finding, "Raft", "Zab")
-	case winner.Worse:
-		return fmt.Sprintf(q.finding, "Zab", "Raft")
+// settingsAt returns the settings at a position, or nil if it has no point. It prefers those of Zab, which have the matched tick.
+func (p *Panel) settingsAt(x float64) *settings.Settings {
+	point := cmp.Or(p.Point("zab", live, x), p.Point("zab", simulated, x))
+	for _, series := range p.Series {
+		point = cmp.Or(point, p.Point(series.System, series.Mode, x))
 	}
-	return ""
-}
-
-// HasInterval reports whether a point exists and has an interval.
-func HasInterval(p *figure.Point) bool { return p != nil && p.Values[0].Interval != nil }
-
-// RaftAgainstZab compares our two implementations in a mode at a position.
-func (p *Panel) RaftAgainstZab(mode string, x float64) winner.Finding {
-	raft, zab := p.Point("raft", mode, x), p.Point("zab", mode, x)
-	if raft == nil || zab == nil {
-		return winner.NotCompared
+	if point == nil {
+		return nil
 	}
-	side := func(point *figure.Point) winner.Side {
-		return winner.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode}, Settings: settings.Of(point.Cell)}
-	}
-	return winner.Compare(expression.Parse(p.Expressions[0]), side(raft), side(zab)).Finding
+	return settings.Of(point.Cell)
 }

@@ -8,53 +8,62 @@ import (
 	"raftzab/internal/analysis/published"
 )
 
-// A Claim is a built-in claim with its status in the results.
+// A Standing says how a run bears on the reference verdict of a claim.
+type Standing string
+
+const (
+	Confirmed    Standing = "confirmed"
+	Consistent   Standing = "consistent so far"
+	Contradicted Standing = "contradicted"
+	Untested     Standing = "not tested"
+)
+
+// Standings lists all standings, in the order of every output.
+var Standings = []Standing{Confirmed, Consistent, Contradicted, Untested}
+
+// A Claim is a built-in claim with its outcome in a run.
 type Claim struct {
-	ID, Status string
-	HasVerdict bool // otherwise the status says what the results do show
+	ID, Says string
+	Status   string // the run's verdict, or what the run shows short of one
+	Standing Standing
 }
 
-// publishedBeside returns the published verdict that stands beside the status of the claim. It returns "" if that would only
-// repeat the claim's own verdict.
-func (c Claim) publishedBeside() string {
-	if verdict := published.Verdict(c.ID); verdict != c.Status {
-		return verdict
-	}
-	return ""
+func having(standing Standing, claims []Claim) []Claim {
+	return slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c.Standing != standing })
 }
 
-// describeClaims lists the claims by status, and those with a verdict first.
-func describeClaims(claims []Claim) string {
-	decided := slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return !c.HasVerdict })
-	others := slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c.HasVerdict })
-	text := fmt.Sprintf("Claims: this run decides %d of %d (see CLAIMS.md).", len(decided), len(claims))
-	for _, group := range groupBy(slices.Concat(decided, others), func(c Claim) string { return c.Status }) {
-		var parts []string
-		for _, alike := range groupBy(group, Claim.publishedBeside) {
-			var ids []string
-			for _, c := range alike {
-				ids = append(ids, c.ID)
-			}
-			part := strings.Join(ids, ", ")
-			if verdict := alike[0].publishedBeside(); verdict != "" {
-				part += " (published: " + verdict + ")"
-			}
-			parts = append(parts, part)
-		}
-		text += fmt.Sprintf(" %s: %s.", capital(group[0].Status), strings.Join(parts, "; "))
-	}
-	return text
-}
-
-// groupBy returns the elements with equal keys, in the order of each key's first element.
-func groupBy[T any](all []T, key func(T) string) (groups [][]T) {
-	for _, x := range all {
-		i := slices.IndexFunc(groups, func(group []T) bool { return key(group[0]) == key(x) })
-		if i < 0 {
-			groups = append(groups, []T{x})
-		} else {
-			groups[i] = append(groups[i], x)
+// describeClaims counts the claims by standing, and spells out the contradicted ones.
+func describeClaims(claims []Claim) Fact {
+	var counts []string
+	for _, standing := range Standings {
+		if n := len(having(standing, claims)); n > 0 || standing == Contradicted {
+			counts = append(counts, fmt.Sprint(n, " ", standing))
 		}
 	}
-	return groups
+	f := Fact{Label: "Claims", Text: strings.Join(counts, ", ") + "."}
+	for _, c := range having(Contradicted, claims) {
+		statement, _, isCut := strings.Cut(c.Says, ". ")
+		if isCut {
+			statement += " ..."
+		}
+		f.Text += fmt.Sprintf(" This run CONTRADICTS %s, %q (here: %s; reference: %s).",
+			c.ID, statement, c.Status, published.Verdict(c.ID))
+		f.IsAlarm = true
+	}
+	return f
+}
+
+// ListClaims lists the IDs of the claims by standing.
+func ListClaims(claims []Claim) string {
+	var sentences []string
+	for _, standing := range Standings {
+		var ids []string
+		for _, c := range having(standing, claims) {
+			ids = append(ids, c.ID)
+		}
+		if ids != nil {
+			sentences = append(sentences, fmt.Sprintf("%s: %s.", capital(string(standing)), strings.Join(ids, ", ")))
+		}
+	}
+	return strings.Join(sentences, " ")
 }

@@ -1,14 +1,13 @@
-// Package conclusion says on one screen what a first run has found: the answers to the three main questions, whether they agree
-// with the published results, the status of the claims, and whether safety held. The terminal and the report show the same
-// Conclusion.
+// Package conclusion says on one screen what a first run has found: the answers to the three main questions, which real servers
+// ran, whether the values and claims agree with the reference results, and whether safety held. The terminal and the report
+// show the same sentences and numbers.
 package conclusion
 
 import (
-	"io"
 	"slices"
 
+	"raftzab/internal/scenario/headline"
 	"raftzab/internal/text/number"
-	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
@@ -21,60 +20,31 @@ type Scenario struct {
 
 // A Conclusion consists of finished texts.
 type Conclusion struct {
-	Answers    []Answer
-	Paragraphs []string // on the published results, on what is missing, on the claims and on safety
+	Answers []*Answer
+	Facts   []Fact
+	Details []string // for the report and --verbose
 }
 
-// Of returns the conclusion from some results. It returns nil if they lack a main question.
+// A Fact is a labelled statement about the run. It fits on one line unless something went wrong.
+type Fact struct {
+	Label, Text string
+	IsAlarm     bool // the reader must see it before trusting the answers
+}
+
+// Of returns the conclusion from some results. It returns nil if they lack a main scenario.
 func Of(scenarios []Scenario, claims []Claim) *Conclusion {
 	c := &Conclusion{}
-	var agreement agreement
-	for _, q := range quantities {
-		a, ok := q.answer(questionOf(scenarios, q.scenario), &agreement)
-		if !ok {
+	for _, name := range headline.Scenarios {
+		i := slices.IndexFunc(scenarios, func(s Scenario) bool { return s.Data.Manifest.Scenario == name })
+		if i < 0 {
 			return nil
 		}
-		c.Answers = append(c.Answers, a)
+		c.Answers = append(c.Answers, AnswerOf(scenarios[i]))
 	}
-	if slices.ContainsFunc(c.Answers, Answer.isDisturbed) {
-		c.Paragraphs = append(c.Paragraphs, number.DisturbedNote)
-	}
-	c.Paragraphs = append(c.Paragraphs, agreement.String())
-	c.Paragraphs = append(c.Paragraphs, describeGaps(scenarios)...)
-	c.Paragraphs = append(c.Paragraphs, describeClaims(claims), describeSafety(scenarios))
+	c.Facts = slices.Concat([]Fact{describeTrials(c.Answers)}, describeMissing(c.Answers), describeStopped(scenarios),
+		[]Fact{describeAgreement(c.Answers), describeClaims(claims), describeSafety(scenarios)})
+	c.Details = slices.Concat([]string{agreementRule, uncheckedRule, ListClaims(claims)}, describeGaps(scenarios))
 	return c
-}
-
-func questionOf(scenarios []Scenario, name string) *Question {
-	for _, s := range scenarios {
-		if s.Data.Manifest.Scenario == name {
-			return s.Question
-		}
-	}
-	return nil
-}
-
-// Legend explains the tables.
-func (*Conclusion) Legend() string {
-	return "Raft and Zab are ours. Values are means with 95 % intervals; n is the number of trials."
-}
-
-// Systems returns the headings of the columns.
-func (*Conclusion) Systems() []string { return systemsRow().Texts }
-
-// Print prints the conclusion for a terminal.
-func (c *Conclusion) Print(out io.Writer) {
-	terminal.PrintWrapped(out, "SUMMARY. "+c.Legend())
-	systemsRow().print(out)
-	for _, a := range c.Answers {
-		terminal.PrintWrapped(out, a.Sentence)
-		for _, row := range a.Rows {
-			row.print(out)
-		}
-	}
-	for _, text := range c.Paragraphs {
-		terminal.PrintWrapped(out, text)
-	}
 }
 
 // counted returns words such as "1 trial" or "1,200 trials".
@@ -83,4 +53,17 @@ func counted(n int, noun string) string {
 		noun += "s"
 	}
 	return number.Count(n) + " " + noun
+}
+
+// groupBy returns the elements with equal keys, in the order of each key's first element.
+func groupBy[T any](all []T, key func(T) string) (groups [][]T) {
+	for _, x := range all {
+		i := slices.IndexFunc(groups, func(group []T) bool { return key(group[0]) == key(x) })
+		if i < 0 {
+			groups = append(groups, []T{x})
+		} else {
+			groups[i] = append(groups[i], x)
+		}
+	}
+	return groups
 }

@@ -7,30 +7,72 @@ import (
 	"unicode/utf8"
 
 	"raftzab/internal/scenario/headline"
-	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
-// screenOf prints the conclusion from the first live trials of the reference. The function change may edit each trial.
-func screenOf(t *testing.T, trials int, change func(*results.Trial)) string {
+// conclude returns the conclusion from the first live trials of the reference, after some changes to each scenario's results.
+// The same trials also serve as simulated ones, which Git does not keep.
+func conclude(t *testing.T, trials int, changes ...func(*results.Data)) *Conclusion {
 	t.Helper()
 	var scenarios []Scenario
 	for _, name := range headline.Scenarios {
 		d := fromReference(t, name, trials)
-		for i := range d.Trials {
-			change(&d.Trials[i])
+		for _, row := range d.Trials {
+			if row.System == "raft" || row.System == "zab" {
+				row.Mode = simulated
+				d.Trials = append(d.Trials, row)
+			}
 		}
 		d.Run.LeftOut = []results.LeftOut{{System: "etcd-server", Reason: "no etcd"}, {System: "consul-server", Reason: "no Consul"}}
+		for _, change := range changes {
+			change(d)
+		}
 		scenarios = append(scenarios, Scenario{d, QuestionOf(d), SafetyOf(d)})
 	}
-	claims := []Claim{{"R1", results.Holds, true}, {"D2", "holds in the simulator", false}, {"R5", results.Holds, true}}
+	return Of(scenarios, []Claim{{ID: "R1", Standing: Confirmed}, {ID: "D2", Standing: Consistent}, {ID: "R5", Standing: Confirmed}})
+}
+
+// screenOf prints a conclusion, which must fit a terminal of 80 by 24 together with the next prompt.
+func screenOf(t *testing.T, c *Conclusion) string {
+	t.Helper()
 	var out strings.Builder
-	Of(scenarios, claims).Print(&out)
-	isTooWide := func(line string) bool { return utf8.RuneCountInString(line) > terminal.Width }
-	if slices.ContainsFunc(strings.Split(out.String(), "\n"), isTooWide) {
-		t.Errorf("a line is too wide:\n%s", &out)
+	c.Print(&out)
+	c.PrintReportPath(&out, "results/report.html")
+	lines := strings.Split(out.String(), "\n")
+	if len(lines) > 24 || slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > 80 }) {
+		t.Errorf("the summary does not fit the screen:\n%s", &out)
 	}
 	return out.String()
+}
+
+// without removes the real servers of some systems.
+func without(reason string, systems ...string) func(*results.Data) {
+	return func(d *results.Data) {
+		isGone := func(mode, system string) bool { return mode == live && slices.Contains(systems, system) }
+		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return isGone(row.Mode, row.System) })
+		d.Run.Cells = slices.DeleteFunc(d.Run.Cells, func(c results.CellRun) bool { return isGone(c.Mode, c.System) })
+		for _, system := range systems {
+			d.Run.LeftOut = append(d.Run.LeftOut, results.LeftOut{Mode: live, System: system, Reason: reason})
+		}
+	}
+}
+
+func only(scenario string, change func(*results.Data)) func(*results.Data) {
+	return func(d *results.Data) {
+		if d.Manifest.Scenario == scenario {
+			change(d)
+		}
+	}
+}
+
+func slowed(system string, factor results.Number) func(*results.Data) {
+	return func(d *results.Data) {
+		for i := range d.Trials {
+			if row := &d.Trials[i]; row.Mode == live && row.System == system && row.Case == "crash" {
+				row.OutageMS *= factor
+			}
+		}
+	}
 }
 
 func wantParts(t *testing.T, screen string, parts ...string) {
@@ -42,36 +84,83 @@ func wantParts(t *testing.T, screen string, parts ...string) {
 	}
 }
 
-func TestThePublishedTrialsGiveThePublishedAnswers(t *testing.T) {
-	wantParts(t, screenOf(t, 100, func(*results.Trial) {}),
-		"Zab recovers from a crash sooner than Raft (ms; timeout 400-800 ms).",
-		"Raft recovers from a silent failure sooner than Zab",
-		"Zab needs a second round less often than Raft (%; one-way delay 40 ms).",
-		"Followers are stale for less time in Zab than in Raft",
-		"agrees with the published results in 16 points",
-		"Optional servers that are missing: etcd and Consul.",
-		"decides 2 of 3", "Holds: R1 (published: holds with a limit); R5. Holds in the simulator: D2 (published: holds).")
-}
-
-func TestTheAnswerAndTheAgreementFollowTheTrials(t *testing.T) {
-	slowed := func(system string, factor results.Number) func(*results.Trial) {
-		return func(row *results.Trial) {
-			if row.System == system && row.Case == "crash" {
-				row.OutageMS *= factor
+func TestTheSummaryFollowsTheResults(t *testing.T) {
+	onRelay := func(d *results.Data) {
+		for i := range d.Run.Cells {
+			if origin := d.Run.Cells[i].Origin; origin != nil {
+				origin.Network = results.OnRelay
 			}
 		}
 	}
-	wantParts(t, screenOf(t, 100, slowed("zookeeper", 1.2)), "agrees with the published results in 16 points")
-	wantParts(t, screenOf(t, 100, slowed("zab", 3)),
-		"Raft recovers from a crash sooner than Zab", "DIFFERS from the published results in 1 of 16 points", "after a crash of Zab (325)")
+	fewReal := func(d *results.Data) {
+		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.Mode == live && row.Trial >= 5 })
+	}
+	for _, c := range []struct {
+		name           string
+		change         func(*results.Data)
+		want, unwanted []string
+	}{
+		{"a slightly slower machine", slowed("zookeeper", 1.2), []string{
+			"means of real servers on this machine", "our Raft hashicorp/raft our Zab ZooKeeper Failover after a crash (ms)",
+			"With a 400-800 ms timeout, our Zab recovers faster after a crash than our Raft, " +
+				"and our Raft recovers faster after a silent failure.",
+			"With a 300-600 ms timeout and a 40 ms delay, our Raft splits votes more often than our Zab.",
+			"With 100 writes/s at the leader and a 4-6 ms delay, our Zab serves fresher follower reads than our Raft.",
+			"real ZooKeeper 3.", "in all 16 values", "2 confirmed, 1 consistent so far, 0 contradicted.", "Safety Held in",
+		}, []string{"[", "R1", " sim ", "Missing", "relay"}},
+		{"the relay", onRelay, []string{"; TCP relay."}, []string{"Missing"}},
+		{"no Java", without(`no Java: exec: "java": not found; see raftzab doctor`, "zookeeper"),
+			[]string{"not run Failover", "Real ZooKeeper did NOT run. Reason: no Java; see raftzab doctor.", "in all 12 values"},
+			[]string{"ZooKeeper 3."}},
+		{"one question without real Zab", only("stale-reads", without("no memory", "zab")),
+			[]string{"or simulated (sim)", " sim ", "reads than our Raft (simulated).", "real Zab are missing in stale-reads"},
+			[]string{"did NOT run"}},
+		{"no real servers", without("needs Linux", headline.Systems...),
+			[]string{"SIMULATED means", " sim not run", "all simulated", "(both simulated).", "Zab and ZooKeeper did NOT run"},
+			[]string{"means of real", "ZooKeeper 3."}},
+		{"few real trials", fewReal, []string{"(simulated; the real trials are inconclusive)", "Too few trials"}, []string{" sim "}},
+		{"a disagreement", slowed("zab", 3), []string{"our Raft recovers faster after a crash than our Zab",
+			"DIFFERS from the reference in 1 of 16 values. Failover after a crash (ms): our Zab has 9", "instead of 3"},
+			[]string{"Agrees"}},
+		{"a violation", only("failover", func(d *results.Data) { d.Run.Violated = 2 }),
+			[]string{"SAFETY WAS VIOLATED in 2 trials of failover."}, []string{"Safety Held"}},
+		{"an interruption", only("failover", func(d *results.Data) { d.Manifest.Interrupted = true }),
+			[]string{"1. The scenario failover was interrupted", "INTERRUPTED in failover", "splits votes"}, []string{"recovers"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			screen := screenOf(t, conclude(t, 60, c.change))
+			wantParts(t, screen, c.want...)
+			for _, part := range c.unwanted {
+				if strings.Contains(strings.Join(strings.Fields(screen), " "), part) {
+					t.Errorf("the screen has %q:\n%s", part, screen)
+				}
+			}
+		})
+	}
 }
 
-func TestFewTrialsNameNoWinnerAndAreNotCompared(t *testing.T) {
-	screen := screenOf(t, 5, func(*results.Trial) {})
-	wantParts(t, screen, "show no difference between Raft and Zab", "too few trials for a comparison")
-	if strings.Contains(screen, "sooner") || strings.Contains(screen, "agrees") {
+func TestTheDetailsHaveWhatTheSummaryOmits(t *testing.T) {
+	c := conclude(t, 60)
+	var out strings.Builder
+	c.PrintDetails(&out)
+	wantParts(t, out.String(), "Timeout 400-800 ms for Raft and 600 ms for Zab", "95% interval trials reference", "] 60 ",
+		"Confirmed: R1, R5. Consistent so far: D2.", "Optional servers that are missing: etcd and Consul.")
+	wantParts(t, c.Answers[0].Second.String(), "With a 150-300 ms timeout, however, our Raft wins after a crash.")
+	wantParts(t, conclude(t, 60, without("", "zab")).Answers[0].Second.String(), "our Raft wins after a crash (simulated).")
+	wantParts(t, c.Answers[2].Second.String(), "ZooKeeper serves fresher follower reads than hashicorp/raft.")
+}
+
+func TestFewTrialsNameNoWinner(t *testing.T) {
+	screen := screenOf(t, conclude(t, 5))
+	wantParts(t, screen, "do not show whether our Raft or our Zab recovers faster", "Too few trials for a comparison")
+	if strings.Contains(screen, "than") {
 		t.Errorf("five trials give a finding:\n%s", screen)
 	}
+}
+
+func TestAContradictedClaimIsSpelledOut(t *testing.T) {
+	f := describeClaims([]Claim{{"R6", "Leaders commit.", "fails in a small sample", Contradicted}})
+	wantParts(t, f.Text, `CONTRADICTS R6, "Leaders commit." (here: fails in a small sample; reference: holds).`)
 }
 
 func TestEachViolationIsNamed(t *testing.T) {
@@ -80,6 +169,7 @@ func TestEachViolationIsNamed(t *testing.T) {
 	}
 	d := fromReference(t, "stale-reads", 2)
 	d.Run.Cells[0].Violations = []results.Breach{{What: "the logs differ"}} // no row has this violation
-	text := describeSafety([]Scenario{scenario("a", Safety{violated: 2}), scenario("b", Safety{lost: 1}), scenario("c", SafetyOf(d))})
-	wantParts(t, text, "SAFETY WAS VIOLATED in 2 trials of a and 1 trial of c.", "write in 1 trial of b")
+	fact := describeSafety([]Scenario{scenario("a", Safety{violated: 2}), scenario("b", Safety{lost: 1}),
+		scenario("c", SafetyOf(d))})
+	wantParts(t, fact.Text, "SAFETY WAS VIOLATED in 2 trials of a and 1 trial of c.", "write in 1 trial of b")
 }

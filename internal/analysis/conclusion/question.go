@@ -103,7 +103,10 @@ func (p *Panel) Heading() string {
 	return strings.TrimSuffix(capital(heading)+": "+p.Title, ": ")
 }
 
-func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+func capital(text string) string {
+	first := min(1, len(text))
+	return strings.ToUpper(text[:first]) + text[first:]
+}
 
 // Positions returns the sorted values on the horizontal axis that have points of a mode.
 func (p *Panel) Positions(mode string) (all []float64) {

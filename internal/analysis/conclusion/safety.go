@@ -74,7 +74,7 @@ func (n Safety) Alarm() string {
 }
 
 // describeSafety says whether safety held, and how many trials were checked.
-func describeSafety(scenarios []Scenario) string {
+func describeSafety(scenarios []Scenario) Fact {
 	var sum Safety
 	var violated, lost []string
 	for _, s := range scenarios {
@@ -90,16 +90,25 @@ func describeSafety(scenarios []Scenario) string {
 			lost = append(lost, counted(n.lost, "trial")+of)
 		}
 	}
-	text := fmt.Sprintf("Safety held in %s simulated and %s", number.Count(sum.simulated), counted(sum.passed, "live trial"))
-	if sum.unchecked > 0 {
-		text += fmt.Sprintf("; %d more had no clients or no complete check", sum.unchecked)
-	}
-	text += "."
-	if lost != nil {
-		text = "Real servers lost an acknowledged write in " + warning.JoinWords(lost) + ", which looks for such losses. " + text
-	}
+	held := "Held"
+	var text string
 	if violated != nil {
-		text = "SAFETY WAS VIOLATED in " + warning.JoinWords(violated) + "." + sum.knownBugs + " " + text
+		text = "SAFETY WAS VIOLATED in " + warning.JoinWords(violated) + "." + sum.knownBugs + " "
 	}
-	return text
+	if lost != nil {
+		text += "Real servers lost an acknowledged write in " + warning.JoinWords(lost) + ", which looks for such losses. "
+	}
+	if text != "" {
+		held = "Otherwise safety held"
+	}
+	text += fmt.Sprintf("%s in %s simulated and %s", held, number.Count(sum.simulated), counted(sum.passed, "real trial"))
+	if sum.unchecked > 0 {
+		text += fmt.Sprintf("; %s more unchecked", number.Count(sum.unchecked))
+	}
+	return Fact{Label: SafetyLabel, Text: text + ".", IsAlarm: violated != nil}
 }
+
+const uncheckedRule = "A real trial counts as unchecked if it had no clients, or if its safety check was incomplete."
+
+// SafetyLabel is the label of the fact on safety.
+const SafetyLabel = "Safety"

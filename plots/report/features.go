@@ -1,0 +1,80 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"raftzab/internal/analysis"
+	"raftzab/internal/text/number"
+	"raftzab/results"
+)
+
+// A feature is a part of Zab's design that follows the main questions on the page.
+type feature struct {
+	Title, Design string
+	Finding       string // what the results show; can be empty
+	Scenario      *Scenario
+	Figure        *Figure
+}
+
+// featuresOf returns the features whose built-in scenarios have run, unless the page already opens with these.
+func featuresOf(r *Report) (all []feature) {
+	add := func(name, title, design string, finding func(*Scenario) string) {
+		s, f := r.figureOf(name)
+		if f != nil && f.SVG != nil && s.isBuiltIn() && !slices.Contains(r.Answers(), s) {
+			all = append(all, feature{title, design, finding(s), s, f})
+		}
+	}
+	add("who-wins", "Epochs and myid", "A Zab server votes for the highest (epoch, zxid, myid) that it hears of in time. "+
+		"A Raft server votes for the first candidate whose log is at least as up to date as its own.",
+		func(s *Scenario) string { return s.winners })
+	add("observers", "Observers", "An observer receives every committed write and serves reads, but has no vote, "+
+		"so no write waits for it. Raft calls such a server a learner.", describeObservers)
+	return all
+}
+
+// describeWinners says how often the highest myid wins in the rows of who-wins. It returns "" for other results.
+func describeWinners(d *results.Data) string {
+	if d.Manifest.Scenario != "who-wins" {
+		return ""
+	}
+	const highest = 4 // server 5 is the crashed leader
+	trials, wins := map[string]int{}, map[string]int{}
+	for i := range d.Trials {
+		if t := &d.Trials[i]; t.Mode == "sim" && t.Case == "equal" {
+			trials[t.System]++
+			if t.Leader == highest {
+				wins[t.System]++
+			}
+		}
+	}
+	if trials["raft"] == 0 || trials["zab"] == 0 {
+		return ""
+	}
+	outOf := func(system string) string { return number.Count(wins[system]) + " of " + number.Count(trials[system]) }
+	return fmt.Sprintf("With equal logs and no packet loss, the highest surviving ID won %s simulated elections in our Zab, "+
+		"and %s in our Raft.", outOf("zab"), outOf("raft"))
+}
+
+// describeObservers gives our Zab's simulated throughput with the fewest and the most observers.
+func describeObservers(s *Scenario) string {
+	observers := func(m results.Summary) float64 { return number.Parse(m.Swept[0].Value) }
+	sweep := func(of string) []results.Summary {
+		rows := slices.DeleteFunc(slices.Clone(s.Summaries), func(m results.Summary) bool {
+			return m.Case != of || m.System != "zab" || m.Measure != "throughput_ops_s" || len(m.Swept) != 1 || !analysis.Finite(m.Median)
+		})
+		slices.SortFunc(rows, func(a, b results.Summary) int { return cmp.Compare(observers(a), observers(b)) })
+		return rows
+	}
+	reads, writes := sweep("reads"), sweep("writes")
+	last := len(reads) - 1
+	if last < 1 || len(writes) != len(reads) {
+		return ""
+	}
+	rate := func(m results.Summary) string { return number.Count(int(math.Round(float64(m.Median)/100)) * 100) }
+	return fmt.Sprintf("In the simulator, going from %g to %g observers takes our Zab from %s to %s reads per second, "+
+		"and from %s to %s writes (medians, n = %d). These numbers depend on modelled CPU costs, so real servers can differ.",
+		observers(reads[0]), observers(reads[last]), rate(reads[0]), rate(reads[last]), rate(writes[0]), rate(writes[last]), reads[0].N)
+}
