@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -44,8 +45,8 @@ func experimentsCommand() *cobra.Command {
      the six trials that an interval needs.
   3. The other scenarios run. Their real servers share about one minute.
 
-The last screen sums up the answers, compares them with the published results, and gives the status of each claim. The
-report begins with the same summary.
+The last screen answers the three questions, and compares the values and claims with the reference results. The report
+and --verbose add intervals and list the claims.
 
 The same command later adds trials that did not fit. Ctrl-C loses no finished trial. With --tier, all trials of that
 tier run, without a time budget.
@@ -157,7 +158,7 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 		case s.budget != nil:
 			fmt.Fprintln(out, "For more live trials, run the same command again. TIER=full or --tier full runs all, for hours.")
 		}
-		switch err := s.report(ctx, out, config.Out); {
+		switch err := s.report(ctx, out, config.Out, verbose); {
 		case errors.Is(err, run.ErrInterrupted), s.number == lastStage:
 			return errors.Join(failures, err)
 		case err != nil: // the next stages do not need the report
@@ -180,7 +181,7 @@ func (s *stage) listener(out io.Writer, verbose bool) runner.Listener {
 }
 
 // report writes the report of the results in dir, and prints the lines with which the stage ends.
-func (s *stage) report(ctx context.Context, out io.Writer, dir string) error {
+func (s *stage) report(ctx context.Context, out io.Writer, dir string, verbose bool) error {
 	var r *report.Report
 	err := exit.UntilInterrupted(ctx, func() (err error) {
 		r, err = writeReport(dir, dir)
@@ -193,7 +194,12 @@ func (s *stage) report(ctx context.Context, out io.Writer, dir string) error {
 		fmt.Fprintln(out, "You can stop with Ctrl-C: finished trials are kept, and the same command continues the run.")
 	} else if c := r.Conclusion(); c != nil {
 		fmt.Fprintln(out)
+		if verbose {
+			c.PrintDetails(out)
+		}
 		c.Print(out)
+		c.PrintReportPath(out, filepath.Join(dir, "report.html"))
+		return nil
 	}
 	printReportPath(out, dir)
 	return nil
