@@ -33,12 +33,15 @@ const (
 	Observer            // a random running observer
 	Listed              // several named nodes
 
-	// A View does not show these two, so only scenarios can resolve them.
+	// A View does not show these, so only scenarios can resolve them.
 	Spare // the first server that has never been a member
 	Down  // the first member that is stopped
+	All   // every server, including spare and stopped ones; only for the ends of links
 )
 
-var whoNames = [...]string{"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:", "spare", "down"}
+var whoNames = [...]string{
+	"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:", "spare", "down", "all",
+}
 
 func (t Target) String() string {
 	switch t.Who {

@@ -116,6 +116,10 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 			d.fail(n, path, `"all" is a sweep; write "fault[0].groups" = "all" in [sweep], with the number of this fault`)
 			return
 		}
+		if strings.HasPrefix(section, "link.") && n.value == "all" {
+			d.fail(n, path, `[[link]] needs a list of servers; [network] sets all links, and a fault of kind "link" changes them`)
+			return
+		}
 		if !ok {
 			d.fail(n, path, "%s is not a list; %s", n.describe(), suggestFix(n, v, f))
 			return

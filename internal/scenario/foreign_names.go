@@ -155,11 +155,14 @@ var foreignValues = []foreignName{
 
 	{"target", "primary primaries master coordinator", "leader", ""},
 	{"target", "secondary backup replica slave standby nonLeader", "follower", ""},
-	{"target", "one any anyNode randomNode", "random", ""},
+	{"target", "one randomNode", "random", ""},
+	{"target", "any anyNode", "random", `or "all" for all links`},
 	{"target", "minorityThird", "minority", ""},
 	{"target", "quorum", "majority", ""},
 	{"target", "learner nonVoter readReplica", "observer", ""},
-	{"target", "all everyone cluster followers observers fixed fixedPercent randomMaxPercent", "", "list the servers, for instance [1, 2, 3], or write one fault for each"},
+	{"target", "* everyone everybody every each cluster servers nodes allNodes allServers allLinks others", "",
+		`write "all" for the ends of links, or else list the servers, for instance [1, 2, 3]`},
+	{"target", "followers observers fixed fixedPercent randomMaxPercent", "", "list the servers, for instance [1, 2, 3], or write one fault for each"},
 	{"target", "client clients", "", "faults affect only servers and their links; [clients] sets the delay of clients"},
 
 	{"read_mode read", "linearizable consistent strong quorum safe readOnlySafe verifyLeader", "readindex", `or "sync" for Zab`},

@@ -26,7 +26,7 @@ var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string
 	fault.Isolate:   {required: []string{"target"}, optional: []string{"for", "phase", "ready"}},
 	fault.Cut:       {optional: []string{"to", "for", "both"}, oneOf: []string{"from", "target"}},
 	fault.Heal:      {optional: []string{"from", "to", "both"}},
-	fault.Link:      {required: []string{"from"}, optional: []string{"to", "for", "both"}, oneOf: []string{"delay", "loss", "duplicate", "reorder", "bandwidth"}},
+	fault.Link:      {optional: []string{"from", "target", "to", "for", "both"}, oneOf: linkProperties},
 	fault.Disk:      {required: []string{"target"}, optional: []string{"for"}, oneOf: []string{"fsync", "fail"}},
 	fault.Clock:     {required: []string{"target"}, optional: []string{"for"}, oneOf: []string{"skew", "drift", "back"}},
 	fault.Transfer:  {required: []string{"target"}},
@@ -40,6 +40,8 @@ var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string
 	fault.Stop:      {required: []string{"target"}, optional: []string{"for", "ready", "caught_up", "empty_disk"}},
 	fault.Rolling:   {optional: []string{"order", "handover", "caught_up", "down", "up"}},
 }
+
+var linkProperties = []string{"delay", "loss", "duplicate", "reorder", "bandwidth"}
 
 // A scheduledFault is a fault with the time ranges in which it can start and end.
 type scheduledFault struct {
@@ -60,6 +62,7 @@ func (v *validator) checkFaults() {
 			v.checkParameters(path, p)
 			v.checkKind(path, p)
 			v.checkTargets(path, p)
+			normalizeLink(p)
 		}
 		earliest, latest, ok := v.checkTime(path, p)
 		if ok && v.d.isValid(path) {
@@ -79,6 +82,20 @@ func (v *validator) checkFaults() {
 	v.checkChanges(plan)
 	v.checkAllStarted(plan)
 	v.checkMeasured(plan)
+}
+
+// normalizeLink gives a link fault one spelling, in which From always names the senders.
+func normalizeLink(p *run.FaultSpec) {
+	if p.Kind != fault.Link {
+		return
+	}
+	if p.From.Who == fault.Nobody {
+		p.From, p.Target = p.Target, fault.Target{}
+		p.From.Who = cmp.Or(p.From.Who, fault.All)
+	}
+	if p.From.Who == fault.All && (p.To.Who == fault.All || p.To.Who == fault.Nobody) {
+		p.To, p.Both = fault.Target{}, false
+	}
 }
 
 func (v *validator) checkParameters(path string, p *run.FaultSpec) {
@@ -101,7 +118,7 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	if p.Kind == fault.Heal && v.isSet(join(path, "to")) && !v.isSet(join(path, "from")) {
 		v.fail(join(path, "to"), `needs "from"; write both, or neither to heal all links`)
 	}
-	if p.Both && p.From.Who == fault.Nobody && p.Target.Who == fault.Nobody {
+	if p.Both && p.Kind != fault.Link && p.From.Who == fault.Nobody && p.Target.Who == fault.Nobody {
 		v.fail(join(path, "both"), "needs \"from\" and \"to\"; write them, or remove this")
 	}
 	if p.EmptyDisk && p.Kind != fault.Restart && p.For == 0 {
@@ -132,6 +149,8 @@ func (v *validator) checkKind(path string, p *run.FaultSpec) {
 		v.checkClock(path, p)
 	case fault.Reset:
 		v.checkReset(path)
+	case fault.Link:
+		v.checkOneSender(path)
 	case fault.Chaotic:
 		v.checkInterval(join(path, "every"), p.Every, "between two strikes")
 	case fault.Rolling:
@@ -170,7 +189,13 @@ func (v *validator) checkReset(path string) {
 	switch {
 	case v.s.Network.Channel == "datagram" && v.world.Mode != run.Live:
 		v.fail(join(path, "kind"), `a reset has no effect on datagrams, which have no connections; write channel = "stream" in [network], or remove the fault`)
-	case v.isSet(join(path, "target")) && v.isSet(join(path, "from")):
+	default:
+		v.checkOneSender(path)
+	}
+}
+
+func (v *validator) checkOneSender(path string) {
+	if v.isSet(join(path, "target")) && v.isSet(join(path, "from")) {
 		v.fail(join(path, "target"), `means the same as "from"; remove one of them`)
 	}
 }
@@ -216,6 +241,8 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 		here, notOneVoter := join(path, t.name), t.Who == fault.Listed || t.Who == fault.Minority || t.Who == fault.Majority || v.isObserver(t.Target)
 		switch {
 		case !v.d.isValid(here):
+		case t.Who == fault.All && t.name == "target" && !slices.Contains([]fault.Kind{fault.Link, fault.Cut, fault.Reset}, p.Kind):
+			v.fail(here, `"all" selects links, as in from = "all"; list the servers, for instance [1, 2, 3]`)
 		case t.Who == fault.Spare && v.s.Cluster.Spare == 0:
 			v.fail(here, "there is no spare server; write for instance spare = 1 in [cluster]")
 		case t.Who == fault.Down && v.s.Cluster.Absent == nil && !slices.ContainsFunc(v.s.Faults, mayStop):
@@ -241,12 +268,17 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 			v.fail(here, "%s is a running server, but kind = \"%s\" needs a stopped one; write \"node:1\", or give the earlier fault a \"for\"", t.Target, p.Kind)
 		}
 	}
-	if (p.From.Who == fault.Leader || p.From.Who == fault.Best) && p.To.Who == p.From.Who || p.From.Who == fault.Fixed && slices.Equal(p.From.Named(), p.To.Named()) {
+	key, from := "from", p.From
+	if p.Kind == fault.Link && from.Who == fault.Nobody {
+		key, from = "target", p.Target
+	}
+	isOneServer := from.Who == fault.Leader || from.Who == fault.Best || from.Who == fault.Fixed
+	if isOneServer && p.To.String() == from.String() {
 		v.fail(join(path, "to"), "%s is also the sender, and no server has a link to itself; name another server", p.To)
 	}
-	if p.To.Who == fault.Nobody && v.namesAllServers(p.From) {
-		v.r.warn(v.originOf(join(path, "from")),
-			`selects no link, because it names all servers and "to" defaults to the others; add "to" with the same servers`)
+	if p.To.Who == fault.Nobody && v.namesAllServers(from) {
+		v.r.warn(v.originOf(join(path, key)),
+			`selects no link, because it names all servers and "to" defaults to the others; for all links, write "all"`)
 	}
 	for i, g := range p.Groups {
 		v.checkServers(element(join(path, "groups"), i), g)

@@ -41,6 +41,7 @@ func withoutNumber(key string) string { return numberOfFault.ReplaceAllString(ke
 
 // targetNames has the words for the targets of faults.
 var targetNames = map[fault.Who]string{
+	fault.All:    "all servers",
 	fault.Leader: "the leader", fault.Follower: "a follower", fault.Random: "a random server", fault.Observer: "an observer",
 	fault.Best: "the most up-to-date server", fault.Minority: "a minority with the leader", fault.Majority: "a majority",
 	fault.Spare: "a new server", fault.Down: "a stopped server", fault.Listed: "a group of servers",

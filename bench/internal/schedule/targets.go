@@ -132,6 +132,8 @@ func (t *targetPicker) draw(p *fault.Plan, v fault.View, drawn map[fault.Who][][
 		switch {
 		case x.Who == fault.Nobody:
 			return nil
+		case x.Who == fault.All:
+			return slices.Clone(t.servers)
 		case x.Who == fault.Spare:
 			return slices.Clone(t.spares[:min(1, len(t.spares))])
 		case x.Who == fault.Down:
@@ -148,7 +150,11 @@ func (t *targetPicker) draw(p *fault.Plan, v fault.View, drawn map[fault.Who][][
 		return f
 	}
 	f.From, f.To = servers(p.From), servers(p.To)
-	if p.To.Who == fault.Nobody {
+	switch {
+	case p.To.Who != fault.Nobody:
+	case p.From.Who == fault.All:
+		f.To = servers(p.From)
+	default:
 		f.To = slices.DeleteFunc(slices.Clone(t.servers), func(id NodeID) bool { return slices.Contains(f.From, id) })
 	}
 	return f

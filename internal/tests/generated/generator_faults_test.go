@@ -214,10 +214,11 @@ func (g *generator) drawEnds(s *section) {
 
 func (g *generator) drawFromAndTo(s *section) {
 	from, to := g.target(), g.target()
-	s.set("from", from)
-	if from != to || !slices.Contains([]any{"leader", "best", "minority", "majority"}, to) {
-		g.maybe(70, s, "to", to)
+	if from == to && slices.Contains([]any{"leader", "best", "minority", "majority"}, to) { // these ends can select no link
+		from = "all"
 	}
+	s.set("from", from)
+	g.maybe(70, s, "to", to)
 }
 
 // drawRhythm sets the times of a stall or a flap.

@@ -14,6 +14,8 @@ func (h *history) serverChoices(t fault.Target, v *view) []set {
 	switch t.Who {
 	case fault.Fixed, fault.Listed:
 		return []set{setOf(t.Named()...)}
+	case fault.All:
+		return []set{h.servers}
 	case fault.Random:
 		return subsets(running, 1)
 	case fault.Best: // the trace does not have the current ends of the logs
@@ -69,6 +71,8 @@ func (h *history) choices(f *run.FaultSpec, v *view) (all []set) {
 			receivers := []set{h.servers &^ a}
 			if f.To.Who != fault.Nobody {
 				receivers = h.serverChoices(f.To, v)
+			} else if from.Who == fault.All {
+				receivers = []set{h.servers}
 			}
 			for _, b := range receivers {
 				if links := linksBetween(a, b); links != 0 && f.Both {
