@@ -77,7 +77,7 @@ var allowedImports = map[string][]string{
 	"plots":     {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks": {"bench/random", "internal/analysis/confidence", "internal/text/printable", "internal/column/latency",
 		"internal/analysis/warning", "internal/text/formula", "internal/settings", "results", "bench/metric", "bench/verdict",
-		"plots/figure", "plots/summary", "internal/analysis/expression", "internal/analysis/naming",
+		"plots/figure", "plots/summary", "internal/analysis/expression", "internal/analysis/naming", "bench/fault",
 		"internal/analysis", "internal/catalog", "internal/text/escape", "internal/files/owned", "internal/study/store",
 		"internal/text/typeset", "plots/internal/canvas", "plots/internal/caption", "internal/text/number", "internal/analysis/answer", "internal/analysis/estimate"},
 	"plots/internal/caption": {"bench/fault", "results", "bench/verdict", "plots/figure", "internal/settings", "internal/analysis",

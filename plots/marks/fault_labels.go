@@ -11,7 +11,8 @@ import (
 )
 
 // Each fault has a vertical line, with its label beside it. If any label has no room between the lines, the ends of
-// shaded faults lose their lines. If that is not enough, all other lines get numbers, which the legend explains.
+// shaded faults lose their lines. Next, words that begin all labels move to the legend. As a last resort, the lines get
+// numbers, which the legend explains.
 
 // A faultMark is the label and the time of a fault, in seconds on the time axis.
 type faultMark struct {
@@ -24,6 +25,8 @@ type faultMark struct {
 }
 
 var faultStyle = textStyle(small, black, text.XLeft, text.YTop)
+
+var faultLine = draw.LineStyle{Color: black, Width: 0.6, Dashes: []vg.Length{2, 1.5}}
 
 const faultGap = 2 // between a label and a line
 
@@ -45,6 +48,12 @@ func (p *chart) labelFaults(panels [][]faultMark, xs scale, length vg.Length) (k
 	}
 	if !slices.ContainsFunc(panels, isCrowded) {
 		return nil
+	}
+	if prefix, short := withoutCommonWords(panels); !slices.ContainsFunc(short, isCrowded) && p.f.Legend != "none" {
+		copy(panels, short)
+		return []legendEntry{markKey(strings.ReplaceAll(prefix, ":", ""), 3, func(c draw.Canvas, at vg.Point) {
+			c.StrokeLine2(faultLine, at.X, at.Y-4.5, at.X, at.Y+4.5)
+		})}
 	}
 	var labels []string
 	isDense := false
@@ -68,11 +77,30 @@ func (p *chart) labelFaults(panels [][]faultMark, xs scale, length vg.Length) (k
 	return keys
 }
 
+// withoutCommonWords splits labels such as "link: delay 50 ms" into what all of them begin with, and the values.
+func withoutCommonWords(panels [][]faultMark) (prefix string, short [][]faultMark) {
+	all := slices.Concat(panels...)
+	for _, word := range strings.SplitAfter(all[0].Label, " ") {
+		differs := func(f faultMark) bool { return !strings.HasPrefix(f.Label, prefix+word) }
+		if !strings.HasSuffix(word, " ") || strings.ContainsAny(word, "0123456789;") || slices.ContainsFunc(all, differs) {
+			break
+		}
+		prefix += word
+	}
+	for i, faults := range panels {
+		short = append(short, slices.Clone(faults))
+		for k, f := range faults {
+			short[i][k].Label = strings.TrimPrefix(f.Label, prefix)
+		}
+	}
+	return strings.TrimRight(prefix, ", "), short
+}
+
 // onlyEndsShade reports whether a mark says no more than the edge of a shaded span does.
 func (f faultMark) onlyEndsShade(all []faultMark) bool {
 	ends := func(o faultMark) bool { return o.Lasts > 0 && o.At+o.Lasts == f.At }
 	covers := func(o faultMark) bool { return o.At <= f.At && f.At < o.At+o.Lasts }
-	isOneEvent := !strings.Contains(f.Label, " ")
+	isOneEvent := !strings.Contains(strings.TrimSuffix(f.Label, ": "+restored), " ")
 	return isOneEvent && slices.ContainsFunc(all, ends) && !slices.ContainsFunc(all, covers)
 }
 
@@ -147,7 +175,7 @@ func markFaults(c draw.Canvas, x func(float64) vg.Length, faults []faultMark) {
 		default:
 			c.FillText(faultStyle, vg.Point{X: at + faultGap, Y: top}, f.Label)
 		}
-		c.StrokeLine2(draw.LineStyle{Color: black, Width: 0.6, Dashes: []vg.Length{2, 1.5}}, at, c.Min.Y, at, top)
+		c.StrokeLine2(faultLine, at, c.Min.Y, at, top)
 	}
 	for _, g := range groupFaults(faults, x, c.Min.X+1, c.Max.X) {
 		c.FillText(faultStyle, vg.Point{X: g.left, Y: c.Max.Y}, g.String())

@@ -263,6 +263,8 @@ func measured(t *testing.T, text string) *results.Data {
 			d.Trials = append(d.Trials, r.Rows...)
 			d.Latencies = append(d.Latencies, r.Latencies...)
 			d.Windows = append(d.Windows, r.Windows...)
+			d.Timeline, d.Visible = append(d.Timeline, r.Moments...), append(d.Visible, r.Visible...)
+			d.Reads, d.Regions = append(d.Reads, r.Reads...), append(d.Regions, r.Regions...)
 		}})
 		if err != nil {
 			t.Fatal(err)

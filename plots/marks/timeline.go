@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"gonum.org/v1/plot"
@@ -122,25 +121,12 @@ func (p *timelinePanel) load(d *results.Data) bool {
 			hadQuorum = hasQuorum
 			row = append(row, x)
 			if id == 1 && m.Faults != "" {
-				p.Faults = append(p.Faults, faultMark{At: float64(m.At)/1000 - zero, Label: kindsOf(m.Faults)})
+				p.Faults = append(p.Faults, faultMark{At: float64(m.At)/1000 - zero, Label: eventLabel(m.Faults)})
 			}
 		}
 		p.Moments = append(p.Moments, row)
 	}
 	return true
-}
-
-// kindsOf returns the kinds in the column faults of a timeline. A slow disk also has its fsync time.
-func kindsOf(faults string) string {
-	var kinds []string
-	for description := range strings.SplitSeq(faults, ";") {
-		kind, _, _ := strings.Cut(strings.TrimSpace(description), " ")
-		if _, fsync, ok := strings.Cut(description, " fsync "); ok {
-			kind += ": fsync " + figure.Plain(fsync)
-		}
-		kinds = append(kinds, kind)
-	}
-	return strings.Join(slices.Compact(kinds), ", ")
 }
 
 // drawTimelinePanels draws the panels with a shared time axis and legend.

@@ -12,7 +12,7 @@ import (
 // partitionAfter returns the description of the partition that holds after the faults of a window, or "".
 func partitionAfter(partition, faults string) string {
 	for description := range strings.SplitSeq(faults, ";") {
-		switch kindsOf(description) {
+		switch kindOf(description) {
 		case "partition":
 			partition = description
 		case "heal":
