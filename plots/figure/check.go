@@ -172,7 +172,7 @@ func (f *Figure) Ignored() (problems []Problem) {
 		}
 	}
 	for _, d := range f.dimensions() {
-		if f.hasOwnData() && d.Key != "x" && (d.Value == "role" || d.Value == "leader") {
+		if d.Key != "x" && f.ignoresSplit(d.Value) {
 			text := fmt.Sprintf("%s has no effect on the mark %s; remove it, or use another mark", d.Value, f.Mark)
 			problems = append(problems, Problem{d.Key, text})
 		}

@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -8,7 +9,6 @@ import (
 )
 
 // A cell without a value gets an empty point, so the order of panels, rows and series does not depend on the results.
-// The points that a mark cannot show are removed afterwards.
 
 func (m *measurer) emptyPoint(p placement) Point {
 	none := verdict.Value{X: math.NaN(), Absent: p.leftOut}
@@ -19,11 +19,26 @@ func isEmpty(x Point) bool { return x.Empty }
 
 // holdsPlace reports whether a placement without a value gets an empty point. It must have run, and an expression must apply to it.
 func (m *measurer) holdsPlace(p placement) bool {
-	applies := func(x quantity) bool { return x.absent == nil && !p.isOfOther(x.comparison, m.l) }
-	return m.f.Mark != Line && m.f.Mark != CDF && p.measured+p.leftOut > 0 && slices.ContainsFunc(m.numbers, applies)
+	return m.f.Mark != Line && m.f.Mark != CDF && m.f.Mark != Map && p.measured+p.leftOut > 0 && m.appliesTo(p)
 }
 
-// omits reports whether the mark of a figure does not show a point.
+func (m *measurer) appliesTo(p placement) bool {
+	return slices.ContainsFunc(m.numbers, func(x quantity) bool { return x.absent == nil && !p.isOfOther(x.comparison, m.l) })
+}
+
+// separateGaps divides the panels into those for the image and those for the CSV file. A panel without any value is only named.
+func (n *Numbers) separateGaps(f *Figure) {
+	for _, panel := range n.Panels {
+		if f.Mark != Table && withoutPoints([]Panel{panel}, f.omits) == nil {
+			n.Unmarked = append(n.Unmarked, cmp.Or(panel.Title, panel.Axis))
+			continue
+		}
+		n.WithGaps = append(n.WithGaps, panel)
+	}
+	n.Panels = withoutPoints(n.Panels, f.omits)
+}
+
+// omits reports whether the CSV file of a figure has no row for a point.
 func (f *Figure) omits(x Point) bool {
 	switch f.Mark {
 	case Bar, Box:

@@ -110,6 +110,13 @@ func (s *Source) MapPanels(f *Figure) (all []MapPanel, err error) {
 	return s.mapPanels(&table, index)
 }
 
+// MapGaps names the values that a map lacks.
+func (s *Source) MapGaps(f Figure) []string {
+	f.X = cmp.Or(f.X, partitionKey(s.scope))
+	n, _ := s.Numbers(&f) // MapPanels reports the error.
+	return n.Unmarked
+}
+
 // mapPanelsBySize returns the panels of a map for each swept number of voters.
 func (s *Source) mapPanelsBySize(f Figure, index int) (all []MapPanel, err error) {
 	var sizes []string

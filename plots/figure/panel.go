@@ -100,6 +100,9 @@ type Numbers struct {
 	Reasons []string // the reasons of Missing that concern the data, as clauses for a caption
 	Pooled  []string // the dimensions that vary, but that the figure does not tell apart
 	LeftOut []Panel  // one for each point whose trials are all left out, unless Panels has it; its values are NaN
+
+	WithGaps []Panel  // Panels as they are drawn, with an empty point in the row or column of each missing value
+	Unmarked []string // names of the missing values for which WithGaps has no place
 }
 
 // Panels returns the panels of Numbers, without empty points.
@@ -122,12 +125,13 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 		if f.whyNoLine(l) != "" {
 			continue
 		}
-		panels, leftOut, err := s.buildPanels(f, l, group, &missing)
+		part, err := s.buildPanels(f, l, group, &missing)
 		if err != nil {
 			return Numbers{}, err
 		}
-		n.LeftOut = append(n.LeftOut, leftOut...)
-		n.Panels, n.Pooled = append(n.Panels, panels...), l.pooled
+		n.LeftOut = append(n.LeftOut, part.LeftOut...)
+		n.Unmarked = append(n.Unmarked, part.Unmarked...)
+		n.Panels, n.Pooled = append(n.Panels, part.Panels...), l.pooled
 	}
 	if withoutPoints(n.Panels, isEmpty) == nil {
 		n.Panels = nil
@@ -139,6 +143,7 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 	if f.measuresX() {
 		moveToMeasuredX(n.Panels)
 	}
+	n.separateGaps(f)
 	n.Missing = missing.sentences()
 	n.Reasons = missing.clauses()
 	return n, nil
@@ -184,20 +189,24 @@ func (s *Source) placeRank(f *Figure, l layout, p placement) []int {
 }
 
 // buildPanels evaluates some expressions of f, and returns their panels.
-func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (panels, leftOut []Panel, err error) {
+func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (Numbers, error) {
+	var panels, leftOut []Panel
+	var unmarked unmarkedPoints
 	m, err := s.measurer(f, &l, group, missing)
 	if err != nil {
-		return nil, nil, err
+		return Numbers{}, err
 	}
 	placements := s.sortedPlacements(f, l)
 	m.columns = s.columnsOf(f, l, placements)
 	xAxis, varying := s.axisOf(l.x, placements), variationOf(placements)
-	titles, rows, series := map[string]int{}, map[[2]string]int{}, map[[5]string]int{} // positions in their lists
+	titles, rows, series := map[string]int{}, map[[3]any]int{}, map[[5]string]int{} // positions in their lists
+	taken := map[[6]string]int{}                                                    // number of points by series and row label
 	for _, p := range placements {
 		x := s.newSeries(f, l, p, varying)
 		x.Column = max(0, slices.IndexFunc(m.columns, func(t term) bool { return t.value == p.across }))
 		row := f.labelOf(s.xTerm(f, l.x, p.x))
 		point, err := m.measure(p, &x, joinParts(s.panelTitle(l, p, nil, f), x.Label, row, p.across))
+		unmarked.add(m, p, x.Label, row, errors.Is(err, verdict.ErrAbsent))
 		if errors.Is(err, verdict.ErrAbsent) {
 			point = m.emptyPoint(p)
 			if p.leftOut > 0 && f.omits(point) {
@@ -207,7 +216,7 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (p
 				continue
 			}
 		} else if err != nil {
-			return nil, nil, err
+			return Numbers{}, err
 		}
 		point.X = xAxis.place(p.x)
 		if real := etcdTimeout(p.system, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
@@ -224,7 +233,9 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (p
 			if p.x == "" && f.Mark == Phases { // The label of the series names the bar.
 				row = ""
 			}
-			id := [2]string{p.panel, row}
+			place := [6]string{p.panel, p.system, p.mode, p.seriesKey(l), p.across, row}
+			taken[place]++
+			id := [3]any{p.panel, row, taken[place]} // Cells with equal labels must not overwrite each other.
 			if _, ok := rows[id]; !ok {
 				rows[id], panel.Rows = len(panel.Rows), append(panel.Rows, row)
 			}
@@ -245,7 +256,7 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (p
 			panel.Series[i].Points = append(panel.Series[i].Points, point)
 		}
 	}
-	return withoutPoints(panels, f.omits), leftOut, nil
+	return Numbers{Panels: panels, LeftOut: leftOut, Unmarked: unmarked.names()}, nil
 }
 
 // columnsOf returns the values of the key across, in the order of a table's columns.

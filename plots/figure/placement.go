@@ -115,7 +115,20 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 			l.by = append(l.by, key)
 		}
 	}
+	l.by = slices.DeleteFunc(l.by, f.ignoresSplit)
+	if f.ignoresSplit(l.panel) {
+		l.panel = ""
+	}
+	readsAtObservers := func(c *verdict.Cell) bool { return slices.Contains(s.valuesOf(c, "role"), "observer") }
+	if f.Mark == Visibility && !slices.Contains(l.keys(), "role") && slices.ContainsFunc(l.cells, readsAtObservers) {
+		l.by = append(l.by, "role")
+	}
 	return l, nil
+}
+
+// ignoresSplit reports whether the data file of the mark lacks a dimension.
+func (f *Figure) ignoresSplit(key string) bool {
+	return f.hasOwnData() && (key == "leader" || key == "role" && f.Mark != Visibility)
 }
 
 // candidatesForX returns the dimensions that can be the default of x, the best first.
@@ -223,6 +236,11 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		expand(p, l.keys())
 	}
 	return all
+}
+
+// role returns the role of the placement's servers, or "" if the figure is not split by role.
+func (p *placement) role() string {
+	return dimensionValue(&verdict.Cell{Swept: p.series.Settings}, "role")
 }
 
 // count adds the trials of a cell. Unless the cells are pooled, a statistic reads only one of them.

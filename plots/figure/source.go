@@ -102,6 +102,7 @@ type Placed struct {
 	Panel  string
 	Series Series
 	Title  string // names the panel, the system and the series, but not the mode
+	Role   string // "" unless the figure is split by role
 	Probed bool   // all values of a simulated cell come from the run with probes
 }
 
@@ -120,7 +121,7 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 				series := s.newSeries(f, l, p, varying)
 				series.Rank, series.Disturbed = append(s.placeRank(f, l, p), series.Rank...), p.disturbed
 				all = append(all, Placed{Cell: s.cells[c], Panel: s.panelTitle(l, p, nil, f), Series: series,
-					Title: s.placedTitle(f, l, p, varying), Probed: s.runs.UsesProbes(c.System)})
+					Title: s.placedTitle(f, l, p, varying), Role: p.role(), Probed: s.runs.UsesProbes(c.System)})
 			}
 		}
 	}

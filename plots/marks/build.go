@@ -35,6 +35,7 @@ type builder struct {
 	source *figure.Source
 	f      *figure.Figure
 	cells  []figure.Placed
+	places []figure.Placed // like cells, but once for each role
 	chart  *chart
 
 	missing []string // which values are missing, and why
@@ -53,16 +54,16 @@ func (r *Request) newBuilder(s *figure.Source, f *figure.Figure) (*builder, *war
 	if err := f.Validate(); err != nil {
 		return nil, nil, err
 	}
-	cells, err := s.Placed(f)
+	places, err := s.Placed(f)
 	if err != nil {
 		return nil, nil, err
 	}
-	cells = eachOnce(cells)
+	cells := eachOnce(places)
 	if builders[f.Mark] == nil {
 		return nil, nil, fmt.Errorf("%q is not a mark; raftzab manual figures lists them", f.Mark)
 	}
 	s, sheet := s.WithWarnings(f, cells)
-	b := &builder{Request: r, source: s, f: f, cells: cells, chart: newChart(f, nil)}
+	b := &builder{Request: r, source: s, f: f, cells: cells, places: places, chart: newChart(f, nil)}
 	b.chart.live = figure.MeasuredIn(s.Data, cells)
 	b.chart.subject = caption.OnlySystem(cells)
 	return b, sheet, nil
@@ -117,7 +118,8 @@ func (r *Request) buildDrawing(s *figure.Source, f *figure.Figure) (*builder, er
 	if r.warnings != nil {
 		r.warnings.Merge(sheet)
 	}
-	b.drawing = b.chart.sized(b.drawing.withFooter(b.caption.Footer))
+	b.chart.unmarked = append(b.chart.unmarked, s.Unplaced(f)...)
+	b.drawing = b.chart.sized(b.drawing.withLines(b.chart.gapNotes()).withFooter(b.caption.Footer))
 	b.drawing.formulas = f.Formulas
 	b.chart.checkFormulas(b.drawing, ownFormulas)
 	if r.Warn != nil {
@@ -178,11 +180,13 @@ func withPanels(mark func(b *builder, published []cross) (drawn bool)) func(*bui
 		b.chart.remarks.Pooled = numbers.Pooled
 		b.chart.remarks.Missing = numbers.Reasons
 		b.chart.leftOut = numbers.LeftOut
-		b.chart.setPanels(numbers.Panels)
 		if b.onlyCSV {
+			b.chart.setPanels(numbers.Panels)
 			b.table = b.chart.csv()
 			return true, nil
 		}
+		b.chart.unmarked = numbers.Unmarked
+		b.chart.setPanels(numbers.WithGaps)
 		published, err := b.readCrosses(b.chart, b.f)
 		if slices.Contains([]string{figure.Line, figure.Dots, figure.Bar}, b.f.Mark) {
 			b.chart.hideIntervals()
@@ -221,7 +225,7 @@ func (b *builder) phases([]cross) bool {
 }
 
 func (b *builder) timeline() (drawn bool, err error) {
-	b.drawing, drawn = drawTimeline(b.chart, b.source.Data, b.cells)
+	b.drawing, drawn = b.drawTimeline()
 	if !drawn && b.cells != nil && len(b.source.Data.Timeline) > 0 {
 		b.missing = []string{"no fault begins after the first window; write a fault whose at is later than warmup plus probe.timeline"}
 	}
@@ -229,11 +233,14 @@ func (b *builder) timeline() (drawn bool, err error) {
 }
 
 func (b *builder) visibility() (drawn bool, err error) {
-	b.drawing, b.chart.remarks.Reads, drawn = drawVisibility(b.chart, b.source.Data, b.cells)
+	b.drawing, b.chart.remarks.Reads, drawn = b.drawVisibility()
 	return drawn, nil
 }
 
 func (b *builder) partitionMap() (drawn bool, err error) {
 	b.drawing, b.table, err = buildMap(b.chart, b.source)
+	if !b.onlyCSV {
+		b.chart.unmarked = b.source.MapGaps(*b.f)
+	}
 	return b.table != nil, err
 }

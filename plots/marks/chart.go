@@ -26,6 +26,9 @@ type chart struct {
 	live    []figure.Measured
 	subject string // the title of the system, if all cells have the same
 
+	unmarked []string // names of the missing values that have no cross
+	notes    []string // what else the image leaves out
+
 	none     map[*verdict.Value]bool // the values whose event no trial has, unless their bound is drawn
 	inTitles bool                    // The titles of the panels must name the subject.
 	sideways bool                    // Bars or boxes lie in rows.
@@ -135,7 +138,7 @@ func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false
 var latencyOfAll = regexp.MustCompile(`(?: of)? latency of all (read|write)s`)
 
 // legend returns one entry per series. A live series and its simulated counterpart share one entry. A single entry
-// is left out, unless only the legend can name the system, or the style asks for a legend or for labels.
+// is left out, unless only the legend can name the system, other series are missing, or the style asks for it.
 func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	var all []*figure.Series
 	p.forEachSeries(func(s *figure.Series) { all = append(all, s) })
@@ -191,7 +194,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 		p.warnf("of its %d series some look the same, such as %s; divide them with panel or where, or set colors", len(entries), alike)
 	}
 	isNamed := p.namesSubject()
-	if len(entries) < 2 && isNamed && p.f.Legend == "" && p.f.Rename == nil {
+	if len(entries) < 2 && isNamed && p.f.Legend == "" && p.f.Rename == nil && p.unmarked == nil {
 		return nil
 	}
 	p.inTitles = !isNamed && !slices.ContainsFunc(entries, func(e legendEntry) bool { return strings.Contains(e.text, p.subject) })

@@ -55,13 +55,8 @@ func (p *chart) drawColumns(drawSlot func(c draw.Canvas, s slot)) drawing {
 	legend := p.legendBesideLabels()
 	labels := p.columnLabels(p.panelWidth(legend) - axisRoom)
 	p.sideways = labels.upright && p.hasRoomForRows()
-	legend = append(legend, p.keys(nil)...)
-	p.forEachSeries(func(s *figure.Series) {
-		p.remarks.Crosses = p.remarks.Crosses || slices.ContainsFunc(s.Points, func(x figure.Point) bool { return x.Empty })
-	})
-	if p.remarks.Crosses {
-		legend = append(legend, markKey("no value", 6, cross{color: darkGrey}.draw))
-	}
+	legend = slices.Concat(legend, p.keys(nil), p.gapKeys())
+	p.remarks.Crosses = p.gapKeys() != nil
 	drawAny := func(c draw.Canvas, s slot) {
 		if s.x.Empty {
 			cross{color: styleOf(s.s, p.systems).line.Color}.draw(c, nearestInside(c, s.at(math.Inf(-1))).Add(s.up.Scale(4)))

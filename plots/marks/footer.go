@@ -31,6 +31,14 @@ func (d drawing) withFooter(list string) drawing {
 			}
 		}
 	}
+	return d.withLines(lines)
+}
+
+// withLines returns the drawing with lines of small text below it.
+func (d drawing) withLines(lines []string) drawing {
+	if lines == nil {
+		return d
+	}
 	lines = typeset.Wrap(strings.Join(lines, "\n"), small, d.width-2*margin) // An item can be wider than the figure.
 	room, above := vg.Length(len(lines))*footerLine+margin, d.draw
 	d.height += room

@@ -169,6 +169,7 @@ func (p *chart) drawHeatmap() drawing {
 	if p.axisName() != "" && p.hasValue(func(v verdict.Value) bool { return !isOpen(v) }) {
 		legend = p.colorScaleOf(0).legend(&p.panels[0])
 	}
+	legend = append(legend, p.gapKeys()...)
 	var rows int
 	var names []string
 	var labelWidth, cellsWidth vg.Length
@@ -220,6 +221,10 @@ func (p *chart) drawHeatmap() drawing {
 			fillBox(c, gridGrey, c.Min.X, c.Max.X, c.Min.Y, c.Max.Y) // It shows between the cells, and where a value is missing.
 			for row, s := range panel.Series {
 				for _, point := range s.Points {
+					if point.Empty {
+						cross{color: darkGrey}.draw(c, vg.Point{X: x(point.X), Y: y(float64(row))})
+						continue
+					}
 					const gap = 0.4
 					fill, r := colors.colorOf(point.Values[0].X), float64(row)
 					if isOpen(point.Values[0]) {

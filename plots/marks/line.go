@@ -287,6 +287,14 @@ func (l lineChart) lineOf(c draw.Canvas, s *figure.Series, at transform, ys scal
 	return append(earlier, line)
 }
 
+// isOffLine reports whether the line of a series may not show point k: a zero on a logarithmic axis, or a point between gaps.
+func isOffLine(s *figure.Series, k int, ys scale) bool {
+	joins := func(k int) bool {
+		return k >= 0 && k < len(s.Points) && isFinite(s.Points[k].Values[0]) && (!ys.log || s.Points[k].Values[0].X > 0)
+	}
+	return !joins(k) || !s.Constant && !joins(k-1) && !joins(k+1)
+}
+
 // drawMarkers draws the markers of a series, and returns the places of those with disturbed trials.
 func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform, ys scale) (disturbed []vg.Point) {
 	style := styleOf(s, l.systems)
@@ -322,7 +330,7 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform,
 			}
 		case !isInside(c, centre):
 			style.marker.drawValue(c, centre)
-		case !s.Constant && !l.isLineOnly(s):
+		case !s.Constant && !l.isLineOnly(s), isOffLine(s, k, ys):
 			drawInterval(c, whisker, v, inColumn, markerSpan)
 			if x.MeasuredX != nil {
 				drawInterval(c, whisker, *x.MeasuredX, func(x float64) vg.Point { return at(x, v.X) }, markerSpan)

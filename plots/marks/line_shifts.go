@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 
 	"gonum.org/v1/plot/vg"
 
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )
 
@@ -43,7 +45,10 @@ func (l lineChart) spreadOverlapping(all []figure.Series, ys scale) {
 			if bounds := boundsOf(v); bounds != nil {
 				s.low, s.high = ys.position(bounds[0])-radius, ys.position(slices.Max(bounds))+radius
 			}
-			if !all[i].Constant && x.MeasuredX == nil && !(l.mixed && l.isLineOnly(&all[i])) && !math.IsNaN(v.X) {
+			if !all[i].Constant && !(l.mixed && l.isLineOnly(&all[i])) && !math.IsNaN(v.X) {
+				if x.MeasuredX != nil { // Measurements rarely coincide exactly.
+					x.X = number.Parse(strconv.FormatFloat(x.X, 'g', 2, 64))
+				}
 				places[x.X] = append(places[x.X], s)
 			}
 		}

@@ -31,9 +31,10 @@ func (b *builder) rate() (drawn bool, err error) {
 	for _, of := range b.cells {
 		r := rateOf(b.source.Data, of.Cell)
 		if r.points == nil {
+			b.lacks(of, "")
 			continue
 		}
-		curves, err := b.curvesOf(of.Cell, &r)
+		curves, err := b.curvesOf(of, &r)
 		if err != nil {
 			return false, err
 		}

@@ -11,7 +11,6 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/plots/figure"
-	"raftzab/results"
 )
 
 // A timeCurve is one measure of a cell over time.
@@ -21,18 +20,21 @@ type timeCurve struct {
 }
 
 // curvesOf returns what a rate figure shows of a cell.
-func (b *builder) curvesOf(cell *results.Cell, r *rate) (curves []timeCurve, err error) {
+func (b *builder) curvesOf(of figure.Placed, r *rate) (curves []timeCurve, err error) {
+	cell := of.Cell
 	if !b.f.ShowsLatencyOverTime() {
 		return []timeCurve{{b.source.Words().Throughput, r.points}}, nil
 	}
 	if math.IsNaN(float64(r.windows[0][0].WritesFailed)) {
 		b.missing = []string{"the run did not record latencies over time; run the scenario with this figure"}
+		b.lacks(of, "")
 		return nil, nil
 	}
 	latencies, err := b.source.LatencyOverTime(b.f, cell, r.windows)
 	for _, l := range latencies {
 		if !slices.ContainsFunc(l.Values, func(v verdict.Value) bool { return v.Requests > 0 }) {
 			b.missing = append(b.missing, "lacks "+l.Label+" for a cell of "+cell.Title()+": it has no such requests")
+			b.lacks(of, l.Label)
 			continue
 		}
 		curve := timeCurve{label: l.Label}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"image/color"
 	"math"
+	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -18,7 +19,8 @@ import (
 
 // drawDots draws one row for each case or value. Within a row, the dots of the series are stacked vertically.
 func drawDots(p *chart) drawing {
-	legend := append(p.legendBesideLabels(), p.keys(nil)...)
+	legend := slices.Concat(p.legendBesideLabels(), p.keys(nil), p.gapKeys())
+	p.remarks.Crosses = p.gapKeys() != nil
 	return p.drawRows(legend, func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
 		style, v := styleOf(l.s, p.systems), l.x.Values[0]
 		centre := at(v.X)
@@ -26,6 +28,8 @@ func drawDots(p *chart) drawing {
 			fillBox(c, tintColor(style.line.Color, 0.75), at(b[0]).X, at(b[1]).X, centre.Y-2.5, centre.Y+2.5)
 		}
 		switch {
+		case l.x.Empty:
+			cross{color: style.line.Color}.draw(c, vg.Point{X: c.Min.X + 3, Y: centre.Y})
 		case isOpen(v):
 			centre = style.marker.drawOpen(c, v, at, level)
 		case isBeyondAll(v):
@@ -82,6 +86,10 @@ func drawPhases(p *chart) drawing {
 		legend = append(legend, legendEntry{name, 8, func(c draw.Canvas, left, right, y vg.Length) { p.fillPart(c, i, left, right, y-3, y+3) }})
 	}
 	return p.drawRows(append(legend, p.openEndKeys()...), func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
+		if l.x.Empty {
+			c.FillText(rowStyle, vg.Point{X: c.Min.X + 4, Y: at(0).Y + 1}, noValue)
+			return
+		}
 		const half = 3.2
 		from, sum, y := 0.0, l.x.Values[len(l.x.Values)-1], at(0).Y
 		for i, v := range l.x.Values[:len(l.x.Values)-1] {

@@ -31,7 +31,7 @@ type scale struct {
 const logScaleRatio = 30
 
 // scaleOf returns a scale that covers the given values. The argument kind is "linear" or "log". If it is
-// empty, the range of the values decides. A linear axis includes 0.
+// empty, the range of the values decides. A linear axis includes 0, and negative values always get one.
 func scaleOf(values []float64, kind string) scale {
 	least, most, zero := math.Inf(1), 0.0, false
 	for _, v := range values {
@@ -41,7 +41,7 @@ func scaleOf(values []float64, kind string) scale {
 		}
 	}
 	positive := slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return !(v > 0) || math.IsInf(v, 0) })
-	if kind == "linear" || kind == "" && (zero || most < logScaleRatio*least) || len(positive) == 0 {
+	if kind == "linear" || least < 0 || kind == "" && (zero || most < logScaleRatio*least) || len(positive) == 0 {
 		if most == 0 && least >= 0 {
 			most = 1
 		}

@@ -20,24 +20,39 @@ import (
 
 // drawTimeline draws trial 0 of each cell over time. For each server it shows which leader the server
 // follows, and the outcomes of the writes at that server. It returns false if no cell has a fault.
-func drawTimeline(ch *chart, d *results.Data, cells []figure.Placed) (drawing, bool) {
-	var panels []timelinePanel
-	live := slices.ContainsFunc(d.Timeline, func(m results.Moment) bool { return m.Mode == "live" })
-	for _, c := range cells {
-		if live && c.Cell.Mode != "live" {
-			continue // If there are live cells, omit the other cells.
-		}
-		p := timelinePanel{Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
+func (b *builder) drawTimeline() (drawing, bool) {
+	ch := b.chart
+	var loaded, panels []timelinePanel
+	for _, c := range b.cells {
+		p := timelinePanel{Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell, title: withSign(c.Title, &c.Series)}
 		p.width = time.Duration(settings.Of(c.Cell.Settings).Probe.Timeline).Seconds()
-		if p.width > 0 && p.load(d) {
-			panels, ch.panels = append(panels, p), append(ch.panels, figure.Panel{Title: withSign(c.Title, &c.Series)})
+		if p.width > 0 && p.load(b.source.Data) {
+			loaded = append(loaded, p)
+		} else {
+			b.lacks(c, "")
 		}
 	}
-	if len(panels) == 0 {
+	if loaded == nil {
 		return drawing{}, false
 	}
-	ch.remarks.OnlyLive = live
+	hasLive := slices.ContainsFunc(loaded, func(p timelinePanel) bool { return p.Mode == "live" })
+	ch.remarks.OnlyLive = hasLive
+	for _, p := range loaded {
+		switch {
+		case p.Mode == "live" || !hasLive:
+		case slices.ContainsFunc(loaded, p.isSimulationOf):
+			ch.notes = append(ch.notes, "not shown: simulations of the real servers above")
+			continue
+		default:
+			p.title, ch.remarks.OnlyLive = p.title+", simulated", false
+		}
+		panels, ch.panels = append(panels, p), append(ch.panels, figure.Panel{Title: p.title})
+	}
 	return drawTimelinePanels(ch, panels), true
+}
+
+func (p *timelinePanel) isSimulationOf(o timelinePanel) bool {
+	return o.Mode == "live" && o.System == p.System && o.cell.Case == p.cell.Case && slices.Equal(o.cell.Swept, p.cell.Swept)
 }
 
 // A timelinePanel shows one trial of a cell.
@@ -52,6 +67,7 @@ type timelinePanel struct {
 	Faults       []faultMark      // faults in time order
 	width        float64          // length of a window, in seconds
 	cell         *results.Cell
+	title        string
 }
 
 // A serverWindow is the state of one server in one time window.
@@ -142,6 +158,9 @@ func drawTimelinePanels(ch *chart, panels []timelinePanel) drawing {
 		p := &panels[i]
 		for k, row := range p.Moments {
 			p.Moments[k] = row[:int((high-p.From)/p.width+0.5)]
+			if 10*len(p.Moments[k]) < 9*len(row) {
+				ch.notes = append(ch.notes, "the axis ends with the shortest trial")
+			}
 			for w, m := range p.Moments[k] {
 				times = append(times, p.From+(float64(w)+0.5)*p.width)
 				for j, n := range m.Fates {

@@ -15,7 +15,7 @@ import (
 	"raftzab/results"
 )
 
-// A visibilityCurve is the probability that a read at a follower sees a write. The probability is a function
+// A visibilityCurve is the probability that a read sees a write, by default at a follower. It is a function
 // of the time since the write was acknowledged.
 type visibilityCurve struct {
 	figure.Placed
@@ -67,7 +67,7 @@ func visibilityCurveOf(d *results.Data, of figure.Placed) (v visibilityCurve, ok
 	var all []readBin
 	for i := range d.Visible {
 		r := &d.Visible[i]
-		if r.Role != "follower" || r.Source != "read" || r.Mode != of.Cell.Mode || r.System != of.Cell.System ||
+		if r.Role != cmp.Or(of.Role, "follower") || r.Source != "read" || r.Mode != of.Cell.Mode || r.System != of.Cell.System ||
 			r.Case != of.Cell.Case || !slices.Equal(r.Swept, of.Cell.Swept) {
 			continue
 		}
@@ -129,7 +129,8 @@ const leftEdgeMS = 0.05
 
 // drawVisibility draws the curves of all cells. It also returns the total number of reads. A logarithmic vertical
 // axis shows the reads that miss the write, because their share approaches 0.
-func drawVisibility(p *chart, d *results.Data, cells []figure.Placed) (_ drawing, reads int, ok bool) {
+func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
+	p, d := b.chart, b.source.Data
 	var panels []figure.Panel
 	var curves [][]visibilityCurve
 	var times, shares []float64
@@ -141,9 +142,10 @@ func drawVisibility(p *chart, d *results.Data, cells []figure.Placed) (_ drawing
 		return seen
 	}
 	last := 1.0
-	for _, of := range cells {
+	for _, of := range b.places {
 		v, ok := visibilityCurveOf(d, of)
 		if !ok {
+			b.lacks(of, "")
 			continue
 		}
 		i := slices.IndexFunc(panels, func(o figure.Panel) bool { return o.Title == of.Panel })
@@ -215,7 +217,7 @@ func (v *visibilityCurve) steps(c draw.Canvas, at transform) (line []vg.Point) {
 // mark gives every third step a marker and an interval. The argument nth is the index of the curve. It selects the marked
 // steps, so that the markers of different curves do not overlap.
 func (v *visibilityCurve) mark(c draw.Canvas, style seriesStyle, nth int, at transform) {
-	for i := nth % 3; i < len(v.curve); i += 3 {
+	for i := nth % min(3, len(v.curve)); i < len(v.curve); i += 3 {
 		if !isInside(c, at(v.curve[i].At, v.curve[i].Share)) {
 			continue
 		}
