@@ -205,8 +205,12 @@ func (c Column) newStatistic(name string, q float64, of func(metric.Sample) floa
 	s := Statistic{e: c.e, text: format(c.String()), value: p.Bounds(of),
 		n: p.N(), censored: p.Censored, isShare: name == "share", noInterval: name == "min" || name == "max" || name == "n"}
 	s.infer = func() analysis.Inference { return c.infer(name, q, p) }
+	cells := c.e.selectCells(c.rowSelector)
+	if len(cells) > 0 && !slices.ContainsFunc(cells, func(c *Cell) bool { return c.Mode != "conversation" }) {
+		s.infer = statisticOf(s.value.Value()).infer // scripts are deterministic, so there is no sampling error
+	}
 	s.leftOut = p.LeftOut
-	s.subject = fmt.Sprint(format(strings.ReplaceAll(c.text, systemIdentifier(c.system)+".", "")), c.e.selectCells(c.rowSelector))
+	s.subject = fmt.Sprint(format(strings.ReplaceAll(c.text, systemIdentifier(c.system)+".", "")), cells)
 	if name != "n" && name != "sum" {
 		s.trials = func() metric.Sample { return p.Upper.Sample }
 		s.ranges = &p

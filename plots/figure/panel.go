@@ -43,6 +43,7 @@ type Panel struct {
 	Winners [2]string `json:"-"`          // what values below and above Neutral mean, such as "Raft faster"
 
 	Expressions []string `json:"-"` // of Point.Values
+	XExpression string   `json:"-"` // of Point.MeasuredX
 	FullParts   []string `json:"-"` // replaces Parts in print, if a table has several statistics
 	FullColumns []string `json:"-"` // replaces Columns in print
 }
@@ -338,6 +339,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 	switch {
 	case f.measuresX():
 		panel.XAxis, panel.Along = axisInWords(m.x.label), m.l.x
+		panel.XExpression = m.x.text
 		panel.XIsShare = estimate.IsShare(m.x.Measure)
 	case f.Mark == Line || f.Mark == CDF:
 		panel.XAxis = xAxis

@@ -62,6 +62,9 @@ func (r *Request) newBuilder(s *figure.Source, f *figure.Figure) (*builder, *war
 	if builders[f.Mark] == nil {
 		return nil, nil, fmt.Errorf("%q is not a mark; raftzab manual figures lists them", f.Mark)
 	}
+	if !slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.Mode != "conversation" }) {
+		f.Intervals = new(false) // Scripts are deterministic.
+	}
 	s, sheet := s.WithWarnings(f, cells)
 	b := &builder{Request: r, source: s, f: f, cells: cells, places: places, chart: newChart(f, nil)}
 	b.chart.live = figure.MeasuredIn(s.Data, cells)

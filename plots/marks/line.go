@@ -75,6 +75,13 @@ func drawLines(p *chart, published []cross) drawing {
 	l := newLineChart(p)
 	kind, _ := p.f.Scales()
 	xs := scaleWithin(places, kind, xLimits)
+	p.forEachSeries(func(s *figure.Series) {
+		for _, x := range s.Points {
+			if v := x.MeasuredX; v != nil && v.Interval != nil {
+				xs = xs.including(v.Interval.Low).including(v.Interval.High)
+			}
+		}
+	})
 	measured := p.hasMeasuredX()
 	if !xs.log && !xs.cutLow && !measured && slices.Min(places) < xs.high {
 		xs.low = slices.Min(places)

@@ -34,8 +34,8 @@ func (p *chart) hideIntervals() {
 				for j := range x.Values {
 					p.hideInterval(cmp.Or(s.Expression, panel.Expressions[j]), &x.Values[j])
 				}
-				if x.MeasuredX != nil && !p.f.ShowsIntervals() {
-					x.MeasuredX.Interval = nil
+				if x.MeasuredX != nil {
+					p.hideInterval(panel.XExpression, x.MeasuredX)
 				}
 				if p.none[&x.Values[0]] { // All dots would lie at 0.
 					s.Points[k].Trials = nil

@@ -54,6 +54,18 @@ func scaleOf(values []float64, kind string) scale {
 	return scale{log: true, low: low, high: most}
 }
 
+// including returns s extended to x, unless the style sets that end or x has no place on it.
+func (s scale) including(x float64) scale {
+	switch {
+	case math.IsInf(x, 0), s.log && x <= 0:
+	case x > s.high && !s.cutHigh:
+		s.high = x
+	case x < s.low && !s.cutLow:
+		s.low = x
+	}
+	return s
+}
+
 // withPadding returns s with margins at both ends. The margins are fractions of the axis length.
 func (s scale) withPadding(below, above float64) scale {
 	from, to := s.position(s.low), s.position(s.high)

@@ -78,6 +78,13 @@ func TestManyRounds(t *testing.T) {
 	})
 }
 
+// Most trials have no stale read, and the others have many. A bound from the number of reads would miss the true rate
+// whenever a sample lacks such a trial, so an all-zero sample must be bounded by its number of trials.
+func TestStaleReadsInBursts(t *testing.T) {
+	need.Slow(t)
+	simulate(t, staleBursts, 3**samples).check(t, 1, []statistic{{"mean(raft.stale)", ofMeans}})
+}
+
 func TestLatencies(t *testing.T) {
 	need.Slow(t)
 	simulate(t, load, 3**samples).check(t, 1, []statistic{

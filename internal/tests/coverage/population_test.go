@@ -23,6 +23,13 @@ const (
 	load       = "observe = '100ms'\nnetwork.delay = 'exponential(1ms)'\ndisk.fsync = 'exponential(2ms)'\nworkload = {clients = 4, reads = 0}"
 )
 
+// In staleBursts, reads at the leader are stale only if the isolated server happens to be that leader.
+const staleBursts = `observe = '1s'
+workload = {clients = 6, rate = 300, reads = 0.8, keys = 1, read_mode = 'leader', timeout = '100ms'}
+readers.attach = 'leader'
+writers.attach = 'any'
+fault = [{at = '1200ms', kind = 'isolate', target = 'random'}]`
+
 // starts returns a scenario whose cells stand for starts of live servers: each has another delay in all its trials.
 func starts() string {
 	var delays []string
