@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/winner"
 )
 
 // A measurer evaluates the expressions of a panel.
@@ -25,6 +26,8 @@ type measurer struct {
 	columns     []term     // the values of the key across
 	numbers     []quantity // what is computed for each point
 	x, expected *quantity  // a measurement on the horizontal axis, and the theoretical value; nil if there is none
+
+	findings []winner.Finding // of the cells of a heat map that are not tied
 }
 
 // A quantity is a compiled expression.
@@ -143,6 +146,9 @@ func (m *measurer) measure(p placement, series *Series, name string) (point Poin
 			return point, err
 		}
 		point.MeasuredX, point.Along = &x, p.x
+	}
+	if m.f.Mark == Heatmap {
+		m.judge(&point, p)
 	}
 	if m.expected != nil {
 		point.Expected = m.expectedAt(p, name)

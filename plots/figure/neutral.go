@@ -63,24 +63,22 @@ func valueWith(m *verdict.Measure, pairs ...string) float64 {
 }
 
 // winnersOf says in words what the values below and above the neutral one mean. The texts are empty unless the measure
-// compares one statistic between two systems or settings.
-func (s *Source) winnersOf(f *Figure, m *verdict.Measure) (winners [2]string) {
-	neutral, o := neutralOf(m), m.Operands()
-	second := slices.IndexFunc(o, func(x verdict.Operand) bool { return x.Text != o[0].Text })
-	isThird := func(x verdict.Operand) bool { return x.Text != o[0].Text && x.Text != o[second].Text }
-	if neutral == nil || second < 0 || slices.ContainsFunc(o, isThird) || o[0].Statistic != o[second].Statistic {
+// compares one statistic between two systems or settings. Unless isScore is set, they only give the direction.
+func (s *Source) winnersOf(f *Figure, m *verdict.Measure, isScore bool) (winners [2]string) {
+	neutral, o := neutralOf(m), rivalsOf(m)
+	if o == nil {
 		return winners
 	}
 	better, worse, good, bad := "lower", "higher", "1.5", "2.5"
 	switch x := expression.Parse(o[0].Statistic).Statistic(); {
 	case !x.Summarizes():
-	case expression.FactsOf(x.Column).Unit == "ms":
+	case isScore && expression.FactsOf(x.Column).Unit == "ms":
 		better, worse = "faster", "slower"
 	case results.ColumnOf(x.Column).Good:
 		better, worse, good, bad = worse, better, bad, good
 	}
 	keys := s.compare(o).keys
-	for _, pair := range [][2]verdict.Operand{{o[0], o[second]}, {o[second], o[0]}} {
+	for _, pair := range [][2]verdict.Operand{{o[0], o[1]}, {o[1], o[0]}} {
 		winner, loser := pair[0], pair[1]
 		text := s.operandName(f, winner, keys) + " " + better
 		if !slices.ContainsFunc(keys, func(key string) bool { return winner.Fixed[key] != "" }) { // It stands for each series.

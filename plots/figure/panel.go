@@ -83,6 +83,8 @@ type Point struct {
 
 	Wide bool `json:"-"` // The interval of a percentile of requests is much wider than the range of that percentile in the trials.
 
+	Tied bool `json:"-"` // In a heat map, package winner finds no relevant difference between the compared sides.
+
 	BandBounds [2]*metric.Interval `json:",omitzero"` // of the percentiles in Band that unfinished trials leave open
 
 	// If x is a measurement, these have its value and that of the key Panel.Along.
@@ -257,6 +259,7 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 			panel.Series[i].Points = append(panel.Series[i].Points, point)
 		}
 	}
+	m.nameWinners(panels)
 	return Numbers{Panels: panels, LeftOut: leftOut, Unmarked: unmarked.names()}, nil
 }
 
@@ -372,7 +375,6 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 		}
 	case Heatmap:
 		panel.PartColors = []*color.RGBA{f.colorOf(heatTerms[0]), f.colorOf(heatTerms[1])}
-		panel.Winners = s.winnersOf(f, first.Measure)
 		if len(m.l.by) == 1 {
 			panel.SeriesAxis = s.categoryName(m.l.by[0])
 		}

@@ -30,12 +30,13 @@ func (b *builder) heatmap([]cross) bool {
 }
 
 // isUndecided reports whether the trials do not show that a ratio differs from its neutral value.
-func isUndecided(v verdict.Value, neutral *float64) bool {
-	return neutral != nil && isFinite(v) && (v.Interval == nil || v.Interval.Contains(*neutral))
+func isUndecided(x figure.Point, neutral *float64) bool {
+	v := x.Values[0]
+	return neutral != nil && isFinite(v) && (x.Tied || v.Interval == nil || v.Interval.Contains(*neutral))
 }
 
 func hasUndecided(panel figure.Panel) bool {
-	return slices.ContainsFunc(lanesOf(&panel, false), func(l lane) bool { return isUndecided(l.x.Values[0], panel.Neutral) })
+	return slices.ContainsFunc(lanesOf(&panel, false), func(l lane) bool { return isUndecided(l.x, panel.Neutral) })
 }
 
 // A colorScale maps values to colours. With a neutral value it is white there, and equally dark at both ends.
@@ -149,7 +150,7 @@ func heatText(x figure.Point, panel *figure.Panel) string {
 		label = number.Unknown
 	case isOpen(v), isBeyondAll(v):
 		label = tableText(v)
-	case isUndecided(x.Values[0], panel.Neutral):
+	case isUndecided(x, panel.Neutral):
 		label = "(" + label + ")"
 	}
 	if x.Disturbed > 0 {

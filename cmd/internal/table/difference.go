@@ -10,7 +10,6 @@ import (
 	"raftzab/internal/analysis/winner"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/number"
-	"raftzab/results"
 )
 
 // A difference says how a row differs from its base. Its text is the finding, the name of the base, and the amount.
@@ -72,17 +71,7 @@ func (s *summary) compare(k, row, base int) difference {
 
 func (s *summary) side(k, row int) winner.Side {
 	return winner.Side{Value: *s.values[k][row], Cell: runner.IDOf(s.specs[row]), Settings: &s.specs[row].Settings,
-		FailedReads: failedReadRate(s.Cells[row])}
-}
-
-func failedReadRate(c runner.Cell) float64 {
-	var failed, all results.Number
-	for _, t := range c.Rows {
-		if n := t.Reads + t.ReadsFailed; n > 0 {
-			failed, all = failed+t.ReadsFailed, all+n
-		}
-	}
-	return float64(failed / max(all, 1))
+		FailedReads: winner.FailedReadRate(s.Cells[row].Rows)}
 }
 
 // affected returns the fraction of a row's trials in which a column is above 0, or the zero Value.

@@ -126,3 +126,14 @@ func (s Side) unseenLoss(measure *expression.Tree) float64 {
 	}
 	return s.X * 3 / float64(s.N)
 }
+
+// FailedReadRate returns Side.FailedReads for the rows of a cell.
+func FailedReadRate(rows []*results.Trial) float64 {
+	var failed, all results.Number
+	for _, t := range rows {
+		if n := t.Reads + t.ReadsFailed; n > 0 {
+			failed, all = failed+t.ReadsFailed, all+n
+		}
+	}
+	return float64(failed / max(all, 1))
+}
