@@ -3,11 +3,13 @@ package marks
 import (
 	"image/color"
 	"math"
+	"slices"
 
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )
 
@@ -43,11 +45,25 @@ func (p *chart) drawBar(c draw.Canvas, s slot) {
 		}
 		if p.sideways {
 			p.labelNone(c, s.x, top)
-		} else if p.none[&s.x.Values[0]] && 2*s.half > rowStyle.Width("0") && isInside(c, top) { // A missing bar would look the same.
-			c.FillText(textStyle(small, darkGrey, text.XCenter, text.YBottom), top.Add(plumb.Scale(2)), "0")
+		} else {
+			p.labelFlatBar(c, s)
 		}
 	}
 	markDisturbed(c, s.x, top)
+}
+
+// labelFlatBar writes the value above a bar that is too low to tell from 0, or from a missing one.
+func (p *chart) labelFlatBar(c draw.Canvas, s slot) {
+	v := s.x.Values[0]
+	top, label := s.at(v.X), number.Field(v.X/s.unit, 2)
+	highest := slices.Max(append([]float64{v.X}, s.x.Trials...))
+	if v.Interval != nil {
+		highest = max(highest, v.Interval.High)
+	}
+	isFlat := v.X >= 0 && s.at(highest).Y-s.at(0).Y < 1
+	if isFlat && s.x.Disturbed == 0 && 2*s.half > rowStyle.Width(label) && isInside(c, top) {
+		c.FillText(textStyle(small, darkGrey, text.XCenter, text.YBottom), top.Add(plumb.Scale(2)), label)
+	}
 }
 
 // A barFill is the look of a bar. The hatching tells the series apart in grey.

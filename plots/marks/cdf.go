@@ -19,7 +19,7 @@ import (
 const maxSteps = 400
 
 // maxMarkedSteps is the largest number of steps for which every step gets a marker.
-const maxMarkedSteps = 40
+const maxMarkedSteps = 15
 
 // stepsOf returns the distribution function of a series, in at most about maxSteps steps for a sample of trials.
 func (p *chart) stepsOf(s *figure.Series) (steps []latency.Step) {

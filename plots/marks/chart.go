@@ -33,6 +33,8 @@ type chart struct {
 	inTitles bool                    // The titles of the panels must name the subject.
 	sideways bool                    // Bars or boxes lie in rows.
 
+	sharedLegend bool // The titles name the systems, whose variants look the same in all panels.
+
 	scales        map[int]scale // results of valueScale
 	hatched       [][2]string   // the system and the key of each series with a bar
 	seriesEntries int           // number of legend entries before the keys
@@ -146,6 +148,9 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	looks, alike := map[string]string{}, "" // labels by look, and two labels with the same look
 	for _, s := range all {
 		label := latencyOfAll.ReplaceAllString(s.Label, " $1 latency")
+		for i := 0; p.sharedLegend && i < len(p.panels); i++ {
+			label = strings.TrimPrefix(label, p.panels[i].Title+", ")
+		}
 		plain := label
 		if s.Points == nil { // Points carry the sign themselves.
 			label = withSign(label, s)

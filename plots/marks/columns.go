@@ -24,6 +24,7 @@ type slot struct {
 	at   func(value float64) vg.Point // on the slot's middle line
 	up   vg.Point                     // the direction in which values rise
 	half vg.Length                    // of the slot's width
+	unit float64                      // of the ticks
 }
 
 // beside moves a point across the slot, by a share of half its width.
@@ -53,6 +54,7 @@ func (p *chart) drawColumns(drawSlot func(c draw.Canvas, s slot)) drawing {
 	yName := p.valueScale(0).label(p.axisName(), p.f.YLabel)
 	axisRoom := p.valueAxisWidth(yName)
 	legend := p.legendBesideLabels()
+	p.shortenColumnLabels()
 	labels := p.columnLabels(p.panelWidth(legend) - axisRoom)
 	p.sideways = labels.upright && p.hasRoomForRows()
 	legend = slices.Concat(legend, p.keys(nil), p.gapKeys())
@@ -65,8 +67,8 @@ func (p *chart) drawColumns(drawSlot func(c draw.Canvas, s slot)) drawing {
 		drawSlot(c, s)
 	}
 	if p.sideways {
-		return p.drawRows(legend, func(c draw.Canvas, l lane, _ scale, at func(float64) vg.Point) {
-			drawAny(c, slot{l, at, level, 0.4 * laneStep})
+		return p.drawRows(legend, func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
+			drawAny(c, slot{l, at, level, 0.4 * laneStep, xs.unit()})
 		})
 	}
 	_, limits := p.f.Limits()
@@ -97,12 +99,27 @@ func (p *chart) drawColumns(drawSlot func(c draw.Canvas, s slot)) drawing {
 				for j, l := range lanes {
 					middle := x(float64(k)) + width*(vg.Length(j)-vg.Length(len(lanes)-1)/2)
 					at := func(v float64) vg.Point { return vg.Point{X: middle, Y: y(ys.position(v))} }
-					drawAny(c, slot{l, at, plumb, 0.42 * width})
+					drawAny(c, slot{l, at, plumb, 0.42 * width, ys.unit()})
 				}
 			}
 		}))
 		return pl
 	})
+}
+
+// shortenColumnLabels removes the name of the axis from labels that all repeat it, as "role follower" does.
+func (p *chart) shortenColumnLabels() {
+	for i, panel := range p.panels {
+		var short []string
+		for _, label := range panel.Rows {
+			if rest, ok := strings.CutPrefix(label, panel.XAxis+" "); ok {
+				short = append(short, rest)
+			}
+		}
+		if len(short) == len(panel.Rows) {
+			p.panels[i].Rows = short
+		}
+	}
 }
 
 // columnScale returns the scale of the bars or boxes in panel i.

@@ -31,6 +31,12 @@ func (b *builder) splitCrowdedPanel() {
 		panels[i].Series = append(panels[i].Series, s)
 	}
 	p.panels = panels
+	sameKey := func(a, b figure.Series) bool { return a.Key == b.Key }
+	differs := func(o figure.Panel) bool { return !slices.EqualFunc(o.Series, panels[0].Series, sameKey) }
+	if f.Colors == nil && f.Rename == nil && !slices.ContainsFunc(panels, differs) {
+		p.styleByKey()
+		p.sharedLegend = true
+	}
 }
 
 // hideCoveredTrials removes the dots of single trials if markers would cover all of them. The legend then lists no dot.

@@ -171,6 +171,10 @@ func (p *chart) drawHeatmap() drawing {
 		legend = p.colorScaleOf(0).legend(&p.panels[0])
 	}
 	legend = append(legend, p.gapKeys()...)
+	namedOnce := len(p.panels) > 2 && p.axisName() != "" && p.f.Legend == "" // Narrow panels have no room to repeat the measure.
+	if namedOnce {
+		legend = slices.Insert(legend, 0, markKey(p.axisName()+":", 0, func(draw.Canvas, vg.Point) {}))
+	}
 	var rows int
 	var names []string
 	var labelWidth, cellsWidth vg.Length
@@ -189,6 +193,9 @@ func (p *chart) drawHeatmap() drawing {
 	}
 	g := p.grid(legend, cmp.Or(p.f.XLabel, p.panels[0].XAxis), cmp.Or(p.f.YLabel, p.panels[0].SeriesAxis), 0)
 	for i, panel := range p.panels { // No axis names the numbers.
+		if namedOnce {
+			break
+		}
 		if p.axisName() != "" && panel.Title != "" {
 			g.titles[i] += ": "
 		}

@@ -119,14 +119,20 @@ func (s scale) applyTo(a *plot.Axis, length vg.Length) {
 	a.Tick.Marker = plot.ConstantTicks(ticks)
 }
 
+// unit returns the number that a tick labelled 1 stands for.
+func (s scale) unit() float64 {
+	switch {
+	case s.seconds:
+		return 1000
+	case s.percent:
+		return 0.01
+	}
+	return 1
+}
+
 // tickMarks returns the ticks at their positions. A linear axis is divided into about the given number of parts.
 func (s scale) tickMarks(parts float64) []plot.Tick {
-	unit := 1.0
-	if s.seconds {
-		unit = 1000
-	} else if s.percent {
-		unit = 0.01
-	}
+	unit := s.unit()
 	low, high := s.low/unit, s.high/unit
 	ticks := roundTicks(low, high, parts)
 	if s.log {
