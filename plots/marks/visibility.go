@@ -3,6 +3,7 @@ package marks
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -142,12 +143,14 @@ func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 		return seen
 	}
 	last := 1.0
+	var roles []string
 	for _, of := range b.places {
 		v, ok := visibilityCurveOf(d, of)
 		if !ok {
 			b.lacks(of, "")
 			continue
 		}
+		roles = distinct(append(roles, cmp.Or(of.Role, "follower")))
 		i := slices.IndexFunc(panels, func(o figure.Panel) bool { return o.Title == of.Panel })
 		if i < 0 {
 			i, panels, curves = len(panels), append(panels, figure.Panel{Title: of.Panel}), append(curves, nil)
@@ -163,6 +166,7 @@ func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 		return drawing{}, 0, false
 	}
 	p.setPanels(panels)
+	p.remarks.Roles = strings.Replace(strings.Join(roles, " and "), " and ", ", ", max(0, len(roles)-2))
 	xLimits, yLimits := p.f.Limits()
 	p.reportHidden(xLimits, times)
 	p.reportHidden(yLimits, shares)

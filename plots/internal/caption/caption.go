@@ -54,6 +54,7 @@ type Remarks struct {
 	OnlyLive     bool     // timeline: it shows only real processes
 	FaultsDiffer bool     // rate: the trials had their faults at different times
 	Reads        int      // visibility: the number of reads
+	Roles        string   // visibility: the servers that answered them
 
 	Gaps figure.Gaps
 }

@@ -56,7 +56,7 @@ func (c *draft) addMark() {
 	case figure.Rate:
 		c.addRate()
 	case figure.Visibility:
-		c.addf("%s follower reads; whiskers are 95%% intervals", number.Count(c.Remarks.Reads))
+		c.addf("%s %s reads; whiskers are 95%% intervals", number.Count(c.Remarks.Reads), c.Remarks.Roles)
 	case figure.Map:
 		c.addStatistics(t, wording{statistics: t.plain()})
 	default: // such as a table
@@ -111,7 +111,7 @@ func (c *draft) addHeatmap(t *tally) {
 	}
 	c.addStatistics(t, wording{statistics: t.plain(), arrows: arrows})
 	if c.Remarks.Undecided != "" {
-		c.addf("Values in parentheses: the 95%% interval contains %s, or there are too few trials for one", c.Remarks.Undecided)
+		c.addf("Values in parentheses: the trials show no clear difference from %s", c.Remarks.Undecided)
 	}
 }
 
