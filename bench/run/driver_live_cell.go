@@ -140,6 +140,7 @@ func (r *liveRun) describe(c *pooledCell) *pool.Cell {
 		Trials:    c.cell.Trials,
 		Boots:     c.cell.bootCount(),
 		HasResult: c.sum.Rows > 0 || len(c.provisional) > 0,
+		Quota:     c.options.Quota,
 		Class:     c.cell.class(),
 		Demand:    c.cell.demand(),
 		Boot:      func(at pool.Placement) (pool.Cluster, error) { return r.boot(c, at) },

@@ -37,6 +37,10 @@ type Options struct {
 	// Overtime extends a positive Budget for the first trials of each cell, which it needs for a confidence interval.
 	Overtime time.Duration
 
+	// Quota, if not nil, is the number of trials at which this cell stops within a positive Budget. Cells whose clusters run
+	// side by side get their quota before the other cells begin. It does not apply if Cell.Turns is set.
+	Quota *int
+
 	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
 	// the order in which trials end.
 	Ended func(i int, t *TrialResult)

@@ -19,13 +19,27 @@ import (
 	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 	"raftzab/plots/report"
+	"raftzab/results"
 )
 
-// The budgets for the live trials. The main scenarios get their fourth minute only if a cell still lacks its interval.
+// The quotas determine how long the real servers run. The time is a ceiling for slow or busy machines.
 var (
-	mainBudget  = runner.Budget{Time: 3 * time.Minute, Overtime: time.Minute}
-	otherBudget = runner.Budget{Time: time.Minute, Strict: true}
+	mainBudget   = runner.Budget{Time: 5 * time.Minute, Overtime: time.Minute, Quota: mainQuota}
+	noLiveTrials = runner.Budget{DeferAll: true}
 )
+
+// mainQuota returns the number of live trials for a cell of a main scenario. The answers compare our Raft and Zab, whose
+// clusters are cheap, so these get most trials. A number that depended on results would invalidate the intervals.
+func mainQuota(cell *run.Cell) int {
+	const enoughForAFraction = 60
+	switch {
+	case cell.Case == "at-follower": // no answer uses this case of stale-reads
+		return 0
+	case cell.System == "raft", cell.System == "zab":
+		return min(cell.Trials, enoughForAFraction)
+	}
+	return results.LeastForInterval
+}
 
 func experimentsCommand() *cobra.Command {
 	var flags scenarioFlags
@@ -41,15 +55,15 @@ func experimentsCommand() *cobra.Command {
 		Long: `Run the built-in scenarios with a few trials each, in three stages. OUT/report.html is valid after each stage.
 
   1. The simulator answers the three main questions.
-  2. Real servers answer them in three to four minutes. Each cell first gets
-     the six trials that an interval needs.
-  3. The other scenarios run. Their real servers share about one minute.
+  2. Real servers answer them in about five minutes: 20 to 60 trials per cell
+     for our Raft and Zab, and six for hashicorp/raft and ZooKeeper.
+  3. The other scenarios are simulated, and their live trials are deferred.
 
 The last screen answers the three questions, and compares the values and claims with the reference results. The report
 and --verbose add intervals and list the claims.
 
-The same command later adds trials that did not fit. Ctrl-C loses no finished trial. With --tier, all trials of that
-tier run, without a time budget.
+If stage 2 runs out of time or you press Ctrl-C, the same command continues it. With --tier, all trials of that tier
+run, including the deferred ones, without a time budget.
 
 Real servers need no privileges. Where the packet switch is unavailable they run over a TCP relay, and the third stage
 skips the cells that need packet-level faults.`,
@@ -69,7 +83,7 @@ skips the cells that need packet-level faults.`,
 			stages := planStages(scenarios)
 			if tier == "" {
 				stages[1].budget = &mainBudget
-				stages[2].budget = &otherBudget
+				stages[2].budget = &noLiveTrials
 			}
 			config := runner.Config{Out: out, Options: flags.options, Log: cmd.ErrOrStderr()}
 			chosen := slices.DeleteFunc(stages[:], func(s stage) bool { return !slices.Contains(numbers, s.number) })
@@ -97,26 +111,21 @@ const lastStage = 3
 
 // planStages returns the stages. Stage 1 gets no time for live trials, so it only simulates. The caller sets the other budgets.
 func planStages(all []*scenario.Scenario) [lastStage]stage {
-	var main, onlyLive, others []*scenario.Scenario
+	var main, others []*scenario.Scenario
 	for _, s := range all {
 		switch {
 		case headline.Is(s.Name):
 			main = append(main, s)
 		case headline.IsOnLoopback(s.Name): // stage 2 answers the same questions, with delays
-		case scenario.HasMode(s, run.Live) && !scenario.HasMode(s, run.Sim):
-			onlyLive = append(onlyLive, s)
 		default:
 			others = append(others, s)
 		}
 	}
 	slices.SortFunc(main, func(a, b *scenario.Scenario) int { return headline.Compare(a.Name, b.Name) })
-	// A scenario that has begun gets a trial in each cell, so a large one could leave no time for the small ones.
-	slices.SortStableFunc(onlyLive, func(a, b *scenario.Scenario) int { return len(a.Cells) - len(b.Cells) })
-	noLiveTime := &runner.Budget{Strict: true}
 	return [lastStage]stage{
-		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: noLiveTime, parts: onlySimulated},
+		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: &noLiveTrials, parts: onlySimulated},
 		{number: 2, title: "the three main questions, with real servers", scenarios: main, parts: onlyReal},
-		{number: lastStage, title: "the other scenarios", scenarios: slices.Concat(onlyLive, others)},
+		{number: lastStage, title: "the other scenarios", scenarios: others},
 	}
 }
 
@@ -153,10 +162,10 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 		}
 		switch {
 		case s.number < lastStage:
+		case s.budget != nil:
+			fmt.Fprintln(out, "To add the deferred trials of real servers, use --tier quick (with make: TIER=quick).")
 		case verbose:
 			printLiveGaps(out, dirs, false)
-		case s.budget != nil:
-			fmt.Fprintln(out, "For more live trials, run the same command again. TIER=full or --tier full runs all, for hours.")
 		}
 		switch err := s.report(ctx, out, config.Out, verbose); {
 		case errors.Is(err, run.ErrInterrupted), s.number == lastStage:

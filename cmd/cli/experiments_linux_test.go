@@ -32,8 +32,30 @@ func TestTheStagesHaveAllScenarios(t *testing.T) {
 		t.Errorf("the first two stages do not have %v", headline.Scenarios)
 	}
 	others := stages[2].scenarios
-	if len(others) != len(all)-len(headline.Scenarios)-len(headline.OnLoopback) || scenario.HasMode(others[0], run.Sim) {
-		t.Errorf("the last stage has %d of %d scenarios, and begins with %s", len(others), len(all), others[0].Name)
+	if len(others) != len(all)-len(headline.Scenarios)-len(headline.OnLoopback) {
+		t.Errorf("the last stage has %d of %d scenarios", len(others), len(all))
+	}
+}
+
+func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
+	all, err := scenario.Load(headline.Scenarios, scenario.Options{Tier: scenario.Quick, Mode: string(run.Live)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string][4]int{ // in the order of headline.Systems
+		"failover/crash":          {20, 6, 20, 6},
+		"failover/silent":         {20, 6, 20, 6},
+		"election-rounds/":        {60, 6, 30, 6},
+		"stale-reads/at-leader":   {20, 6, 20, 6},
+		"stale-reads/at-follower": {},
+	}
+	for _, s := range all {
+		for _, c := range s.Cells {
+			n := want[s.Name+"/"+c.Case][slices.Index(headline.Systems, c.System)]
+			if got := min(c.Trials, mainBudget.Quota(&c)); got != n {
+				t.Errorf("%s gets %d trials, want %d", &c, got, n)
+			}
+		}
 	}
 }
 
@@ -47,7 +69,7 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	stages := planStages(all)
-	stages[1].budget, stages[2].budget = &runner.Budget{Time: 1}, &runner.Budget{Strict: true}
+	stages[1].budget, stages[2].budget = &runner.Budget{Time: 1}, &noLiveTrials
 	run := func(stages []stage, verbose bool) string {
 		var out strings.Builder
 		if err := runStages(t.Context(), &out, stages, runner.Config{Out: "results", Options: options}, verbose); err != nil {

@@ -154,7 +154,7 @@ func (h *history) simulate() {
 		h.t.Fatal(err)
 	}
 	var out strings.Builder
-	config := runner.Config{Out: filepath.Dir(h.dir), Budget: &runner.Budget{Strict: true}, Log: &out, Prepared: true}
+	config := runner.Config{Out: filepath.Dir(h.dir), Budget: &runner.Budget{DeferAll: true}, Log: &out, Prepared: true}
 	if _, err := runner.Run(h.t.Context(), all, config); err != nil {
 		h.t.Fatal(err)
 	}

@@ -13,6 +13,9 @@ type Cell struct {
 	Todo      []Trial // the trials that have yet to run, in order
 	HasResult bool    // whether an attempt has ended, also in an earlier run
 
+	// Quota, if not nil, is the number of trials at which the cell stops within a budget.
+	Quota *int
+
 	Class  Class
 	Demand admission.Demand // of one cluster
 	Group  int              // cells of one group can use the same cluster
@@ -34,6 +37,9 @@ type Trial struct {
 
 // bootOf returns the index of the boot on which a trial runs.
 func (c *Cell) bootOf(t Trial) int { return t.Number * c.Boots / c.Trials }
+
+// goesFirst reports whether the cell's trials precede those of the other classes. A quota bounds the time that they can take.
+func (c *Cell) goesFirst() bool { return c.Quota != nil && c.Class == Light }
 
 // A Class is a kind of clusters. Only clusters of one class run side by side.
 type Class int

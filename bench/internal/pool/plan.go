@@ -60,6 +60,8 @@ const maxLead = 10
 //
 // The last clusters of a class leave the machine idle. So the light clusters end the first step and begin the second one, and
 // the third step has rounds that grow longer.
+//
+// Light cells with a quota complete all three steps before the other cells begin.
 func planForBudget(cells []*Cell) (batches []*batch) {
 	fewest := math.MaxInt
 	for _, c := range cells {
@@ -71,6 +73,8 @@ func planForBudget(cells []*Cell) (batches []*batch) {
 	rank := func(b *batch) []float64 {
 		a, class := b.attempts[0], float64(b.class)
 		switch {
+		case a.cell.goesFirst():
+			return []float64{0, float64(min(a.Index, results.LeastForInterval)), float64(a.Index) / float64(*a.cell.Quota)}
 		case a.isFirst():
 			return []float64{1, -class}
 		case a.isForInterval() && b.class == Exclusive:
@@ -95,6 +99,9 @@ func planForBudget(cells []*Cell) (batches []*batch) {
 func (c *Cell) growingBoots() (boots [][]attempt) {
 	leastBoots, room := len(c.attemptsByBoot()), 0
 	for n, trial := range c.Todo {
+		if c.Quota != nil && trial.Index >= *c.Quota {
+			break
+		}
 		if room == 0 {
 			boots = append(boots, nil)
 			most := (c.Trials + c.Boots - 1) / c.Boots

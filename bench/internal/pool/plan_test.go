@@ -91,3 +91,22 @@ func TestEachCellGetsItsIntervalBeforeAnyCellGetsMore(t *testing.T) {
 		}
 	}
 }
+
+func TestLightCellsGetTheirQuotaFirst(t *testing.T) {
+	cells := []*Cell{newCell(Exclusive, 10, 6), newCell(Light, 100, 100), newCell(Light, 20, 20, 0, 1), newCell(Light, 10, 10)}
+	for i, quota := range []int{6, 60, 6, 0} {
+		cells[i].Quota = &quota
+	}
+	var trials, boots [4]int
+	for _, b := range plan(cells, Options{Budget: time.Minute}) {
+		i := slices.Index(cells, b.attempts[0].cell)
+		trials[i] += len(b.attempts)
+		boots[i]++
+		if b.class == Light && trials[0] > 0 || trials[1] > 6 && trials[2] < 4 {
+			t.Fatalf("wrong order: a batch of cell %d leads to the trials %v", i, trials)
+		}
+	}
+	if want := [4]int{6, 60, 4, 0}; trials != want || boots[0] != 3 {
+		t.Errorf("got %v trials and %d exclusive boots, want %v and 3", trials, boots[0], want)
+	}
+}

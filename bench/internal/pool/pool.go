@@ -163,6 +163,8 @@ func (p *pool) repeatLater(a attempt, current *batch) {
 	switch next := slices.IndexFunc(p.queue, hasCell); {
 	case bootsForEachTrial && next >= 0 && !p.deadline.IsZero(): // the budget may not reach the end of the queue
 		p.queue = slices.Insert(p.queue, next, newBatch(a))
+	case bootsForEachTrial && a.cell.goesFirst():
+		p.queue = slices.Insert(p.queue, 0, newBatch(a))
 	case bootsForEachTrial:
 		p.queue = append(p.queue, newBatch(a))
 	case next < 0, bootLacksResult: // the scenario allows no further boot, and intervals need a result from each boot

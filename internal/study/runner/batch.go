@@ -49,7 +49,7 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 			continue
 		}
 		runs, cells = append(runs, c), append(cells, c.cell)
-		total, finished = total+c.total, finished+c.final
+		total, finished = total+max(c.final, sr.plannedTrials(c.cell)), finished+c.final
 		options = append(options, sr.optionsFor(c, checkWrite))
 	}
 	if len(runs) == 0 {

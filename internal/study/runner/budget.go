@@ -15,9 +15,27 @@ type Budget struct {
 	// it, because estimates cannot tell which of them will need it.
 	Overtime time.Duration
 
-	// Strict defers a whole scenario if the remaining time is far too short for one trial of each cell. Otherwise each cell gets
-	// at least one trial.
-	Strict bool
+	// Quota, if not nil, returns the number of trials at which a live cell stops even if time is left.
+	Quota func(*run.Cell) int
+
+	// DeferAll starts no live trial. Otherwise a cell gets its first trial even after the time has run out.
+	DeferAll bool
+}
+
+// quotaOf returns the value of run.Options.Quota. The budget can be nil.
+func (b *Budget) quotaOf(cell *run.Cell) *int {
+	if b == nil || b.Quota == nil || cell.Mode != run.Live {
+		return nil
+	}
+	return new(b.Quota(cell))
+}
+
+// plannedTrials returns the number of trials that a cell will have if the time suffices.
+func (j *job) plannedTrials(cell *run.Cell) int {
+	if quota := j.Budget.quotaOf(cell); quota != nil {
+		return min(*quota, j.trialsOf(cell))
+	}
+	return j.trialsOf(cell)
 }
 
 // An allowance divides a budget among batches of live cells. A batch that ends early or late changes the shares of the
@@ -62,7 +80,7 @@ func (a *allowance) take(cells []*run.Cell) (budget, overtime time.Duration) {
 		own = own.plus(a.expected[cell])
 		delete(a.expected, cell)
 	}
-	if a.left.Strict && tolerance*a.left.Time <= own.first {
+	if a.left.DeferAll {
 		return startNoTrial, 0
 	}
 	left := max(0, a.left.Time)
@@ -82,8 +100,8 @@ func (a *allowance) spend(d time.Duration) { a.left.Time -= d }
 // expectedLimit returns the time that the run will probably use at most. That can be more than the budget, because each cell
 // gets its first trial.
 func (a *allowance) expectedLimit() time.Duration {
-	if a.left.Strict {
-		return a.left.Time
+	if a.left.DeferAll {
+		return 0
 	}
 	total := a.sum()
 	return max(a.left.Time, total.first, min(total.interval, a.left.Time+a.left.Overtime))

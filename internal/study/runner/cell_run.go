@@ -39,7 +39,7 @@ func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Option
 			checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
 		}
 	}
-	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.notToRun(c.total),
+	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.notToRun(c.total), Quota: sr.Budget.quotaOf(c.cell),
 		Recorded:  func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
 		Preparing: func(step string) { sr.progress.Preparing(c.cell, step) },
 		Disturbed: keep,

@@ -76,7 +76,7 @@ func (j *job) startRunProgress(scenarios []*scenario.Scenario, selected func(*ru
 func (j *job) expectationOf(cell *run.Cell, whole time.Duration, finished int) expectation {
 	total := max(1, j.trialsOf(cell))
 	upTo := func(trials int) time.Duration {
-		missing := max(0, min(trials, total)-finished)
+		missing := max(0, min(trials, j.plannedTrials(cell))-finished)
 		return whole / time.Duration(total) * time.Duration(missing)
 	}
 	return expectation{first: upTo(1), interval: upTo(results.LeastForInterval), all: upTo(total)}
