@@ -99,9 +99,11 @@ func printRemedies(out io.Writer, problems []lan.Fact) {
 	}
 }
 
-// printZooKeeper names the ZooKeeper that live trials will use, if there is one, and its known data-loss bugs.
+// printZooKeeper names the ZooKeeper that live trials will use and its known data-loss bugs, or says why there is none.
 func printZooKeeper(out io.Writer) {
 	if found, err := zookeeper.Find(); err == nil {
 		fmt.Fprintln(out, zkinstall.Summary(found.ZooKeeperVersion, found.JavaVersion))
+	} else {
+		fmt.Fprintln(out, "ZooKeeper is skipped:", err)
 	}
 }

@@ -65,8 +65,8 @@ and --verbose add intervals and list the claims.
 If stage 2 runs out of time or you press Ctrl-C, the same command continues it. With --tier, all trials of that tier
 run, including the deferred ones, without a time budget.
 
-Real servers need no privileges. Where the packet switch is unavailable they run over a TCP relay, and the third stage
-skips the cells that need packet-level faults.`,
+Real servers need no privileges. Where the packet switch is unavailable they run over a TCP relay, and the cells that
+need packet-level faults are skipped.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkOut(out); err != nil {
@@ -93,7 +93,7 @@ skips the cells that need packet-level faults.`,
 	cmd.Flags().StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
 	cmd.Flags().StringVar(&tier, "tier", "", "`tier`: run all trials of quick or full; full takes hours")
 	cmd.Flags().IntSliceVar(&numbers, "stages", []int{1, 2, 3}, "`numbers` of the stages that run")
-	cmd.Flags().BoolVar(&verbose, "verbose", false, "print a short answer for each scenario of the third stage")
+	cmd.Flags().BoolVar(&verbose, "verbose", false, "print tables with intervals, and a short answer for each other scenario")
 	flags.bindNetwork(cmd)
 	return cmd
 }
@@ -147,6 +147,7 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 	for _, s := range stages {
 		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", s.number, lastStage, s.title)
 		if s.number == 2 {
+			fmt.Fprintln(out, "You can stop with Ctrl-C: finished trials are kept, and the same command continues the run.")
 			printZooKeeper(out)
 		}
 		config.Budget = s.budget
@@ -181,8 +182,10 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 func (s *stage) listener(out io.Writer, verbose bool) runner.Listener {
 	p := &resultPrinter{out: out, parts: s.parts, explained: s.number > 1}
 	switch {
-	case s.number < lastStage:
+	case s.number < lastStage && verbose:
 		return p
+	case s.number < lastStage:
+		return sentencePrinter{p, s.budget}
 	case verbose:
 		return answerPrinter{p}
 	}
@@ -200,8 +203,10 @@ func (s *stage) report(ctx context.Context, out io.Writer, dir string, verbose b
 		return err
 	}
 	if s.number < lastStage {
-		fmt.Fprintln(out, "You can stop with Ctrl-C: finished trials are kept, and the same command continues the run.")
-	} else if c := r.Conclusion(); c != nil {
+		printReportPath(out, dir)
+		return nil
+	}
+	if c := r.Conclusion(); c != nil {
 		fmt.Fprintln(out)
 		if verbose {
 			c.PrintDetails(out)
