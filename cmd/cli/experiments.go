@@ -24,7 +24,7 @@ import (
 
 // The quotas determine how long the real servers run. The time is a ceiling for slow or busy machines.
 var (
-	mainBudget   = runner.Budget{Time: 5 * time.Minute, Overtime: time.Minute, Quota: mainQuota}
+	mainBudget   = runner.Budget{Time: 320 * time.Second, Overtime: 40 * time.Second, Quota: mainQuota}
 	noLiveTrials = runner.Budget{DeferAll: true}
 )
 
