@@ -79,8 +79,8 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	}
 
 	out := run(stages[:], false)
-	want := regexp.MustCompile(`(?s)STAGE 1.*failover\.png.*report\.html\n\nSTAGE 2.*failover\.png.*report\.html\n\nSTAGE 3[^\n]*\n` +
-		`For more live trials[^\n]*\n\n` +
+	want := regexp.MustCompile(`(?s)STAGE 1[^[]*\n3\. [^[]*report\.html\n\nSTAGE 2.*\n3\. .*report\.html\n\nSTAGE 3[^\n]*\n` +
+		`To add the deferred trials[^\n]*\n\n` +
 		`SUMMARY.*not run +\d+!? +not run\n.*TCP relay.*Claims .*Held in \d+ simulated and \d real trials.*Report +\S+html\n$`)
 	if !want.MatchString(out) {
 		t.Errorf("the output does not match %s:\n%s", want, out)
@@ -92,13 +92,16 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if !regexp.MustCompile(`raftzab run [^<]*late\.toml`).Match(page) {
+		t.Error("the report lacks the command for the deferred scenario")
+	}
 	claims := oneLine(strings.TrimPrefix(regexp.MustCompile(`\nClaims .*`).FindString(out), "\nClaims"))
 	beginning, _, _ := strings.Cut(html.UnescapeString(string(page)), `id="lab"`)
 	if claims == "" || !strings.Contains(beginning, claims) {
 		t.Errorf("the report does not begin with the terminal's text %q", claims)
 	}
 
-	want = regexp.MustCompile(`(?s)late +\[no time for real servers\].*Did not fit.*late.*95% interval.*SUMMARY`)
+	want = regexp.MustCompile(`(?s)late +\[no time for real servers\].*--tier quick.*95% interval.*SUMMARY`)
 	short := regexp.MustCompile(`at the leader:\n +Zab, simulated  4 \(n = 2\)\n(?s:.*)figure: results/wan-commits/figures/\S+png\n`)
 	if out := run(stages[2:], true); !want.MatchString(out) || !short.MatchString(out) {
 		t.Errorf("the verbose output does not match %s and %s:\n%s", want, short, out)
