@@ -62,7 +62,7 @@ func (h *history) countOwnReads(began func(tracedOperation) Time) (missed, fresh
 		switch {
 		case !o.isRead:
 			writes[id] = append(writes[id], o)
-		case began(o) < h.Warmup.Time()+h.postponed:
+		case began(o) < h.Warmup.Time():
 		case slices.ContainsFunc(writes[id], isMissed):
 			missed++
 		case slices.ContainsFunc(writes[id], isEarlier):
@@ -76,6 +76,9 @@ func (h *history) countOwnReads(began func(tracedOperation) Time) (missed, fresh
 // own arrival. These two times give different counts only for a read at the end of the warm-up.
 func (h *history) checkOwnWrites(row *results.Trial) error {
 	if !slices.Contains(h.Columns, "own_write_missed") || h.Workload.Rate > 0 || !(row.Reads > 0) {
+		return nil
+	}
+	if h.Workload.From == "fault" { // the trace does not show when a fault without effect began
 		return nil
 	}
 	leastMissed, leastFresh := h.countOwnReads(func(o tracedOperation) Time { return o.previous })

@@ -194,6 +194,7 @@ func (x *election) raftColumns() (want map[string]float64, wonEarlier int) {
 		case since == never:
 		case since >= x.from:
 			terms[e.Epoch] = true
+			lone[e.Epoch] &^= setOf(e.Node) // after a failed fsync, a server can begin the same term again
 		}
 	}
 	want = map[string]float64{"rounds": float64(1 + len(terms)), "split_votes": 0, "refused_rounds": 0}
