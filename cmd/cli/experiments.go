@@ -32,10 +32,8 @@ var (
 // clusters are cheap, so these get most trials. A number that depended on results would invalidate the intervals.
 func mainQuota(cell *run.Cell) int {
 	const enoughForAFraction = 60
-	switch {
-	case cell.Case == "at-follower": // no answer uses this case of stale-reads
-		return 0
-	case cell.System == "raft", cell.System == "zab":
+	isOurs := cell.System == "raft" || cell.System == "zab"
+	if isOurs && cell.Case != "at-follower" { // no answer uses this case of stale-reads
 		return min(cell.Trials, enoughForAFraction)
 	}
 	return results.LeastForInterval

@@ -47,7 +47,7 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 		"failover/silent":         {20, 6, 20, 6},
 		"election-rounds/":        {60, 6, 30, 6},
 		"stale-reads/at-leader":   {20, 6, 20, 6},
-		"stale-reads/at-follower": {},
+		"stale-reads/at-follower": {0, 0, 6, 6},
 	}
 	for _, s := range all {
 		for _, c := range s.Cells {
