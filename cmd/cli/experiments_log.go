@@ -59,7 +59,7 @@ func (p sentencePrinter) printSentence(d *results.Data) {
 	}
 	a := conclusion.AnswerOf(conclusion.Scenario{Data: d, Question: q})
 	number := 1 + slices.Index(headline.Scenarios, p.scenario.Name)
-	terminal.PrintHanging(p.out, fmt.Sprint(number, ". "), a.Sentence.String())
+	terminal.PrintHanging(p.out, fmt.Sprint(number, ". "), a.First.String())
 	for _, w := range a.Warnings {
 		terminal.PrintHanging(p.out, "note: ", w.String())
 	}

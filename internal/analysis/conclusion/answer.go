@@ -62,12 +62,13 @@ func delay(s *settings.Settings) string { return figure.Plain(s.Network.Delay.St
 
 // An Answer answers a main question at the setting at which real servers run.
 type Answer struct {
-	Sentence     Sentence // compares our Raft with our Zab
+	First        Sentence // compares our Raft with our Zab
 	Second       Sentence // says where the order reverses, or compares the two products
 	Setting      string
 	Measurements []Measurement // nil if the question is unanswered
 	Warnings     []warning.Warning
 
+	formerAnswer
 	topic topic
 	data  *results.Data
 }
@@ -87,14 +88,14 @@ func AnswerOf(s Scenario) *Answer {
 		if analysis.WasStopped(s.Data) {
 			why = "was interrupted before it had an answer"
 		}
-		a.Sentence = plain("The scenario " + name + " " + why + ".")
+		a.First = plain("The scenario " + name + " " + why + ".")
 		return a
 	}
 	p := a.Measurements[0].panel
 	at := p.settingsAt(p.RealPosition())
 	a.Setting = fmt.Sprintf("Timeout %s for Raft and %s for Zab, %d servers, one-way delay %s.",
 		raftTimeout(at), figure.Plain(settings.ZabTimeout(&at.Zab).String()), at.Cluster.Voters, delay(at))
-	a.Sentence = slices.Concat(plain("With "+a.topic.condition(at)+", "), a.compare("raft", "zab"))
+	a.First = slices.Concat(plain("With "+a.topic.condition(at)+", "), a.compare("raft", "zab"))
 	a.Second = a.secondSentence()
 	a.Warnings = s.Question.Warnings
 	return a

@@ -37,7 +37,7 @@ func (c *Conclusion) Print(out io.Writer) {
 	}
 	fmt.Fprintln(out)
 	for i, a := range c.Answers {
-		printHanging(out, fmt.Sprint(i+1, ". "), a.Sentence.String())
+		printHanging(out, fmt.Sprint(i+1, ". "), a.First.String())
 	}
 	fmt.Fprintln(out)
 	for _, f := range c.Facts {
