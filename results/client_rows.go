@@ -23,7 +23,7 @@ type Reads struct {
 	Unanswered   int       `csv:"unanswered" doc:"reads that timed out"`
 	P50          Number    `csv:"read_p50_ms" unit:"ms" doc:"median latency, as in the trials file"`
 	P99          Number    `csv:"read_p99_ms" unit:"ms" doc:"99th percentile; empty below 1000 reads"`
-	Stale        int       `csv:"stale" doc:"stale reads: a newer version had been acknowledged to its client before the read began"`
+	Stale        int       `csv:"stale" doc:"number of stale reads: a newer version had been acknowledged to its client before the read began"`
 	VersionsP99  Number    `csv:"k_p99" family:"staleness" doc:"99th percentile of the number of versions behind, to 1 %; empty below 1000 reads"`
 	VersionsMost Number    `csv:"k_max" doc:"the greatest number of versions behind"`
 	TimeP99      Number    `csv:"t_p99_ms" unit:"ms" doc:"99th percentile of the age of the values read, as in the trials file; to 1 %"`
