@@ -90,7 +90,9 @@ func TestSizeAndPlain(t *testing.T) {
 	}{
 		{"150ms-300ms", 150, "150-300 ms"}, {"2s", 2000, "2 s"}, {"500ms-1s", 500, "500 ms-1 s"}, {"1s-2s", 1000, "1-2 s"}, {"0.05", 0.05, "0.05"}, {"5", 5, "5"}, {"true", math.NaN(), "on"},
 		{"constant(30us)", 0.03, "0.03 ms"}, {"uniform(4ms, 6ms)", 5, "4-6 ms"}, {"normal(5ms, 1ms)", 5, "5 ± 1 ms, never below 0"}, {"normal(5ms, 50ms)", 22.5468, "5 ± 50 ms, never below 0"},
-		{"lognormal(1ms, 0.3)", 1, "1 ms in the median (shape 0.3)"}, {"pareto(4ms, 2)", 8, "at least 4 ms (shape 2)"}, {"200ms-200ms", 200, "200 ms"},
+		{"lognormal(1ms, 0.3)", 1, "1 ms in the median (lognormal, shape 0.3)"},
+		{"exponential(1ms)", 1, "1 ms on average (exponential)"},
+		{"pareto(4ms, 2)", 8, "at least 4 ms (Pareto, shape 2)"}, {"200ms-200ms", 200, "200 ms"},
 	} {
 		if got := Size(c.value); !(math.Abs(got-c.size) < 1e-4) && !(math.IsNaN(got) && math.IsNaN(c.size)) {
 			t.Errorf("%s has the size %v, not %v", c.value, got, c.size)

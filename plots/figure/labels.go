@@ -204,9 +204,6 @@ func milliseconds(s string) float64 {
 	return float64(d) / float64(time.Millisecond)
 }
 
-// shapePrefix precedes the second parameter of a lognormal or Pareto distribution.
-const shapePrefix = " (shape "
-
 // Plain formats a scenario value for readers. For example, "uniform(4ms, 6ms)" becomes "4-6 ms".
 func Plain(value string) string {
 	switch value {
@@ -239,11 +236,11 @@ func Plain(value string) string {
 	case m[1] == "normal" && len(args) == 2:
 		return strings.TrimSuffix(formatDuration(args[0]), " ms") + " ± " + formatDuration(args[1]) + ", never below 0"
 	case m[1] == "exponential":
-		return "about " + formatDuration(args[0])
+		return formatDuration(args[0]) + " on average (exponential)"
 	case m[1] == "lognormal" && len(args) == 2:
-		return formatDuration(args[0]) + " in the median" + shapePrefix + args[1] + ")"
+		return formatDuration(args[0]) + " in the median (lognormal, shape " + args[1] + ")"
 	case m[1] == "pareto" && len(args) == 2:
-		return "at least " + formatDuration(args[0]) + shapePrefix + args[1] + ")"
+		return "at least " + formatDuration(args[0]) + " (Pareto, shape " + args[1] + ")"
 	}
 	return value
 }
