@@ -115,6 +115,9 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 			l.by = append(l.by, key)
 		}
 	}
+	if f.measuresX() && s.Words() == forPeople { // The row keys of CSV files must not change.
+		l.separateCategories(func(key string) bool { return slices.Contains(keys, key) && free(key) })
+	}
 	l.by = slices.DeleteFunc(l.by, f.ignoresSplit)
 	if f.ignoresSplit(l.panel) {
 		l.panel = ""
@@ -124,6 +127,20 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 		l.by = append(l.by, "role")
 	}
 	return l, nil
+}
+
+// separateCategories turns the values of x into named series unless they are numbers, because a line would suggest
+// values between them. Lines then follow the first numeric key that is free, if there is one.
+func (l *layout) separateCategories(isFree func(key string) bool) {
+	if l.x == "" || isNumericKey(l.cells, l.x) {
+		return
+	}
+	l.by = append(l.by, l.x)
+	l.x = ""
+	if i := slices.IndexFunc(l.by, func(key string) bool { return isFree(key) && isNumericKey(l.cells, key) }); i >= 0 {
+		l.x = l.by[i]
+		l.by = slices.Delete(l.by, i, i+1)
+	}
 }
 
 // ignoresSplit reports whether the data file of the mark lacks a dimension.

@@ -83,7 +83,7 @@ func agreementLegend(all []Prediction, tolerance float64) (entries []legendEntry
 		c.StrokeLine2(diagonal, left, y, right, y)
 	}})
 	if slices.ContainsFunc(all, func(p Prediction) bool { return p.Test }) {
-		add("filled: drawn after the model was finished", marker{darkGrey, circle, true})
+		add("filled: drawn after the model was finished", marker{color: darkGrey, shape: circle, filled: true})
 	}
 	return entries
 }

@@ -82,6 +82,9 @@ var (
 	hatches = [][]vg.Point{nil, {rising}, {rising, falling}, {falling}, {level}, {level, plumb}, {plumb}, {rising, level}, {falling, plumb}}
 )
 
+// isHatched reports whether a barFill identifies each series, instead of a marker.
+func (p *chart) isHatched() bool { return p.f.Mark == figure.Bar || p.f.Mark == figure.Box }
+
 // barFillOf returns the look of a series. A live series has the hatching of its simulated counterpart.
 func (p *chart) barFillOf(s *figure.Series) barFill {
 	id := [2]string{s.System, s.Key}
@@ -91,6 +94,13 @@ func (p *chart) barFillOf(s *figure.Series) barFill {
 
 // draw draws the part of a bar that is on the canvas.
 func (f barFill) draw(c draw.Canvas, left, right, from, to vg.Length) {
+	area := f.fill(c, left, right, from, to)
+	c.SetLineStyle(draw.LineStyle{Color: f.ink, Width: 0.6})
+	c.Stroke(area.Path())
+}
+
+// fill is like draw without the outline. It returns the filled area.
+func (f barFill) fill(c draw.Canvas, left, right, from, to vg.Length) vg.Rectangle {
 	const gap = 3.5 // between two lines of the hatching
 	c.Rectangle = vg.Rectangle{Min: nearestInside(c, vg.Point{X: left, Y: min(from, to)}), Max: nearestInside(c, vg.Point{X: right, Y: max(from, to)})}
 	ground, lines := color.Color(tintColor(f.ink, 0.7)), f.ink
@@ -106,8 +116,7 @@ func (f barFill) draw(c draw.Canvas, left, right, from, to vg.Length) {
 			strokeInside(c, draw.LineStyle{Color: lines, Width: 0.5}, []vg.Point{through.Sub(along.Scale(reach)), through.Add(along.Scale(reach))})
 		}
 	}
-	c.SetLineStyle(draw.LineStyle{Color: f.ink, Width: 0.6})
-	c.Stroke(c.Rectangle.Path())
+	return c.Rectangle
 }
 
 // entry returns a legend entry that shows the look.

@@ -27,7 +27,7 @@ func (p *chart) drawBox(c draw.Canvas, s slot) {
 		}
 		return s.at(v[i].X)
 	}
-	across := func(i int, share vg.Length) {
+	across := func(ink draw.LineStyle, i int, share vg.Length) {
 		if isFinite(v[i]) {
 			strokeInside(c, ink, []vg.Point{s.beside(at(i), -share), s.beside(at(i), share)})
 		}
@@ -35,18 +35,23 @@ func (p *chart) drawBox(c draw.Canvas, s slot) {
 	for _, whisker := range [][2]int{{0, 1}, {4, 3}} {
 		if end := whisker[0]; !math.IsNaN(v[end].X) {
 			strokeInside(c, ink, []vg.Point{at(end), at(whisker[1])})
-			across(end, 0.5)
+			across(ink, end, 0.5)
 		}
 	}
 	left, right, bottom, top := s.between(at(1), at(3))
-	fillBox(c, tintColor(ink.Color, 0.75), left, right, bottom, top)
+	fill := p.barFillOf(s.s)
+	size := fill.fill(c, left, right, bottom, top).Size()
 	for _, side := range []vg.Length{-1, 1} {
 		strokeInside(c, ink, []vg.Point{s.beside(at(1), side), s.beside(at(3), side)})
 	}
-	for quartile := 1; quartile <= 3; quartile++ {
-		across(quartile, 1)
+	across(ink, 1, 1)
+	across(ink, 3, 1)
+	median := draw.LineStyle{Color: ink.Color, Width: 1.2}
+	if fill.solid && size.Dot(s.up) > 2*median.Width {
+		median.Color = inkOn(fill.ink)
 	}
-	if isFinite(v[2]) {
+	across(median, 2, 1)
+	if isFinite(v[2]) && !isInside(c, at(2)) {
 		style.marker.drawValue(c, at(2))
 	}
 	for i := range v {

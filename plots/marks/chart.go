@@ -164,21 +164,21 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 		style.marker.filled = mode == "live"
 		if s.OnlyMode && s.Color == nil && len(p.systems) > 1 { // Use grey, because the label names no system.
 			style.line.Color = darkGrey
-			style.marker = marker{darkGrey, circle, s.Mode == "live"}
+			style.marker = marker{color: darkGrey, shape: circle, filled: s.Mode == "live"}
 		}
 		if line && s.Points != nil && !slices.ContainsFunc(s.Points, func(x figure.Point) bool { return !isBeyondAll(x.Values[0]) }) {
 			entries = append(entries, censoredKey(label, style.line.Color)) // The series has only arrows.
 			continue
 		}
 		look := fmt.Sprint(style.marker, line, mark, style.line.Dashes)
-		if p.f.Mark == figure.Bar {
+		if p.isHatched() {
 			look = fmt.Sprint(p.barFillOf(s))
 		}
 		if other, used := looks[look]; used && alike == "" {
 			alike = fmt.Sprintf("%q and %q", other, label)
 		}
 		looks[look] = label
-		if p.f.Mark == figure.Bar {
+		if p.isHatched() {
 			entries = append(entries, p.barFillOf(s).entry(label))
 			continue
 		}
@@ -220,7 +220,7 @@ func (p *chart) namesSubject() bool {
 
 // isUpright reports whether the values of the chart are on its vertical axis.
 func (p *chart) isUpright() bool {
-	return p.f.Mark == figure.Line || p.f.Mark == figure.Bar || p.f.Mark == figure.Box
+	return p.f.Mark == figure.Line || p.isHatched()
 }
 
 // panelHeight returns the height of a panel with curves. Two stacked panels get less height each.

@@ -74,6 +74,8 @@ func TestEqualCurvesAllStayVisible(t *testing.T) {
 		for zab, want := range map[float64]bool{1: true, 2: false} {
 			all := []figure.Series{seriesWith("raft", 10, 20, 30), seriesWith("zab", 10*zab, 20*zab, 30*zab)}
 			all[0].Sample, all[1].Sample = []float64{10, 20, 30}, []float64{10 * zab, 20 * zab, 30 * zab}
+			all[0].Constant, all[1].Constant = true, true // Only lines without markers need a rim.
+			all = append(all, seriesWith("etcd", 40, 50))
 			p, draw := newChart(&figure.Figure{Mark: mark}, []figure.Panel{{Series: all}}), drawLines
 			if mark == figure.CDF {
 				draw = drawCDFs

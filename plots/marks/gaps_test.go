@@ -115,9 +115,6 @@ y = "mean(votes)"
 	if b, _ := build(t, d, text+"mark = 'heatmap'"); len(b.chart.panels[0].Rows) != 2 {
 		t.Errorf("two cases with one label have the columns %q, want two", b.chart.panels[0].Rows)
 	}
-	if b, _ := build(t, d, text+"mark = 'line'\nx = 'mean(rounds)'"); len(newLineChart(b.chart).shifts) != 2 {
-		t.Error("two equal measurements cover each other")
-	}
 }
 
 func TestALogarithmicAxisLosesNoValue(t *testing.T) {

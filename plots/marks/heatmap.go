@@ -5,6 +5,8 @@ import (
 	"image/color"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
@@ -141,10 +143,33 @@ func shortNumber(x float64) string {
 	return number.Grouped(number.Format(x))
 }
 
+// heatDecimals returns the number of decimals in all cells that show a measure. It gives the largest value at most four digits.
+func (p *chart) heatDecimals(measure string) int {
+	needed, largest := 0, 0.0
+	for _, panel := range p.panels {
+		for _, l := range lanesOf(&panel, false) {
+			if v := inUnitOf(measure, &panel, 0, l.x.Values[0]); panel.Axis == measure && isFinite(v) {
+				_, decimals, _ := strings.Cut(shortNumber(v.X), ".")
+				needed, largest = max(needed, len(decimals)), max(largest, math.Abs(v.X))
+			}
+		}
+	}
+	return int(max(0, min(float64(needed), 3-math.Floor(math.Log10(largest)))))
+}
+
+// fixedNumber formats a number with the given decimals, or with more if rounding would distort it.
+func fixedNumber(x float64, decimals int) string {
+	label := strconv.FormatFloat(x, 'f', decimals, 64)
+	if math.Abs(number.Parse(label)-x) <= 0.05*math.Abs(x) {
+		return number.Grouped(label)
+	}
+	return shortNumber(x)
+}
+
 // heatText returns the text of a cell.
-func heatText(x figure.Point, panel *figure.Panel) string {
+func heatText(x figure.Point, panel *figure.Panel, decimals int) string {
 	v := inUnitOf(panel.Axis, panel, 0, x.Values[0])
-	label := shortNumber(v.X)
+	label := fixedNumber(v.X, decimals)
 	switch {
 	case isOpen(v) && panel.Neutral != nil: // A bound would suggest a winner.
 		label = number.Unknown
@@ -176,15 +201,17 @@ func (p *chart) drawHeatmap() drawing {
 		legend = slices.Insert(legend, 0, markKey(p.axisName()+":", 0, func(draw.Canvas, vg.Point) {}))
 	}
 	var rows int
+	var decimals []int
 	var names []string
 	var labelWidth, cellsWidth vg.Length
 	for i := range p.panels {
 		panel := &p.panels[i]
+		decimals = append(decimals, p.heatDecimals(panel.Axis))
 		rows = max(rows, len(panel.Series))
 		for _, l := range lanesOf(panel, false) {
 			names = append(names, l.s.Label)
 			labelWidth = max(labelWidth, min(rowStyle.Width(l.s.Label), labelShare*oneColumn))
-			cellsWidth = max(cellsWidth, vg.Length(len(panel.Rows))*(rowStyle.Width(heatText(l.x, panel))+2))
+			cellsWidth = max(cellsWidth, vg.Length(len(panel.Rows))*(rowStyle.Width(heatText(l.x, panel, decimals[i]))+2))
 		}
 	}
 	const axisRoom = 22
@@ -240,7 +267,8 @@ func (p *chart) drawHeatmap() drawing {
 					}
 					fillBox(c, fill, x(point.X-0.5)+gap, x(point.X+0.5)-gap, y(r-0.5)+gap, y(r+0.5)-gap)
 					if showsValues {
-						c.FillText(textStyle(small, inkOn(fill), text.XCenter, text.YCenter), vg.Point{X: x(point.X), Y: y(r) + 1}, heatText(point, panel))
+						label := heatText(point, panel, decimals[i])
+						c.FillText(textStyle(small, inkOn(fill), text.XCenter, text.YCenter), vg.Point{X: x(point.X), Y: y(r) + 1}, label)
 					}
 				}
 			}

@@ -38,7 +38,8 @@ func TestEachOpenEndHasADottedWhisker(t *testing.T) {
 		c.draw(b, nil)
 		recorded := styledFigure{drawing: b.drawing}.record()
 		strokes := strings.Join(recorded.strokes, "\n")
-		if got := strings.Count(strokes, "[0.8 1.2]"); got != want {
+		halos := strings.Count(strokes, " 1.2 [0.8 1.2]")
+		if got := strings.Count(strokes, "[0.8 1.2]") - halos; got != want {
 			t.Errorf("%q: %d dotted lines, want %d", c.keys, got, want)
 		}
 		if wrong := recorded.overlappingTexts(); wrong != nil || strings.Contains(strokes, "NaN") || strings.Contains(strokes, "Inf") {

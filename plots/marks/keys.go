@@ -29,8 +29,8 @@ func lineKey(text string, style draw.LineStyle) legendEntry {
 // fillKey returns the key for filled or for hollow markers. It shows two shapes, so that it resembles no system.
 func fillKey(text string, filled bool) legendEntry {
 	return markKey(text, 11, func(c draw.Canvas, at vg.Point) {
-		marker{darkGrey, circle, filled}.draw(c, at.Add(vg.Point{X: -3}))
-		marker{darkGrey, square, filled}.draw(c, at.Add(vg.Point{X: 3}))
+		marker{color: darkGrey, shape: circle, filled: filled}.draw(c, at.Add(vg.Point{X: -3}))
+		marker{color: darkGrey, shape: square, filled: filled}.draw(c, at.Add(vg.Point{X: 3}))
 	})
 }
 
@@ -48,9 +48,9 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	}
 	switch {
 	case !sim || !live || named:
-	case p.f.Mark == figure.Line:
+	case p.f.Mark == figure.Line && p.hasLines():
 		keys = append(keys, lineKey("simulated", keyLine), fillKey("real", true))
-	case p.f.Mark == figure.Bar:
+	case p.isHatched():
 		keys = append(keys, barFill{ink: darkGrey}.entry("simulated"), barFill{ink: darkGrey, solid: true}.entry("real"))
 	default:
 		keys = append(keys, fillKey("simulated", false), fillKey("real", true))
@@ -64,7 +64,7 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	if p.f.Band != nil && p.f.Mark != figure.Box {
 		keys = append(keys, lineKey(caption.Band(p.f), draw.LineStyle{Color: lightGrey, Width: 5}))
 	}
-	if bounds && p.f.Mark != figure.Bar && p.f.Mark != figure.Box {
+	if bounds && !p.isHatched() {
 		direction := vg.Point{X: -1}
 		if p.f.Mark == figure.Line {
 			direction = vg.Point{Y: -1}
@@ -103,7 +103,7 @@ func censoredKey(text string, ink color.Color) legendEntry {
 // drawCensored draws the arrow for a value that is greater than all numbers.
 func drawCensored(c draw.Canvas, ink color.Color, tip vg.Point) {
 	c.StrokeLine2(draw.LineStyle{Color: ink, Width: 1}, tip.X, tip.Y-7, tip.X, tip.Y)
-	marker{ink, triangleUp, true}.draw(c, vg.Point{X: tip.X, Y: tip.Y - 2})
+	marker{color: ink, shape: triangleUp, filled: true}.draw(c, vg.Point{X: tip.X, Y: tip.Y - 2})
 }
 
 // withSign appends the sign of disturbed trials to the label of a series, if the series has such trials.

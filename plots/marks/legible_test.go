@@ -37,14 +37,6 @@ func TestAShareOfZeroIsAnUpperBoundWithoutEmptyDecades(t *testing.T) {
 	}
 }
 
-func TestOnlyMarksThatOverlapAreMoved(t *testing.T) {
-	all := []figure.Series{seriesWith("raft", 10, 50), seriesWith("etcd", 90, 70), seriesWith("zab", 10, 100)}
-	l := newLineChart(newChart(&figure.Figure{Mark: figure.Line}, []figure.Panel{{Series: all}}))
-	if len(l.shifts) != 2 || l.shifts[&all[0].Points[0]] != -farthestShift || l.shifts[&all[2].Points[0]] != farthestShift {
-		t.Errorf("moved marks = %v, want only the first marks of raft and zab, to both sides", l.shifts)
-	}
-}
-
 func TestPanelsShareAScaleUnlessTheirValuesAreFarApart(t *testing.T) {
 	for other, want := range map[float64]float64{40: 40, 4000: 20} {
 		panels := []figure.Panel{{Series: []figure.Series{seriesWith("raft", 10, 20)}}, {Series: []figure.Series{seriesWith("raft", other)}}}

@@ -24,7 +24,7 @@ type lineChart struct {
 	*chart
 	mixed          bool // The chart has both simulated and live series.
 	separateTheory bool
-	shifts         map[*figure.Point]vg.Length // how far a marker is moved to the right
+	depths         map[*figure.Point]int // nestingDepths of the panel being drawn
 }
 
 func newLineChart(p *chart) lineChart {
@@ -33,11 +33,7 @@ func newLineChart(p *chart) lineChart {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
-	l := lineChart{p, sim && live, with && (without || sim && live), map[*figure.Point]vg.Length{}}
-	for i := range p.panels {
-		l.spreadOverlapping(p.panels[i].Series, p.valueScale(i))
-	}
-	return l
+	return lineChart{chart: p, mixed: sim && live, separateTheory: with && (without || sim && live)}
 }
 
 func hasTheory(s *figure.Series) bool {
@@ -54,6 +50,12 @@ func (p *chart) hasPositions() (has bool) {
 // hasMeasuredX reports whether the horizontal axis shows a measurement.
 func (p *chart) hasMeasuredX() (has bool) {
 	p.forEachSeries(func(s *figure.Series) { has = has || s.Points[0].MeasuredX != nil })
+	return has
+}
+
+// hasLines reports whether a line figure is more than a scatter plot of single points.
+func (p *chart) hasLines() (has bool) {
+	p.forEachSeries(func(s *figure.Series) { has = has || s.Constant || len(s.Points) > 1 })
 	return has
 }
 
@@ -92,14 +94,17 @@ func drawLines(p *chart, published []cross) drawing {
 	}
 	xName := p.panels[0].XAxis
 	xs.seconds = strings.HasSuffix(xName, "(ms)") && inSeconds(xName, p.f.XLabel, places)
-	xs.percent = p.panels[0].XIsShare && estimate.SaysPercent(p.f.XLabel)
+	if p.panels[0].XIsShare && !measured { // Captions and legends also give these settings in per cent.
+		xName += " (%)"
+	}
+	xs.percent = p.panels[0].XIsShare && estimate.SaysPercent(xs.label(xName, p.f.XLabel))
 	legend := append(l.legend(), p.keys(published)...)
 	g := p.grid(legend, xs.label(xName, p.f.XLabel), p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
 	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		ys := p.valueScale(i).withPadding(0, 0.06)
 		if ys.log || l.mixed || slices.Min(p.valuesOf(&p.panels[i])) < ys.low+0.02*(ys.high-ys.low) { // Keep the axis from hiding a marker.
-			ys = ys.withPadding(0.04, 0)
+			ys = ys.withPadding(0.06, 0)
 		}
 		if slices.Contains(p.valuesOf(&p.panels[i]), math.Inf(1)) || p.hasValue(hasOneBound) { // Leave room for the arrows.
 			ys = ys.withPadding(0, 0.1)
@@ -146,7 +151,7 @@ func (l lineChart) legend() []legendEntry {
 	entries := l.chart.legend(func(s *figure.Series) (line, mark bool, mode string) {
 		switch {
 		case !l.mixed || s.Constant:
-			return true, !s.Constant && !l.isLineOnly(s), s.Mode
+			return l.hasLines(), !s.Constant && !l.isLineOnly(s), s.Mode
 		case s.Mode == "live" || len(s.Points) == 1:
 			return false, true, s.Mode
 		}
@@ -204,9 +209,18 @@ func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform, y
 	for i := range all {
 		curves = append(curves, curve{styleOf(&all[i], l.systems).line, l.lineOf(c, &all[i], at, ys)})
 	}
-	drawCurves(c, curves)
+	if slices.ContainsFunc(all, func(s figure.Series) bool { return s.Constant || l.isLineOnly(&s) }) {
+		drawCurves(c, curves)
+	} else { // Nested markers already show which lines coincide.
+		for _, x := range curves {
+			for _, part := range x.parts {
+				strokeInside(c, x.style, part)
+			}
+		}
+	}
 	l.drawTheory(c, all, at)
-	c.Min.X, c.Max.X = c.Min.X-4, c.Max.X+4 // A marker at an end of the axis can be moved sideways.
+	l.depths = l.nestingDepths(all, at, ys)
+	c.Min.X, c.Max.X = c.Min.X-4, c.Max.X+4 // The dots of trials can spread beyond an end of the axis.
 	var signs []vg.Point
 	for i := range all {
 		for _, centre := range l.drawMarkers(c, &all[i], at, ys) {
@@ -303,20 +317,25 @@ func isOffLine(s *figure.Series, k int, ys scale) bool {
 }
 
 // drawMarkers draws the markers of a series, and returns the places of those with disturbed trials.
-func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform, ys scale) (disturbed []vg.Point) {
+func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys scale) (disturbed []vg.Point) {
 	style := styleOf(s, l.systems)
 	whisker := draw.LineStyle{Color: style.line.Color, Width: 0.6}
 	for k, x := range s.Points {
-		at := func(x, y float64) vg.Point {
-			return place(x, y).Add(vg.Point{X: l.shifts[&s.Points[k]]})
-		}
-		v := x.Values[0]
+		v, depth := x.Values[0], l.depths[&s.Points[k]]
+		style.marker.growth = growthAt(depth)
 		centre := at(x.X, v.X)
 		if band := bandOf(x); band != nil && l.isMarksOnly(s) {
 			fillBox(c, style.bandFill(), centre.X-2.5, centre.X+2.5, at(x.X, band[0]).Y, at(x.X, band[1]).Y)
 		}
 		if s.Constant {
 			centre.X = c.Center().X
+		}
+		spread := vg.Length(3.6) // of the signs that cannot be nested: dots of trials, arrows and question marks
+		if x.MeasuredX != nil {
+			spread = 0
+		}
+		if isUnknown(v) || isBeyondAll(v) || isBound(v, ys) {
+			centre.X += vg.Length(math.Copysign(float64(depth), float64(c.Center().X-centre.X))) * spread
 		}
 		column := centre.X
 		inColumn := func(y float64) vg.Point { return vg.Point{X: column, Y: at(x.X, y).Y} }
@@ -343,7 +362,7 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform,
 				drawInterval(c, whisker, *x.MeasuredX, func(x float64) vg.Point { return at(x, v.X) }, markerSpan)
 			}
 			for i, y := range x.Trials {
-				style.marker.drawTrial(c, at(x.X, y).Add(vg.Point{X: jitter(i, len(x.Trials), trialsWidth)}))
+				style.marker.drawTrial(c, at(x.X, y).Add(vg.Point{X: jitter(i, len(x.Trials), spread)}))
 			}
 			style.marker.draw(c, centre)
 		case s.Constant || hasOpenEnd(v):

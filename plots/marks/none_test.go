@@ -13,9 +13,10 @@ workload = {clients = 5, rate = 500, reads = 0.5, keys = 1}
 sweep."workload.read_mode" = ["local", "readindex"]
 figure = [{name = "f", mark = "line", x = "mean(stale)", y = "100 * mean(stale)"}]`
 	b, _ := build(t, measured(t, text), text)
-	for _, x := range b.chart.panels[0].Series[0].Points {
+	for _, s := range b.chart.panels[0].Series {
+		x := s.Points[0]
 		if want := x.X > 0; (x.MeasuredX.Interval != nil) != want || (x.Values[0].Interval != nil) != want {
-			t.Errorf("%s reads have the whiskers %v and %v, want any: %t", x.Along, x.MeasuredX.Interval, x.Values[0].Interval, want)
+			t.Errorf("%s have the whiskers %v and %v, want any: %t", s.Label, x.MeasuredX.Interval, x.Values[0].Interval, want)
 		}
 	}
 }

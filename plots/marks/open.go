@@ -115,7 +115,7 @@ func (p *chart) openKeys() (keys []legendEntry) {
 	if p.isUpright() && !p.sideways {
 		up = plumb
 	}
-	arrow := markKey("unfinished: bound", arrowLength, func(c draw.Canvas, at vg.Point) {
+	arrow := markKey("censored (bound)", arrowLength, func(c draw.Canvas, at vg.Point) {
 		drawArrow(c, darkGrey, at.Sub(up.Scale(arrowLength/2)), up)
 	})
 	if p.f.Mark == figure.Box && p.hasValue(isOpen) { // It shows only lower bounds.
@@ -125,13 +125,13 @@ func (p *chart) openKeys() (keys []legendEntry) {
 		keys = append(keys, arrow)
 	}
 	if p.hasValue(hasTwoBounds) {
-		keys = append(keys, lineKey("unfinished: possible values", spanLine(darkGrey)))
+		keys = append(keys, lineKey("censored (range)", spanLine(darkGrey)))
 	}
 	if p.hasValue(isUnknown) {
 		keys = append(keys, markKey(number.Unknown, 5, func(c draw.Canvas, at vg.Point) { drawUnknown(c, darkGrey, at) }))
 	}
 	if p.remarks.OpenShares {
-		keys = append(keys, lineKey("unfinished: possible shares", draw.LineStyle{Color: lightGrey, Width: 5}))
+		keys = append(keys, lineKey("censored (bounds of the curve)", draw.LineStyle{Color: lightGrey, Width: 5}))
 	}
 	return keys
 }

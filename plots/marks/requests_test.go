@@ -155,9 +155,9 @@ func TestFiguresOfRequests(t *testing.T) {
 func TestAHeatMapMarksRatiosWhoseIntervalContains1(t *testing.T) {
 	const keys = "mark = 'heatmap'\nx = 'network.delay'\ny = 'mean(raft.elect_ms) / mean(elect_ms)'\nwhere = 'case == \"quiet\"'\nby = 'system'"
 	b, _ := build(t, measured(t, sectionBase+keys), sectionBase+keys)
-	texts, zab := styledFigure{drawing: b.drawing}.texts(), shortNumber(numbersOf(t, b, "value")[2])
-	if !slices.Contains(texts, "(1)") || !slices.Contains(texts, zab) {
-		t.Errorf("texts = %q, want (1) for Raft, and %s without parentheses for Zab", texts, zab)
+	texts, zab := styledFigure{drawing: b.drawing}.texts(), fixedNumber(numbersOf(t, b, "value")[2], 2)
+	if !slices.Contains(texts, "(1.00)") || !slices.Contains(texts, zab) {
+		t.Errorf("texts = %q, want (1.00) for Raft, and %s without parentheses for Zab", texts, zab)
 	}
 	if s := b.chart.colorScaleOf(0); s.colorOf(1) != white || s.colorOf(0.7) == s.colorOf(1/0.7) {
 		t.Errorf("colours of 0.7, 1 and 1/0.7 = %v, %v and %v, want white between two others", s.colorOf(0.7), s.colorOf(1), s.colorOf(1/0.7))

@@ -100,9 +100,10 @@ func drawPhases(p *chart) drawing {
 		if !p.f.StacksShares() { // The sum of shares is no result.
 			total = phasesTotal(sum, xs.seconds)
 		}
-		if sum.Interval != nil && isFinite(sum) { // The interval stands above the bar, so that it hides no short phase.
-			above := func(x float64) vg.Point { return at(x).Add(vg.Point{Y: half + 1.8}) }
-			drawInterval(c, draw.LineStyle{Color: black, Width: 0.6}, sum, above, 0)
+		if sum.Interval != nil && isFinite(sum) {
+			const shortest = 1.5                                                         // The caps of a shorter interval would merge.
+			drawInterval(c, draw.LineStyle{Color: white, Width: 1.2}, sum, at, shortest) // for contrast on dark phases
+			drawInterval(c, draw.LineStyle{Color: black, Width: 0.6}, sum, at, shortest)
 			if !math.IsInf(sum.Interval.High, 1) {
 				end = max(end, sum.Interval.High)
 			}
@@ -111,8 +112,11 @@ func drawPhases(p *chart) drawing {
 			total += " " + caption.DisturbedSign
 		}
 		left, width := max(at(end).X, c.Min.X)+4, rowStyle.Width(total)
-		if total != "" && xs.cutHigh && left+width > c.Max.X { // The number stands on the bar.
+		isOnBar := xs.cutHigh && left+width > c.Max.X
+		if isOnBar {
 			left = c.Max.X - width - 3
+		}
+		if total != "" && (isOnBar || hasOpenEnd(sum)) {
 			fillBox(c, white, left-1, left+width+1, y-half, y+half)
 		}
 		c.FillText(rowStyle, vg.Point{X: left, Y: y + 1}, total)

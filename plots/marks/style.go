@@ -61,7 +61,7 @@ func ownStyle(l results.Look) (seriesStyle, bool) {
 
 // lookStyle converts a look to a style. It returns false if the look is empty.
 func lookStyle(of catalog.Look) (seriesStyle, bool) {
-	l := seriesStyle{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
+	l := seriesStyle{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{color: of.Color, shape: shape(of.Marker)}}
 	for _, d := range of.Dashes {
 		l.line.Dashes = append(l.line.Dashes, vg.Length(d))
 	}
@@ -81,7 +81,7 @@ func variantStyle(i int) seriesStyle {
 	c := variantColors[i%len(variantColors)]
 	return seriesStyle{
 		draw.LineStyle{Color: c, Width: 1.2, Dashes: dashPatterns[(i+i/len(shapes))%len(dashPatterns)]},
-		marker{c, shapes[i%len(shapes)], false},
+		marker{color: c, shape: shapes[i%len(shapes)]},
 	}
 }
 
@@ -97,17 +97,21 @@ func styleOf(s *figure.Series, systems []string) seriesStyle {
 		l = variantStyle(s.Variant)
 	} else if s.Variant > 0 { // Shade the system's colour, and prefer unused dashes and markers.
 		var free []int
+		var unused []shape
 		for i, shape := range shapes {
 			if !slices.ContainsFunc(systems, func(o string) bool { return catalog.Of(o).Look.Marker == string(shape) }) {
 				free = append(free, i)
+				unused = append(unused, shape)
 			}
 		}
+		unused = append(unused, spareShapes...)
+		system := max(0, slices.Index(systems, s.System))
 		at := slices.Index(shapes, l.marker.shape) + s.Variant
 		if len(free) > 0 {
-			at = free[(s.Variant-1)%len(free)]
+			at = free[(s.Variant-1+system)%len(free)]
 		}
 		l.line.Color, l.line.Dashes = shadeColor(l.line.Color.(color.RGBA), s.Variant), dashPatterns[at%len(dashPatterns)]
-		l.marker = marker{l.line.Color, shapes[at%len(shapes)], false}
+		l.marker = marker{color: l.line.Color, shape: unused[((s.Variant-1)*len(systems)+system)%len(unused)]}
 	}
 	if known && len(systems) > 1 && s.Variants >= leastForRamp {
 		l.line.Color = rampColor(base, s.Variant, s.Variants)
@@ -168,6 +172,9 @@ const (
 // shapes lists the markers of the built-in systems.
 var shapes = []shape{circle, square, triangleUp, diamond, triangleDown}
 
+// spareShapes keep the variants of several systems apart in greyscale.
+var spareShapes = []shape{"star", "triangle right", "plus", "triangle left", "cross", "hourglass", "bow tie"}
+
 var corners = map[shape][]vg.Point{
 	square:       {{X: -0.8, Y: -0.8}, {X: 0.8, Y: -0.8}, {X: 0.8, Y: 0.8}, {X: -0.8, Y: 0.8}},
 	triangleUp:   {{X: -1, Y: -0.7}, {X: 1, Y: -0.7}, {X: 0, Y: 1.05}},
@@ -203,11 +210,12 @@ type marker struct {
 	color  color.Color
 	shape  shape
 	filled bool
+	growth vg.Length // of the radius
 }
 
 // draw draws the marker at a point.
 func (m marker) draw(c draw.Canvas, at vg.Point) {
-	const radius = 2.1
+	radius := 2.1 + m.growth
 	var path vg.Path
 	if m.shape == circle {
 		path.Move(vg.Point{X: at.X + 0.95*radius, Y: at.Y})

@@ -125,16 +125,13 @@ func curveOf(all []readBin) metric.Curve {
 	return metric.CurrentStatus(looks)
 }
 
-// leftEdgeMS is the time at the left edge of the logarithmic axis, in milliseconds. Time 0 is drawn there.
-const leftEdgeMS = 0.05
-
 // drawVisibility draws the curves of all cells. It also returns the total number of reads. A logarithmic vertical
 // axis shows the reads that miss the write, because their share approaches 0.
 func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 	p, d := b.chart, b.source.Data
 	var panels []figure.Panel
 	var curves [][]visibilityCurve
-	var times, shares []float64
+	var starts, times, shares []float64
 	missing := p.f.YScale == "log"
 	shown := func(seen float64) float64 {
 		if missing {
@@ -156,6 +153,7 @@ func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 			i, panels, curves = len(panels), append(panels, figure.Panel{Title: of.Panel}), append(curves, nil)
 		}
 		panels[i].Series, curves[i], reads = append(panels[i].Series, v.Series), append(curves[i], v), reads+v.reads
+		starts = append(starts, v.curve[0].At)
 		for _, x := range v.curve {
 			if x.Share < 0.9995 {
 				last, times, shares = max(last, x.At), append(times, x.At), append(shares, shown(x.Share))
@@ -170,7 +168,11 @@ func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 	xLimits, yLimits := p.f.Limits()
 	p.reportHidden(xLimits, times)
 	p.reportHidden(yLimits, shares)
-	xs, ys, yName := scale{log: true, low: leftEdgeMS, high: 1.6 * last, zero: true}, scale{high: 1.02}, "share of reads that see the write"
+	if xLimits.Min != nil && *xLimits.Min == 0 {
+		starts = append(starts, 0)
+	}
+	xs := scaleOf(slices.Concat(starts, times, []float64{1.6 * last}), "log").withPadding(0.03, 0)
+	ys, yName := scale{high: 1.02}, "share of reads that see the write"
 	if p.f.XScale == "linear" || xLimits.Max != nil && *xLimits.Max <= 0 || xLimits.Min != nil && *xLimits.Min < 0 {
 		xs = scale{high: xs.high}
 	} else if xLimits.Min != nil && *xLimits.Min == 0 { // The axis already begins with 0.
