@@ -25,7 +25,9 @@ func runAndCaption(t *testing.T, keys, y string) (out, caption string) {
 
 // sharesWarning reports whether a caption has the beginning of a warning in the output.
 func sharesWarning(out, caption string) bool {
-	return slices.ContainsFunc(strings.Split(out, "warning: * ")[1:], func(w string) bool { return strings.Contains(caption, w[:25]) })
+	return slices.ContainsFunc(strings.Split(out, "warning: * ")[1:], func(w string) bool {
+		return strings.Contains(strings.ToLower(caption), strings.ToLower(w[:25]))
+	})
 }
 
 func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T) {

@@ -35,7 +35,7 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
 		path := filepath.Join(dir, name+".toml")
 		writeFile(t, path, c.text)
-		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ (150ms-300ms in Raft, but 10s in Zab)") != c.warns {
+		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ (150-300 ms in Raft, but 10 s in Zab)") != c.warns {
 			t.Errorf("with %s timeouts, want a warning about different timeouts: %t; the output is\n%s", name, c.warns, out)
 		}
 	}

@@ -84,7 +84,7 @@ func TestAVerdictKeepsTheWarningOfItsStatistic(t *testing.T) {
 		"the paper":  string(read(t, filepath.Join(paper, "claims.tex"))),
 		"the report": opening,
 	} {
-		if !strings.Contains(text, "A median lies between two modes") {
+		if !strings.Contains(text, "lies between two modes") {
 			t.Errorf("%s lacks the warning: %.1000s", name, text)
 		}
 	}

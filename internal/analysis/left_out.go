@@ -1,12 +1,7 @@
 package analysis
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
 	"raftzab/internal/column/states"
-	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -32,31 +27,4 @@ func LeftOutOf(s *results.Summary) int {
 		return int(s.LeftOut)
 	}
 	return 0
-}
-
-// LateServers names the servers without which some trials began, as in "server 4" or "some of the servers 2, 4". It also
-// counts these trials.
-func LateServers(cells ...*Cell) (names string, trials int) {
-	var ids []int
-	for _, c := range cells {
-		trials += c.Count(func(t *results.Trial) bool { return t.LateServers != "" })
-		for _, t := range c.Rows {
-			for field := range strings.FieldsSeq(t.LateServers) {
-				ids = append(ids, int(number.Parse(field)))
-			}
-		}
-	}
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
-	switch len(ids) {
-	case 0:
-		return "", 0
-	case 1:
-		return fmt.Sprint("server ", ids[0]), trials
-	}
-	const mostRanges = 3
-	if ranges := number.Ranges(ids); len(ranges) <= mostRanges {
-		return "some of the servers " + strings.Join(ranges, ", "), trials
-	}
-	return "some servers", trials
 }

@@ -71,7 +71,7 @@ func TestAdviceOnSeveralFailoversCountsOnlyFaultsThatCanEndALeadership(t *testin
 }
 
 func TestRemarksOnTheModelAndTheClientsNeedAllTheirConditions(t *testing.T) {
-	const fast, acknowledgements = "need no time to compute", "Linux delays acknowledgements"
+	const fast, acknowledgements = "CPU time is not modelled", "Delayed TCP acknowledgements"
 	temporary := faultsOf("at = '2s', kind = '§', target = 'leader', for = '1s'")
 	checkRemarks(t, []border{
 		{withClients + "network.delay = '§'", "1ms", "999us", fast},

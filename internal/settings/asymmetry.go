@@ -24,11 +24,11 @@ func Asymmetry(s *Settings) string {
 	namesVoter := func(f FaultSpec) bool { return slices.ContainsFunc(namedServers(f), isVoter) }
 	switch {
 	case PlacesDiffer(s):
-		return "The servers differ in their place"
+		return "Network links differ between servers"
 	case slices.ContainsFunc(s.Nodes, func(n Node) bool { return slices.ContainsFunc(n.ID, isVoter) }):
-		return "The servers differ in their settings"
+		return "The servers are configured differently"
 	case !s.Cluster.LeaderFirst && slices.ContainsFunc(s.Faults, namesVoter): // with leader_first, the numbers follow the leader
-		return "A fault names servers by their numbers"
+		return "A fault targets fixed server IDs"
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package paper
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -37,21 +38,43 @@ func methodOf(main []*scenario, total int) string {
 		"Rows marked Raft or Zab apply to all implementations of that protocol, unless they name some. " +
 		"Faults are listed in time order, with times counted from the start of a trial; " +
 		"a number in square brackets is the position of a fault in the scenario file. " +
-		"The observation period starts at the first fault, or after the warm-up if there is none.\n\n")
+		"A trial with an observation time ends that long after the first fault, or after the warm-up if there is none. " +
+		"Workload statistics start at the end of the warm-up, unless they are listed as measured from the fault.")
+	var lists strings.Builder
 	for _, s := range main {
-		s.writeSettings(&b)
+		s.writeSettings(&lists)
 	}
-	return b.String()
+	for _, term := range terms {
+		if regexp.MustCompile(term.pattern).MatchString(lists.String()) {
+			b.WriteString(" " + term.definition)
+		}
+	}
+	return b.String() + "\n\n" + lists.String()
+}
+
+// terms defines the words that the lists of settings can contain.
+var terms = []struct{ pattern, definition string }{
+	{`{timeouts}.*given`, `\emph{Given} timeouts are used as listed, without matching them across systems.`},
+	{`{timeouts}.*matched`, `With \emph{matched} timeouts, Zab's tick times syncLimit equals Raft's mean election timeout.`},
+	{`{timeouts}.*defaults`, `With \emph{defaults}, each system uses the default timeouts of its product.`},
+	{`{conditions}.*equal`, `\emph{Equal} conditions replace defaults that differ between the systems, ` +
+		`such as timeouts and writer placement; the resulting values are listed.`},
+	{`partitioned`, "Partition groups list server IDs; if a fault says which server 1 is, " +
+		"the other numbers are the remaining voters in random order."},
+	{`drift`, "A clock with positive drift runs fast."},
 }
 
 // writeSystems writes a paragraph on the simulated systems and one on the real ones.
 func writeSystems(b *strings.Builder, main []*scenario) {
 	titles := map[string][]string{} // by mode
-	var machines []string
+	var machines, unseeded []string
 	var measured []figure.Measured
 	for _, s := range main {
 		for _, c := range s.data.Manifest.Cells {
 			titles[c.Mode] = appendNew(titles[c.Mode], titleOf(&c))
+			if results.RepeatOf(c.Mode, c.System) == results.Distribution {
+				unseeded = appendNew(unseeded, titleOf(&c))
+			}
 		}
 		for _, c := range s.data.Run.Cells {
 			if m := s.data.OriginOf(&c).Machine; c.Mode == "live" {
@@ -62,7 +85,12 @@ func writeSystems(b *strings.Builder, main []*scenario) {
 	}
 	if sim := titles["sim"]; sim != nil {
 		fmt.Fprintf(b, "\\paragraph{Simulation.} We ran %s in virtual time, with models of the network, the disks and the processors. ", prose(andList(sim)))
-		b.WriteString("A seed determines the random numbers of these models.\n\n")
+		if unseeded == nil {
+			b.WriteString("The simulation is deterministic for a given seed.\n\n")
+		} else {
+			fmt.Fprintf(b, "A seed drives these models, but trials of %s also depend on the Go scheduler, "+
+				"so only their distribution is reproducible.\n\n", prose(andList(unseeded)))
+		}
 	}
 	if live := titles["live"]; live != nil {
 		fmt.Fprintf(b, "\\paragraph{Real processes.} We ran %s as real processes.", prose(andList(live)))

@@ -18,7 +18,7 @@ var requestCost = &kind{
 	class: where(func(c *cell) bool {
 		return c.CPU.Request > 0 && c.CPU.Syscall == 0 && c.leaderUtilization() >= 0.5
 	}),
-	sentence: says("Simulated servers pay for each request alone, but real ones read many at once, so they can manage several times the rate"),
+	sentence: says("The CPU model does not batch requests, so real servers may sustain several times this load"),
 	remedy:   "Move most of cpu.request to cpu.syscall; raftzab manual simulation has measured costs",
 }
 
@@ -32,7 +32,7 @@ var overload = &kind{
 		fails := func(t *results.Trial) bool { return t.WritesFailed > 0 }
 		return c.hasBatchCosts() && (c.leaderUtilization() >= 0.8 || isHealthy && c.hasRow(fails))
 	}),
-	sentence: says("The simulated servers are at their limit, where real ones can be several times faster or slower, and can keep or lose their leader"),
+	sentence: says("The simulated servers are near saturation, where real ones may differ in leader stability and severalfold in speed"),
 	remedy:   confirmLive,
 }
 
@@ -48,7 +48,7 @@ var hugeValues = &kind{
 		isHuge := c.writes() && c.Workload.ValueSize > largestComparedValue
 		return isHuge && c.CPU.Kilobyte > 0 && (c.Workload.Rate == 0 || c.writesQuickly())
 	}),
-	sentence: says("A simulated disk needs no more time for large values, so real servers can be much slower"),
+	sentence: says("Disk bandwidth is not modelled, so real servers may be much slower with large values"),
 	remedy:   confirmLive,
 }
 
@@ -62,7 +62,7 @@ var freeSnapshots = &kind{
 		return c.isSimulated() && c.writes() && c.Cluster.SnapshotEntries > 0 && expectsCosts
 	}),
 	affects:  exceptFixedRate,
-	sentence: says("A simulated snapshot needs no processor time, so frequent or large snapshots can slow real servers much more"),
+	sentence: says("The CPU cost of snapshots is not modelled, so they may slow real servers much more"),
 	remedy:   confirmLive,
 }
 

@@ -1,7 +1,6 @@
 package warning
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -15,23 +14,30 @@ import (
 
 var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leaderServed, earlyCandidate, unmeasuredElection}
 
-// These are the classes of noLeader. Each completes its sentence.
+// These are the classes of noLeader. Each known cause completes its sentence.
 const (
-	slowVotes   = "a round trip with its fsyncs takes longer than the timeout"
-	narrowRange = "the timeout range is narrower than the message delay, so the votes keep splitting"
+	slowVotes   = "a round of voting, including fsyncs, takes longer than the timeout"
+	narrowRange = "a timeout range narrower than the message delay causes repeated split votes"
 	shortLimit  = "the trials last only a few timeouts"
 	busyCores   = "the servers may be overloaded"
-	otherCause  = "the settings show no reason"
+	otherCause  = "unknown"
 )
 
 var noLeader = &kind{
-	name:    "no-leader",
+	name:    NoLeader,
 	when:    "Trials ended without a first leader, or without a leader for their fault.",
 	columns: allColumns,
 	class:   (*cell).whyNoLeader,
 	sentence: func(g groups) string {
 		n := g.sum(func(c *cell) int { return c.trials.Count(c.lacksLeader) })
-		return fmt.Sprintf("There was no leader in %s: %s", trials(n), JoinWords(distinct(g.all(), (*cell).whyNoLeader)))
+		text, causes := trials(n)+" had no stable initial leader", distinct(g.all(), (*cell).whyNoLeader)
+		switch i := slices.Index(causes, otherCause); {
+		case i < 0:
+			return text + " because " + JoinWords(causes)
+		case len(causes) > 1:
+			return text + ", partly because " + JoinWords(slices.Delete(causes, i, i+1))
+		}
+		return text
 	},
 	remedy: "Write longer or wider timeouts, less load or a longer limit. The terminal says which of these applies",
 	remedyFor: func(g groups) string {
@@ -128,7 +134,7 @@ var unobservedWait = &kind{
 		isBound := func(t *results.Trial) bool { return analysis.RangeOf(t, analysis.LongestWait).IsOpen() }
 		return c.Observe == 0 && !settings.OnlyKillsLeader(c.Settings) && (!c.hasRows() || c.hasRow(isBound))
 	}),
-	sentence: says("The trials end before these faults can have shown all their effects, so the longest wait is only a lower bound"),
+	sentence: says("Trials end before the faults take full effect, so the longest write stall is a lower bound"),
 	remedy:   `Write observe = "10s", or another time that covers the faults and their repairs`,
 }
 
@@ -140,7 +146,7 @@ var shortTrial = &kind{
 		hasOtherWarning := c.Observe == 0 && c.trials.HasWaits() // unobservedWait
 		return !hasOtherWarning && c.hasRow(hasStayed) && slices.ContainsFunc(c.Faults, c.mayDeposeAfterEnd)
 	}),
-	sentence: says("Trials in which the leader stayed ended too soon after a fault, so a longer trial may still replace the leader"),
+	sentence: says("Trials in which the leader survived ended too soon after the fault to rule out a later election"),
 	remedy:   "Write a longer limit or observe",
 }
 

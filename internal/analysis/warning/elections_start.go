@@ -16,7 +16,7 @@ var earlyCandidate = &kind{
 	when:     "An earlier fault cut links, and a server was already a candidate when the leader failed.",
 	columns:  named("detect_ms", "vote_ms"),
 	class:    where(func(c *cell) bool { return c.hasRow(c.hasEarlyCandidate) }),
-	sentence: says("A server that had been cut off was already a candidate at the fault, so the time to detect the fault counts as voting"),
+	sentence: says("A previously partitioned server was already a candidate at the fault, so failure detection counts as voting time"),
 	remedy:   "Read elect_ms, which includes both phases",
 }
 

@@ -26,7 +26,7 @@ var congestionControl = &kind{
 		fillsWindow := c.Workload.Clients > 0 && c.Workload.ValueSize > largeValue
 		return (c.losesPackets() || c.limitsBandwidth() || fillsWindow) && c.lacks(sysctl.Congestion)
 	}),
-	sentence: says("The real machines had another congestion control than Reno, which changes times on lossy or full links"),
+	sentence: says("The real servers did not use Reno congestion control, which affects times on lossy or saturated links"),
 	remedy:   obtainSettings,
 }
 
@@ -47,7 +47,7 @@ var brokenConnections = &kind{
 		}
 		return cut >= min(longPatience, shortPatience*(c.effectiveCap()/sysctl.LimitedRTO))
 	}),
-	sentence: says("The real machines could close connections during a long partition, unlike the simulator"),
+	sentence: says("Real TCP connections, unlike simulated ones, could time out during a long partition"),
 	remedy:   obtainSettings,
 }
 

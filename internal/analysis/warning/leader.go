@@ -13,7 +13,7 @@ import (
 
 var leader = &kind{
 	name:      "unequal-leaders",
-	when:      "The servers differ in their links, settings or faults. Zab mostly elects the greatest number, and Raft any server.",
+	when:      "The servers differ in their links, settings or faults. Zab usually elects the highest ID, and Raft any server.",
 	columns:   allColumns,
 	key:       "cluster.leader",
 	remedy:    placeLeader,
@@ -44,12 +44,12 @@ var successor = &kind{
 		case c.hasRows() && !c.hasRow(func(t *results.Trial) bool { return !hasStayed(t) }):
 			return ""
 		case c.isZab():
-			return "mostly has the greatest number"
+			return "usually has the highest ID"
 		}
 		return "can be any server"
 	},
 	sentence: func(g groups) string {
-		return "The next leader " + g.String() + ", and the servers differ in their place"
+		return "Network links differ between servers, and the next leader " + g.String()
 	},
 }
 
@@ -110,7 +110,7 @@ func (c *cell) leaderRule() string {
 func otherLeaders(g groups) string {
 	rule := ""
 	if names := g.names(greatestNumber); names != "" {
-		rule = fmt.Sprintf(" (in %s mostly the greatest number)", names)
+		rule = fmt.Sprintf(" (usually the highest ID in %s)", names)
 	}
-	return ", and the systems have different leaders" + rule
+	return ", and the systems elect different leaders" + rule
 }

@@ -30,7 +30,7 @@ var shortTimeout = &kind{
 		timeout := time.Duration(c.Workload.Timeout)
 		return timeout > 0 && c.clientRoundTrip() >= timeout
 	}),
-	sentence:  says("Clients give up a request before its reply can arrive"),
+	sentence:  says("The request timeout expires before a reply can arrive"),
 	remedy:    raiseTimeout,
 	remedyFor: raiseDeadline,
 }
@@ -58,7 +58,7 @@ var failedRequests = &kind{
 		if !slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Workload.Reads > 0 }) {
 			requests = "writes"
 		}
-		return fmt.Sprintf("Without any fault, up to %.0f %% of the %s failed", 100*g.most((*cell).failedShare), requests)
+		return fmt.Sprintf("Up to %.0f%% of the %s failed although no fault was injected", 100*g.most((*cell).failedShare), requests)
 	},
 	remedy: raiseTimeout + ", or lower the load. If the leader changed, raise the election timeout",
 	remedyFor: func(g groups) string {
@@ -101,7 +101,7 @@ var shortObserve = &kind{
 	class: where(func(c *cell) bool {
 		return c.isInLockstep() || c.backlogShare() >= relevantError && c.networkExplainsLatency()
 	}),
-	sentence: says("The measured time is too short for such slow requests, so the throughput differs from that of a long run"),
+	sentence: says("The measurement period is too short relative to the latency to show steady-state throughput"),
 	remedy:   fmt.Sprintf("Raise observe to %d times the latency", enoughLatencies),
 	remedyFor: func(g groups) string {
 		return fmt.Sprintf(`Write observe = "%.0fs"`, math.Ceil(enoughLatencies*g.most((*cell).latencySeconds)))
@@ -114,7 +114,7 @@ var growingBacklog = &kind{
 	columns: speed,
 	class:   where(func(c *cell) bool { return c.backlogShare() >= relevantError && !c.networkExplainsLatency() }),
 	sentence: func(g groups) string {
-		return fmt.Sprintf("The backlog grew by up to %.0f %% of the requests, so latency and throughput can depend on the length of a trial",
+		return fmt.Sprintf("The backlog grew by up to %.0f%% of the requests, so latency and throughput can depend on the length of a trial",
 			100*g.most((*cell).backlogShare))
 	},
 	remedy: "Lower workload.rate, or write a longer observe to see whether the system catches up",

@@ -51,11 +51,11 @@ func TestTheRowsShowAMisleadingThroughput(t *testing.T) {
 		want                                  string
 	}{
 		{open, 2000, 5, 990, 20, ""},
-		{open, 1400, 600, 700, 20, "30 % of the writes failed"},
+		{open, 1400, 600, 700, 20, "30% of the writes failed"},
 		{open + crash, 2400, 600, 800, 20, ""},
 		{open + crash, 5000, 0, 1000, 20, ""}, // the fault came late
-		{open + crash, 3000, 0, 800, 20, "grew by up to 20 %"},
-		{open, 2000, 0, 600, 810, "grew by up to 40 %"},
+		{open + crash, 3000, 0, 800, 20, "grew by up to 20%"},
+		{open, 2000, 0, 600, 810, "grew by up to 40%"},
 		{open + far, 2000, 0, 600, 810, `observe = "41s"`},
 		{closed + far, 20, 0, 10, 810, `observe = "41s"`},
 		{closed + far, 20, 0, 10, 990, ""},

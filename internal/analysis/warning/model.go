@@ -28,7 +28,7 @@ var noCosts = &kind{
 	key:      "network.delay",
 	class:    where(func(c *cell) bool { return !c.hasCosts() && c.writesQuickly() }),
 	affects:  exceptFixedRate,
-	sentence: says("Simulated servers need no time to compute, so real writes can take several times as long on such a fast network"),
+	sentence: says("CPU time is not modelled, so real writes may take several times as long on a network this fast"),
 	remedy:   `Write costs into [cpu], or confirm the result with mode = "live"`,
 }
 
@@ -41,7 +41,7 @@ var valueCosts = &kind{
 		ignoresSize := c.hasCosts() && c.CPU.Kilobyte == 0
 		return ignoresSize && c.Workload.ValueSize > largeValue && (c.Workload.Rate == 0 || c.writesQuickly())
 	}),
-	sentence: says("The costs of simulated servers do not grow with the size of a value, so real servers can be several times slower"),
+	sentence: says("Modelled CPU costs do not grow with value size, so real servers may be several times slower"),
 	remedy:   "Add cpu.kilobyte; raftzab manual simulation has measured costs",
 }
 
@@ -56,7 +56,7 @@ var messageCost = &kind{
 	class: where(func(c *cell) bool {
 		return c.CPU.Message > 0 && slices.Contains(c.data.Run.Observed, Saturation)
 	}),
-	sentence: says("Simulated servers pay for each message alone, which understates the throughput of busy ones"),
+	sentence: says("The CPU model does not batch messages, which understates peak throughput"),
 	remedy:   "Replace cpu.message with costs that know batches; raftzab manual simulation has measured ones",
 }
 
@@ -74,7 +74,7 @@ var slowStart = &kind{
 		wait := slowStartTime(c.Workload.ValueSize, rtt)
 		return wait > 0 && wait+rtt > timeout/2
 	}),
-	sentence: says("On an idle connection a value needs more than half of the timeout, so real servers can need far longer to replace a leader"),
+	sentence: says("Sending a value in TCP slow start takes over half the timeout, so real failovers may take far longer"),
 	remedy:   confirmLive,
 }
 
@@ -91,7 +91,7 @@ var delayedAcks = &kind{
 		sample := c.trials.Sample(column)
 		return sample.N() == 0 || sample.Median().Value() < shortRecoveryMS
 	},
-	sentence: says("Linux delays acknowledgements and the simulator does not, so a short recovery can take twice as long on real servers"),
+	sentence: says("Delayed TCP acknowledgements are not modelled, so a short recovery may take twice as long on real servers"),
 	remedy:   confirmLive,
 }
 
@@ -158,6 +158,6 @@ var messageSizes = &kind{
 		}
 		return c.Protocol()
 	},
-	sentence: says("The sizes of messages come from different models, so they do not show which system sends fewer bytes"),
+	sentence: says("Message sizes are modelled differently for each system, so byte counts are not comparable"),
 	remedy:   `Compare wire_bytes or write_wire_bytes with mode = "live"`,
 }

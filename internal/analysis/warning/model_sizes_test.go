@@ -26,7 +26,7 @@ func TestSizesOfDifferentModelsGetAWarning(t *testing.T) {
 		}
 		sheet := In(d).Sheet()
 		sheet.AddAll(ColumnsIn(c.expression)...)
-		if got := fmt.Sprint(sheet.Warnings()); strings.Contains(got, "different models") != c.want {
+		if got := fmt.Sprint(sheet.Warnings()); strings.Contains(got, "modelled differently") != c.want {
 			t.Errorf("%+v has the warnings %v", c, got)
 		}
 	}

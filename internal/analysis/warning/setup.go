@@ -39,7 +39,7 @@ var closedLoop = &kind{
 		}
 		return c.losesPackets() || c.hidesStalls("write")
 	},
-	sentence: says("Each client waits for its reply, so few requests meet a stall, and this coordinated omission makes latencies too low"),
+	sentence: says("Closed-loop clients send few requests during a stall, so coordinated omission understates latency"),
 	remedy:   "Set workload.rate",
 }
 
@@ -69,7 +69,7 @@ var separateSessions = &kind{
 		usesTwoServers := w.ReadMode == "local" && !w.Stay && !c.Clients.IsStock()
 		return promisesOrder && usesTwoServers && misses
 	}),
-	sentence: says("A client writes in one session and reads in another, so a missed write breaks no guarantee of a session"),
+	sentence: says("Clients read and write in separate sessions, so a missed write does not violate read-your-writes"),
 	remedy:   `To measure one session of live ZooKeeper, write clients.library = "stock"`,
 }
 
@@ -82,7 +82,7 @@ var fixedTime = &kind{
 	affects: func(c *cell, column string) bool {
 		return !results.ColumnOf(column).Probes || c.dependsOnFaultTime(true)
 	},
-	sentence: says("The fault comes at a fixed time, so the failover depends on where this time falls between two heartbeats"),
+	sentence: says("The fault is injected at a fixed time, so failover time depends on its offset within the heartbeat interval"),
 	remedy:   `Write a range, such as at = "uniform(2s, 3s)"`,
 	remedyFor: func(g groups) string { // the range must cover the longest interval between heartbeats
 		c := g.first()
@@ -159,7 +159,7 @@ var initLimit = &kind{
 	}),
 	sentence: func(g groups) string {
 		limit := slices.MaxFunc(g.all(), func(a, b *cell) int { return cmp.Compare(a.initLimit(), b.initLimit()) }).initLimit()
-		return fmt.Sprintf("Zab's initLimit ends a synchronization within %g s, which can be too early for a server to join", limit.Seconds())
+		return fmt.Sprintf("Zab's initLimit aborts synchronization within %g s, which may be too short for a server to join", limit.Seconds())
 	},
 	remedy:    "Raise zab.init_limit",
 	condition: "zab.init_limit",

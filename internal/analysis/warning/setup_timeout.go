@@ -15,7 +15,7 @@ var clientTimeout = &kind{
 	columns:  throughput.and(named("t_max_ms", "k_max")),
 	key:      "workload.timeout",
 	class:    where((*cell).waitsForClientTimeout),
-	sentence: says("The clients of a silent leader wait for their own timeout, so new writes begin later than the failover ends"),
+	sentence: says("The results depend on the request timeout, because clients stay with the old leader until it expires"),
 	affects: func(c *cell, column string) bool { // only an isolated leader answers reads meanwhile
 		return throughput.has(column) || c.hasFault(fault.Isolate)
 	},
@@ -53,7 +53,7 @@ var abandonedRequests = &kind{
 	when:     "A pause, a slow link or a slow disk can delay requests beyond `workload.timeout`. At least 1 % fail, although the leader stays.",
 	columns:  throughput.and(named("writes_failed", "reads_failed")),
 	class:    where((*cell).abandonsRequests),
-	sentence: says("Clients give up requests that the fault only delays, so the throughput and the failures depend on their timeout"),
+	sentence: says("Clients abandon requests that are merely delayed, so throughput and failures depend on the request timeout"),
 	remedy:   "Compare the result with that of a longer workload.timeout",
 }
 

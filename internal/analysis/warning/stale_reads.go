@@ -18,7 +18,7 @@ var growingStaleness = &kind{
 	columns: readAges,
 	class:   where(func(c *cell) bool { return c.hasRow(endsBehind) }),
 	sentence: func(g groups) string {
-		return "A server was still falling behind at the end of " + trials(g.count(endsBehind)) + ", so the age of its reads depends on the length of the trial"
+		return "A server was still falling behind at the end of " + trials(g.count(endsBehind)) + ", so staleness depends on the trial length"
 	},
 	remedy: "For an exact value, end the fault or lower the load, and observe until the server has caught up",
 	needless: func(c, _ *cell, column string) bool { // the number is already marked as a lower bound

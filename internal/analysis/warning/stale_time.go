@@ -11,7 +11,7 @@ var startupStaleness = &kind{
 	columns: readAges,
 	class:   where(startInflatesStaleTime),
 	sentence: says("Replication over a distant link needs several round trips to reach its full rate, " +
-		"so the start of the clients can inflate the age of reads"),
+		"which may inflate staleness at the start of the workload"),
 	remedy: "Write a longer observe, and use stale_time_ms, because the greatest age still includes the start",
 }
 
@@ -36,8 +36,8 @@ var briefFollowerReads = &kind{
 	when:    "Clients read at the leader or at the only server, and got stale answers while that server did not lead.",
 	columns: named("stale_time_ms"),
 	class:   where(func(c *cell) bool { return c.readsAtLeader() && c.hasRow(hasPositiveStaleTime) }),
-	sentence: says("Reads reached a follower only when their server had lost the leadership, " +
-		"so the stale time does not say how long stale answers lasted"),
+	sentence: says("The only follower reads were served by deposed leaders, " +
+		"so the stale time does not measure how long stale reads persisted"),
 	remedy: "Use the columns stale and t_max_ms, or let clients read at followers",
 }
 
@@ -54,7 +54,7 @@ var noStaleTime = &kind{
 		hasReads := c.hasRow(func(t *results.Trial) bool { return t.Reads > 0 })
 		return hasReads && !c.hasClearedStaleTime() && !c.hasRow(func(t *results.Trial) bool { return t.StaleTime >= 0 })
 	}),
-	sentence: says("The stale time is empty, because no follower or observer answered a read of a key that was written"),
+	sentence: says("The stale time is undefined, because no follower or observer served a read of a written key"),
 	remedy:   "Use t_max_ms, which includes the reads at leaders",
 }
 

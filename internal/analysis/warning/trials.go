@@ -21,6 +21,8 @@ const (
 	Disturbed       = number.Disturbed
 	BetweenModes    = number.BetweenModes
 	WithoutFailures = "without-failures"
+	NoLeader        = "no-leader"
+	UnequalTimeouts = "unequal-timeouts"
 )
 
 var disturbed = &kind{
@@ -30,7 +32,7 @@ var disturbed = &kind{
 	class:   where(func(c *cell) bool { return c.trials.Disturbed > 0 }),
 	sentence: func(g groups) string {
 		n := g.sum(func(c *cell) int { return c.trials.Disturbed })
-		return fmt.Sprintf("Other work on the machine disturbed %s of %s (%s), so times can be too long", trials(n), g.names(g[0].class), number.DisturbedSign)
+		return fmt.Sprintf("Background load on the host disturbed %s of %s (%s), which may inflate the times", trials(n), g.names(g[0].class), number.DisturbedSign)
 	},
 	remedy: "Run again when the machine is quieter",
 }
@@ -61,7 +63,7 @@ func dependence(k *kind, control func(c *cell, column string) string) *kind {
 	k.class = func(c *cell) string { return findingIn(c, analysis.MainTimes...) }
 	k.needless = func(c, _ *cell, column string) bool { return findingIn(c, column) == "" }
 	k.sentence = func(g groups) string {
-		return "Live trials depend on how they ran: in one cell of " + g.first().Title()
+		return "The measurement procedure affects the results: in one configuration of " + g.first().Title()
 	}
 	k.example = func(g groups, columns []string) string { return cmp.Or(findingIn(g.first(), columns...), g[0].class) }
 	return k
@@ -79,7 +81,7 @@ var shortWarmup = &kind{
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasShortWarmup) }),
 	sentence: func(g groups) string {
-		return "In " + trials(g.count(hasShortWarmup)) + ", clients or faults began before all servers followed a leader"
+		return "In " + trials(g.count(hasShortWarmup)) + ", the workload or faults started before all servers had joined the leader"
 	},
 	remedy: "Write a longer warmup, or remove the key so that each trial waits",
 }
@@ -90,17 +92,15 @@ var lateServers = &kind{
 	name:    "late-servers",
 	when:    "Trials [began without a server](../measurement.md#the-start-of-a-trial).",
 	columns: allColumns,
-	class:   where(func(c *cell) bool { return c.hasRow(func(t *results.Trial) bool { return t.LateServers != "" }) }),
+	class:   where(func(c *cell) bool { return c.hasRow(hasLateServers) }),
 	sentence: func(g groups) string {
-		var cells []*analysis.Cell
-		for _, c := range g.all() {
-			cells = append(cells, c.trials)
-		}
-		servers, n := analysis.LateServers(cells...)
-		return fmt.Sprintf("%s of %s began without %s, which did not follow the leader in time", trials(n), g.names(g[0].class), servers)
+		return fmt.Sprintf("%s of %s began before every server had joined the leader",
+			trials(g.count(hasLateServers)), g.names(g[0].class))
 	},
 	remedy: "Check the links and the timeouts, in Zab also zab.init_limit. See the column late_servers",
 }
+
+func hasLateServers(t *results.Trial) bool { return t.LateServers != "" }
 
 var idleFaults = &kind{
 	name:    "idle-fault",
@@ -140,7 +140,7 @@ var differingRuns = &kind{
 	columns: failover,
 	class:   where(func(c *cell) bool { return len(c.trials.Disagreeing()) > 0 }),
 	sentence: func(g groups) string {
-		return fmt.Sprintf("Each trial ran twice, with and without probing writes, and in %d of them the leader stayed in only one of the two runs",
+		return fmt.Sprintf("Each trial ran twice, with and without writes; in %d of them, the leader survived only one run",
 			g.sum(func(c *cell) int { return len(c.trials.Disagreeing()) }))
 	},
 	remedy: "Write observe, so that each trial runs once. Otherwise elect_ms comes from the run with an election, and times of writes from the run with writes",
@@ -151,7 +151,7 @@ var betweenModes = &kind{
 	when:      "A median lies [between two modes](../measurement.md#medians-between-two-modes).",
 	columns:   allColumns,
 	statistic: analysis.BetweenModes,
-	sentence:  says("A median lies between two modes, so it can jump to the other group of trials in another run"),
+	sentence:  says("The median is unstable because it lies between two modes of the distribution"),
 	remedy:    "Compare the means instead",
 }
 
@@ -160,7 +160,7 @@ var withoutFailures = &kind{
 	when:      "Requests failed, and a mean leaves them out.",
 	columns:   named("write_latency_ms", "read_latency_ms"),
 	statistic: analysis.WithoutFailures,
-	sentence:  says("A mean latency leaves out the requests that failed"),
+	sentence:  says("Mean latencies exclude failed requests"),
 	remedy:    "Use a quantile, which counts them as the slowest",
 }
 

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -28,16 +27,6 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 		}
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("a figure of %s has the warning %q, want one about %q", shown, got, want)
-		}
-	}
-}
-
-func TestLateServersAreNotListedOneByOne(t *testing.T) {
-	for late, want := range map[string]string{"4": "server 4", "1 2 3 4 10": "some of the servers 1-4, 10", "1 3 5 7": "some servers"} {
-		var c analysis.Cell
-		c.Add(&results.Trial{LateServers: late})
-		if got, _ := analysis.LateServers(&c); got != want {
-			t.Errorf("the late servers %s are %q, want %q", late, got, want)
 		}
 	}
 }

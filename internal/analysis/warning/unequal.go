@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/column"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
@@ -22,7 +23,7 @@ var unequalKinds = []*kind{timeouts, writers, writersByReadMode, heartbeats, lea
 const timeoutFactor = 1.2
 
 var timeouts = &kind{
-	name: "unequal-timeouts",
+	name: UnequalTimeouts,
 	when: "The timeouts differ by 20% or more, and the scenario asks for equal conditions, has not chosen both, " +
 		"or uses Raft's timeout as Zab's tick.",
 	columns:   allColumns,
@@ -51,9 +52,9 @@ var timeouts = &kind{
 		case low == 0, c.Timeouts == "matched" && len(c.Nodes) > 0: // matching ignores the timeouts of single servers
 			return ""
 		case low == high:
-			return low.String()
+			return number.Duration(low)
 		default:
-			return low.String() + "-" + high.String()
+			return number.Span(number.Duration(low), number.Duration(high))
 		}
 	},
 	differ: func(a, b *cell, _ string) bool {
@@ -153,7 +154,7 @@ var writers = &kind{
 	sentence: func(g groups) string {
 		subject, forwarding := g.names(notForwarded), g.cells("forwarded")
 		if forwarding != nil && (subject == "" || forwarding[0].asksForLeader()) {
-			return "Followers of " + g.names("forwarded") + " forward writes, so writers that ask for the leader stay at any voter"
+			return "Followers of " + g.names("forwarded") + " forward writes, so writers are never redirected to the leader"
 		}
 		verb, owner := "does", "its"
 		if strings.Contains(subject, " and ") {
@@ -164,7 +165,7 @@ var writers = &kind{
 		case forwarding == nil:
 			return text + " use the leader"
 		case forwarding[0].Workload.Stay:
-			return text + ` fail at all other servers than the leader`
+			return text + ` fail at every server except the leader`
 		}
 		return fmt.Sprintf(`%s use the leader, but those of %s use %s`,
 			text, g.names("forwarded"), Servers[forwarding[0].writersPlace()])
@@ -235,7 +236,7 @@ var heartbeats = &kind{
 	needless: ifWritten("raft.heartbeat"),
 	peers:    sameSystem,
 	class:    defaultHeartbeat,
-	sentence: says("Raft's heartbeat interval grows with its timeout, so its followers also learn later of a commit"),
+	sentence: says("Raft's heartbeat interval grows with its timeout, so its followers also learn of commits later"),
 }
 
 // defaultHeartbeat returns the interval of heartbeats if it is the default for the timeout, and if commits wait for it.
@@ -281,8 +282,9 @@ var probes = &kind{
 	},
 	affects: func(c *cell, _ string) bool { return len(c.Faults)-c.countFaults(isRepair) > 1 || c.mayLoseLeader() },
 	sentence: func(g groups) string {
-		return fmt.Sprintf("Only the leader accepts probes in %s, so an outage can seem up to %s longer than in %s",
-			g.names(notForwarded), g.cells(notForwarded)[0].Probe.Interval, g.names("forwarded"))
+		return fmt.Sprintf("Outages are sampled with periodic writes, which only the leader accepts in %s, "+
+			"so they can be overestimated by up to %s relative to %s",
+			g.names(notForwarded), number.Duration(time.Duration(g.cells(notForwarded)[0].Probe.Interval)), g.names("forwarded"))
 	},
 }
 
@@ -318,7 +320,8 @@ var backlog = &kind{
 		return column != "change_ms" || c.hasFault(fault.Add)
 	},
 	sentence: func(g groups) string {
-		return fmt.Sprintf("All servers accept probes in %s, but only the leader does in %s, so a server misses more entries in the former",
+		return fmt.Sprintf("A recovering server has more entries to fetch in %s, where every server accepts the measurement writes, "+
+			"than in %s, where only the leader does",
 			g.names("forwarded"), g.names(notForwarded))
 	},
 }
@@ -359,7 +362,7 @@ var isolatedLeader = &kind{
 		case !slices.ContainsFunc(c.Faults, cuts) || c.Own != nil:
 			return ""
 		case c.Protocol() == "raft" && c.Raft.CheckQuorum != nil && !*c.Raft.CheckQuorum:
-			return "stays in office"
+			return "remains leader"
 		}
 		return "steps down"
 	},
@@ -380,12 +383,12 @@ var spares = &kind{
 		case !c.addsRunningSpare():
 			return ""
 		case c.isZab():
-			return "has the log before it is added"
+			return "already has the log"
 		}
-		return "is empty"
+		return "starts empty"
 	},
 	sentence: func(g groups) string {
-		return "A running spare " + g.String()
+		return "A newly added server " + g.String()
 	},
 }
 
@@ -425,7 +428,7 @@ var following = &kind{
 		return "before it has caught up"
 	},
 	sentence: func(g groups) string {
-		return "A returning server follows " + g.String()
+		return "A recovering server counts as a follower " + g.String()
 	},
 }
 

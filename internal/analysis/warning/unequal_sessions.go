@@ -20,7 +20,7 @@ var sessions = &kind{
 	peers:     otherSystems,
 	class:     (*cell).sessionRule,
 	sentence: func(g groups) string {
-		return "A client that changes its server " + g.String()
+		return "A client that switches servers " + g.String()
 	},
 	remedyFor: func(g groups) string {
 		switch {
@@ -43,7 +43,7 @@ var relaxedSessions = &kind{
 	class: where(func(c *cell) bool {
 		return c.isZab() && c.Declared == nil && c.sessionRule() == readsOlder && !c.wrote("workload.monotonic")
 	}),
-	sentence: says("The sessions of all systems may read older state here, although ZooKeeper's sessions never do"),
+	sentence: says("Monotonic reads are disabled in all systems, although ZooKeeper normally guarantees them"),
 	remedy:   "Write workload.monotonic = true, which gives all systems that guarantee",
 }
 

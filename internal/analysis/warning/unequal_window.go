@@ -37,7 +37,7 @@ var windows = &kind{
 	},
 	affects: exceptFixedRate,
 	sentence: func(g groups) string {
-		return "The window of messages under way to a follower differs (" + g.String() + "), so writes can queue at the leader"
+		return "The limit on in-flight messages per follower differs (" + g.String() + "), so writes can queue at the leader"
 	},
 	remedy: "Raise raft.window until the result no longer changes",
 }

@@ -89,7 +89,7 @@ func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial
 	printed, _ := command.CombinedOutput() // a violation after an empty disk sets the exit code
 	text := strings.Join(strings.Fields(string(printed)), " ")
 	hasFigure := !strings.Contains(text, "figure t is not drawn")
-	if hasFigure && !strings.Contains(text, "the leader stayed in only one") {
+	if hasFigure && !strings.Contains(text, "the leader survived only one") {
 		return fmt.Errorf("the passes disagree on the leader, without a warning:\n%s", printed)
 	}
 	return nil

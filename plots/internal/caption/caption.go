@@ -83,7 +83,9 @@ type draft struct {
 	live  []figure.Measured
 	setup *describe.Setup
 
-	sentences []string
+	sentences    []string
+	title        string // "" if the caption omits it
+	saidNoLeader bool
 }
 
 func newDraft(s Subject) *draft {

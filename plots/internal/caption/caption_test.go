@@ -42,7 +42,7 @@ func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 func TestRemarksFollowTheStatistics(t *testing.T) {
 	c := captionOf(figure.Line, verdict.Value{N: 1000}, Remarks{Pooled: []string{"case"}, Hidden: []string{"3 above"}})
 	const want = "Elections. Medians, n = 1,000 simulated trials. " +
-		"Trials are pooled regardless of case. Values beyond the axes: 3 above.\n"
+		"Trials are pooled regardless of case. Some values lie beyond the axes (3 above).\n"
 	if c.Text != want || c.Footer != "" {
 		t.Errorf("caption = %q, want only the text %q", c, want)
 	}
@@ -53,7 +53,7 @@ func TestCaptionsNameCellsWithOnlyLeftOutTrials(t *testing.T) {
 	cell.Add(&results.Trial{States: "trial:no_leader"})
 	c := draft{Subject: Subject{Figure: &figure.Figure{}, Source: figure.NewSource(&results.Data{}, figure.File{})}}
 	c.addLeftOutTrials(&tally{}, []*analysis.Cell{cell})
-	if want := "All trials are excluded for Zab, far."; !strings.Contains(c.String(), want) {
+	if want := "No trials remain for Zab, far."; !strings.Contains(c.String(), want) {
 		t.Errorf("the caption lacks %q: %s", want, c.String())
 	}
 }
@@ -65,8 +65,8 @@ func TestAWarningHasTheLabelsOfTheFigure(t *testing.T) {
 		{Key: "case", Values: []string{"nocache"}},
 		{Key: "cluster.voters", Values: []string{"5", "9", "13"}},
 	}
-	got := c.sentenceOf(warning.Warning{Text: "The mean of k_max is low", Only: only, Partly: true})
-	const want = "The mean of versions that the stalest read missed is low (only for “no write cache”; 5, 9 or 13 servers)"
+	got := c.sentenceOf(warning.Warning{Text: "The mean of k_max is low", Only: only})
+	const want = "In the “no write cache” case with 5, 9 or 13 servers, the mean of versions that the stalest read missed is low"
 	if got != want {
 		t.Errorf("the sentence is %q, want %q", got, want)
 	}

@@ -41,15 +41,36 @@ func (c *draft) addConditions() {
 
 // addTitle completes the title of the scenario, which rarely says what one of its figures shows.
 func (c *draft) addTitle() {
-	switch title, shown := c.Figure.Title, c.quantities(); {
+	c.title = c.Figure.Title
+	switch title, shown := c.title, c.quantities(); {
 	case shown == "", title != "" && !c.setup.IsScenarioTitle(title):
 		c.add(title)
 	case title == "", strings.ContainsAny(title, ":?."):
 		c.add(title)
 		c.addf("%s", shown)
+	case repeats(shown, title):
+		c.title = ""
+		c.addf("%s", shown)
 	default:
 		c.add(title + ": " + shown)
 	}
+}
+
+var fillers = strings.Fields("a an the of to in on at by and for with without under after during against versus")
+
+// repeats reports whether a text contains most of the significant words of a title.
+func repeats(text, title string) bool {
+	words, balance := strings.Fields(strings.ToLower(text)), 0
+	for word := range strings.FieldsSeq(strings.ToLower(title)) {
+		switch {
+		case slices.Contains(fillers, word):
+		case slices.Contains(words, word):
+			balance++
+		default:
+			balance--
+		}
+	}
+	return balance > 0
 }
 
 var unitOfAxis = regexp.MustCompile(` \((m?s|%)\)$`)
@@ -79,8 +100,8 @@ var leaderCrash = regexp.MustCompile(`(?i)crash.*leader|leader.*crash`)
 // "failures" does not say what failed.
 func (c *draft) addFault() {
 	f, text := c.Figure, c.setup.Faults()
-	isSaid := strings.Contains(strings.ToLower(f.Title+" "+f.Caption), strings.ToLower(text))
-	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(f.Title)
+	isSaid := strings.Contains(strings.ToLower(c.title+" "+f.Caption), strings.ToLower(text))
+	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(c.title)
 	c.addIf(!isSaid && !isInTitle, text)
 	c.addIf(strings.Contains(text, "are cut") && slices.ContainsFunc(c.cells, cutsOneWay),
 		"A one-way cut also blocks TCP acknowledgements, which soon stalls the other direction")
@@ -102,12 +123,13 @@ func (c *draft) addCluster() {
 	if slices.ContainsFunc(c.cells, func(c results.Cell) bool { return settings.Of(c.Settings).Cluster.Observers > 0 }) {
 		server = "voter"
 	}
-	if name := OnlySystem(c.Placed); !strings.Contains(c.Figure.Title+c.Figure.Caption, name) {
+	if name := OnlySystem(c.Placed); !strings.Contains(c.title+c.Figure.Caption, name) {
 		server = name + " " + server
 	}
 	parts := []string{cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),
 		c.count("cluster.observers", "observer"), delayOf(c.cells),
-		c.phrase("network.loss", "%s packet loss"), c.phrase("network.bandwidth", "%s links"), c.fsync(), c.timeouts()}
+		c.phrase("network.loss", "%s packet loss"), c.transport(), c.phrase("network.bandwidth", "%s links"),
+		c.fsync(), c.timeouts()}
 	parts = slices.Concat(parts, c.setup.Options(c.isOption), c.processors())
 	c.addList("Setup", append(parts, c.setup.Exceptions()))
 }
@@ -161,7 +183,7 @@ func (c *draft) isOption(k settings.Key) bool {
 		return false
 	case "raft.prevote", "raft.check_quorum", "zab.finalize_wait":
 		return c.dependsOnTimeouts()
-	case "network.channel", "network.duplicate", "network.reorder", "cluster.behind", "cluster.snapshot_entries":
+	case "network.duplicate", "network.reorder", "cluster.behind", "cluster.snapshot_entries":
 		return true
 	}
 	return k.Section == "raft" || k.Section == "zab" || k.Caption != "" && k.Section != "cpu"

@@ -48,3 +48,34 @@ func TestCaptionsNameTheTimeoutOfEachSystem(t *testing.T) {
 		t.Errorf("a sweep has the timeouts %q", got)
 	}
 }
+
+func TestCaptionsNameTheTransportWhereItMatters(t *testing.T) {
+	for network, want := range map[string]string{
+		`"Channel": "stream"`: "", `"Channel": "stream", "Loss": 0.1`: "TCP transport", `"Channel": "datagram"`: "UDP transport",
+	} {
+		cell := results.Cell{Mode: "sim", System: "raft", Settings: []byte(`{"Network": {` + network + `}}`)}
+		if got := draftOf("", cell).transport(); got != want {
+			t.Errorf("the transport of %s is %q, want %q", network, got, want)
+		}
+	}
+}
+
+func TestRangesOfDelaysNameTheirStatistic(t *testing.T) {
+	for delay, want := range map[string]string{
+		"5ms":               "one-way delay",
+		"exponential(5ms)":  "exponential one-way delay with mean",
+		"lognormal(5ms, 1)": "log-normal one-way delay with median",
+	} {
+		if got := nameOfDelays([]string{delay}); got != want {
+			t.Errorf("the delay %s is called %q, want %q", delay, got, want)
+		}
+	}
+}
+
+func TestOnlyRepetitiveTitlesAreOmitted(t *testing.T) {
+	for title, want := range map[string]bool{"Time without a leader": true, "Leader crash": false} {
+		if got := repeats("time to a new leader", title); got != want {
+			t.Errorf("the title %q is omitted: %v, want %v", title, got, want)
+		}
+	}
+}

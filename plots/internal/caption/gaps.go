@@ -2,6 +2,7 @@ package caption
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftzab/internal/analysis"
@@ -37,4 +38,43 @@ func (c *draft) gapsInShort() (lines []string) {
 		lines = append(lines, fewTrials)
 	}
 	return lines
+}
+
+// addUnsupported names the cases and swept values that the figure has for other systems, but that a system had to skip.
+func (c *draft) addUnsupported() {
+	var parts labels
+	for _, k := range c.Data.Manifest.Skipped {
+		isOwn := func(o results.Cell) bool { return o.System == k.System && o.Mode == k.Mode }
+		own := slices.IndexFunc(c.cells, isOwn)
+		if own < 0 {
+			continue
+		}
+		ran := slices.DeleteFunc(slices.Clone(c.Data.Manifest.Cells), func(o results.Cell) bool { return !isOwn(o) })
+		key, _, _ := strings.Cut(k.Reason, ":")
+		if valuesIn(ran, k.Case, "case") == nil {
+			key = "case"
+		}
+		has := valuesIn(ran, k.Case, key)
+		lacks := slices.DeleteFunc(valuesIn(c.cells, k.Case, key), func(value string) bool { return slices.Contains(has, value) })
+		if len(lacks) > 0 {
+			name := c.cells[own].Title()
+			if k.Mode == "live" {
+				name = "real " + name
+			}
+			parts.add(name + " with " + c.anyOf(key, lacks))
+		}
+	}
+	c.addIf(parts != nil, "Unsupported combinations are omitted ("+strings.Join(parts, "; ")+")")
+}
+
+// valuesIn returns the values that a swept key, or "case", has in the cells of one case.
+func valuesIn(cells []results.Cell, name, key string) (values labels) {
+	for _, cell := range cells {
+		for _, s := range append([]results.Setting{{Key: "case", Value: name}}, cell.Swept...) {
+			if cell.Case == name && s.Key == key && (s.Value != "" || key == "case") {
+				values.add(s.Value)
+			}
+		}
+	}
+	return values
 }

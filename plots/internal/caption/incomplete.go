@@ -1,11 +1,13 @@
 package caption
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 )
@@ -33,7 +35,8 @@ func (c *draft) addUnfinished(t *tally) {
 	if t.censored >= 0.01 {
 		which = "Up to " + number.Share(t.censored) + " of the trials"
 	}
-	why := "ended before the measurement was complete"
+	why := "ended before the measurement was complete" +
+		cmp.Or(c.phrase("observe", " (observation period %s)"), c.phrase("limit", " (time limit %s)"))
 	if c.shows(requestPercentiles) {
 		why = "had too few requests or too many failed requests"
 	}
@@ -43,7 +46,7 @@ func (c *draft) addUnfinished(t *tally) {
 }
 
 // irregularCells returns the cells of the figure with their rows. It returns nil if all trials began as planned.
-func (c *draft) irregularCells() (cells []*analysis.Cell) {
+func (c *draft) irregularCells() []*analysis.Cell {
 	irregular := false
 	for i := range c.Data.Trials {
 		t := &c.Data.Trials[i]
@@ -52,6 +55,10 @@ func (c *draft) irregularCells() (cells []*analysis.Cell) {
 	if !irregular {
 		return nil
 	}
+	return c.cellsWithRows()
+}
+
+func (c *draft) cellsWithRows() (cells []*analysis.Cell) {
 	for i, cell := range analysis.Cells(c.Data) {
 		if slices.ContainsFunc(c.Placed, func(p figure.Placed) bool { return p.Cell == &c.Data.Manifest.Cells[i] }) {
 			cells = append(cells, cell)
@@ -62,18 +69,39 @@ func (c *draft) irregularCells() (cells []*analysis.Cell) {
 
 // addLeftOutTrials says how many trials are not in n, and why.
 func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
-	withoutFault := t.withoutFault
+	var leaderless, mostLeaderless, withoutFault int
 	for _, cell := range cells { // A cell in which all trials are left out has no value.
 		noLeader, noFault := cell.LeftOut()
-		withoutFault = max(withoutFault, noLeader+noFault)
+		leaderless, mostLeaderless, withoutFault = leaderless+noLeader, max(mostLeaderless, noLeader), max(withoutFault, noFault)
 	}
 	add := func(n int, which string) {
-		c.addIf(n > 0, which+" are excluded (up to "+number.Count(n)+" per value)")
+		c.addIf(n > 0, which+" are excluded (up to "+number.Count(n)+" per configuration)")
 	}
 	add(t.absent, "Trials without this measurement")
 	add(t.unfinished, "Trials that ended before a condition was decided")
-	add(withoutFault, "Trials that never elected an initial leader or reached the fault")
+	add(withoutFault, "Trials that ended before the fault")
+	if leaderless > 0 {
+		c.addLeaderless(leaderless, cells)
+	}
+	if !c.saidNoLeader {
+		add(mostLeaderless, "Trials without a stable initial leader")
+	}
 	c.addLeftOutCells(cells)
+}
+
+// addLeaderless explains n excluded trials. The figure's own warning misses the cells that have no value left to draw.
+func (c *draft) addLeaderless(n int, cells []*analysis.Cell) {
+	sheet := c.Source.Warnings().Sheet()
+	for _, cell := range cells {
+		sheet.Add(cell.ID, "", "idle_faults") // this column has the warnings about whole trials
+	}
+	for _, w := range sheet.Warnings() {
+		if w.Name == warning.NoLeader && strings.HasPrefix(w.Text, number.Count(n)+" ") { // else it counts censored trials too
+			w.Text += "; such trials are excluded"
+			c.addWarning(w)
+			c.saidNoLeader = true
+		}
+	}
 }
 
 // addLeftOutCells names the cells in which all trials are left out.
@@ -88,7 +116,7 @@ func (c *draft) addLeftOutCells(cells []*analysis.Cell) {
 	if len(names) > mostNames {
 		names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
 	}
-	c.addIf(names != nil, "All trials are excluded for "+strings.Join(names, "; "))
+	c.addIf(names != nil, "No trials remain for "+strings.Join(names, "; "))
 }
 
 // cellName returns a name such as "Zab, crash, delay 400 ms".

@@ -1,6 +1,7 @@
 package caption
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -45,7 +46,32 @@ func (c *draft) addLoad() {
 	if c.showsLoad() {
 		parts = append(parts, strings.Replace(c.phrase("workload.value_size", "%s values"), " bytes", "-byte", 1))
 	}
-	c.addList("Workload", parts)
+	c.addList("Workload", slices.Concat(parts, c.clientDelays(), c.requestTimeout()))
+}
+
+// clientDelays describes the links to the clients, which are part of every latency.
+func (c *draft) clientDelays() (parts []string) {
+	for _, who := range []string{"client", "reader", "writer"} {
+		if delay := c.setup.Shared(who + "s.delay"); delay != "" {
+			parts = append(parts, "one-way "+who+" delay "+delay)
+		}
+	}
+	hasOwn := func(cell results.Cell) bool {
+		s := settings.Of(cell.Settings)
+		return cmp.Or(s.Clients.Delay, s.Readers.Delay, s.Writers.Delay) != nil || len(s.Links) > 0
+	}
+	if c.showsLoad() && !slices.ContainsFunc(c.cells, hasOwn) && c.phrase("network.delay", "%s") != "" {
+		return []string{"the same delay to clients as between servers"}
+	}
+	return parts
+}
+
+// requestTimeout names a timeout that the user has set, or that a warning refers to.
+func (c *draft) requestTimeout() []string {
+	if slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return strings.Contains(w.Text, "request timeout") }) {
+		return []string{c.phrase("workload.timeout", "request timeout %s")}
+	}
+	return c.setup.Options(func(k settings.Key) bool { return k.Name == "workload.timeout" })
 }
 
 func (c *draft) processors() (parts []string) {

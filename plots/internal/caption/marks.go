@@ -56,7 +56,7 @@ func (c *draft) addMark() {
 	case figure.Rate:
 		c.addRate()
 	case figure.Visibility:
-		c.addf("%s %s reads; whiskers are 95%% intervals", number.Count(c.Remarks.Reads), c.Remarks.Roles)
+		c.addVisibility()
 	case figure.Map:
 		c.addStatistics(t, wording{statistics: t.plain()})
 	default: // such as a table
@@ -113,6 +113,18 @@ func (c *draft) addHeatmap(t *tally) {
 	if c.Remarks.Undecided != "" {
 		c.addf("Values in parentheses: the trials show no clear difference from %s", c.Remarks.Undecided)
 	}
+}
+
+func (c *draft) addVisibility() {
+	t := tally{trials: trialCount{}}
+	for _, cell := range c.cellsWithRows() {
+		noLeader, noFault := cell.LeftOut()
+		if n := cell.Trials() - noLeader - noFault; n > 0 {
+			t.trials.add(cell.Mode, n)
+		}
+	}
+	c.addf("Proportions with 95%% confidence intervals, n = %s (%s %s reads in total)",
+		t.sizes(), number.Count(c.Remarks.Reads), c.Remarks.Roles)
 }
 
 func (c *draft) addTimeline() {
@@ -191,5 +203,9 @@ func (c *draft) addRemarks() {
 	}
 	c.addKey(r.Crosses, "A cross on the axis marks a missing value")
 	c.addIf(r.OnlyLive, "Real processes")
-	c.addIf(r.Hidden != nil, "Values beyond the axes: "+strings.Join(r.Hidden, ", "))
+	hidden := strings.Join(r.Hidden, ", ")
+	if c.Figure.Mark == figure.CDF && tallyOf(c.Figure, c.Panels).censored > 0 {
+		hidden += ", not counting censored trials"
+	}
+	c.addIf(r.Hidden != nil, "Some values lie beyond the axes ("+hidden+")")
 }

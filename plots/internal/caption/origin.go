@@ -16,6 +16,7 @@ const DisturbedSign = number.DisturbedSign
 
 // addOrigin adds what was measured.
 func (c *draft) addOrigin() {
+	c.addUnsupported()
 	c.addGaps()
 	if versions := figure.VersionsInShort(c.live); versions != "" {
 		c.addf("Measured: %s", versions)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -67,8 +68,44 @@ func delayOf(cells []results.Cell) string {
 	case !(figure.Size(all[0]) < figure.Size(all[last])): // Measured delays have no size.
 		return "several one-way delays"
 	}
-	return fmt.Sprintf("one-way delay %s to %s ms%s",
+	return fmt.Sprintf("%s %s to %s ms%s", nameOfDelays(all),
 		number.Format(figure.Size(all[0])), number.Format(figure.Size(all[last])), byLink)
+}
+
+// nameOfDelays says which statistic figure.Size takes from some delays, and names their distribution if they share one.
+func nameOfDelays(all []string) string {
+	var shapes labels
+	for _, delay := range all {
+		shape, _, isCall := strings.Cut(delay, "(")
+		if !isCall {
+			shape = "constant"
+		}
+		shapes.add(shape)
+	}
+	switch shape := strings.Join(shapes, " or "); {
+	case shape == "constant":
+		return "one-way delay"
+	case shape == "lognormal":
+		return "log-normal one-way delay with median"
+	case slices.Contains(shapes, "lognormal"):
+		return "typical one-way delay"
+	default:
+		return strings.NewReplacer("pareto", "Pareto", "normal", "Gaussian").Replace(shape) + " one-way delay with mean"
+	}
+}
+
+// transport names TCP only if packets are lost, because its retransmissions then decide the result.
+func (c *draft) transport() string {
+	isRelevant := func(cell results.Cell) bool {
+		s := settings.Of(cell.Settings)
+		return s.Network.Channel == settings.Datagram || s.Network.Loss > 0 ||
+			slices.ContainsFunc(s.Links, func(l settings.Link) bool { return l.Loss != nil }) ||
+			slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Loss != nil })
+	}
+	if !slices.ContainsFunc(c.cells, isRelevant) {
+		return ""
+	}
+	return c.phrase("network.channel", "%s transport")
 }
 
 // dependsOnTimeouts is false for the requests of a healthy cluster, in which no timeout ends.

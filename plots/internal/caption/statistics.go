@@ -27,7 +27,7 @@ func (c *draft) addStatistics(t *tally, w wording) {
 	c.addIf(t.requests == 0 && c.shows(medianOfTrial), "Each trial contributes its median")
 	c.addKey(t.singles, "Small dots: single trials")
 	c.addKey(live && sim, w.bothModes)
-	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.Figure.Title), "real"), "Real processes")
+	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.title), "real"), "Real processes")
 	c.addIf(t.arrows, w.arrows)
 	c.addUnfinished(t)
 	c.addFailures(t)
@@ -81,12 +81,12 @@ func (c *draft) addFailures(t *tally) {
 	c.addf("%s", text)
 }
 
-// ofSeries returns words such as " of Raft and Zab". It returns "" for more than two series, and for all series.
+// ofSeries returns words such as " for Raft and Zab". It returns "" for more than two series, and for all series.
 func (t *tally) ofSeries(some labels) string {
 	if len(some) > 2 || len(some) == t.series {
 		return ""
 	}
-	return " of " + strings.Join(some, " and ")
+	return " for " + strings.Join(some, " and ")
 }
 
 // sizes returns the numbers of trials, and that of their requests if these are what is counted.

@@ -22,7 +22,7 @@ type tally struct {
 	censored       float64 // the highest share of censored trials
 	censoredSeries labels
 
-	unfinished, withoutFault, absent int // the most trials that a value leaves out; see verdict.Value
+	unfinished, absent int // the most trials that a value leaves out; see verdict.Value
 
 	requests     int     // the fewest requests behind a statistic of single requests, or 0
 	failed       float64 // the highest share of them that failed
@@ -94,7 +94,6 @@ func (t *tally) addIncomplete(s *figure.Series, v verdict.Value) {
 	}
 	t.open = t.open || v.Bounds != nil
 	t.unfinished = max(t.unfinished, v.Unfinished)
-	t.withoutFault = max(t.withoutFault, v.WithoutFault)
 	t.absent = max(t.absent, v.Absent)
 }
 

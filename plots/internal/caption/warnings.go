@@ -10,46 +10,94 @@ import (
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/describe"
+	"raftzab/results"
 )
 
 // addWarnings states the condition of each warning. The remedies are for the terminal.
 func (c *draft) addWarnings() {
 	for _, w := range c.Warnings {
-		switch {
-		case w.Name == warning.WithoutFailures: // addFailures says this, with the share
-		case c.Figure.Mark == figure.Table && w.Name != warning.Disturbed:
-			c.add(number.Signs(w.Name) + " " + tightPercent(c.sentenceOf(w)))
-		default:
-			c.add(tightPercent(c.sentenceOf(w))) // it can begin with a name such as etcd/raft
+		if w.Name == warning.UnequalTimeouts && strings.Contains(c.timeouts(), "(Zab") { // the setup has the values
+			w.Text = "The timeouts differ between the systems"
+		}
+		isSaid := w.Name == warning.WithoutFailures || w.Name == warning.NoLeader && c.saidNoLeader
+		if !isSaid { // by addFailures or addLeaderless
+			c.addWarning(w)
 		}
 	}
 }
 
+func (c *draft) addWarning(w warning.Warning) {
+	text := tightPercent(c.sentenceOf(w))
+	if c.Figure.Mark == figure.Table && w.Name != warning.Disturbed {
+		text = number.Signs(w.Name) + " " + text
+	}
+	c.add(text) // it can begin with a name such as etcd/raft
+}
+
 var columnName = regexp.MustCompile(`\b[a-z]+(_[a-z0-9]+)+\b`)
+
+var ordinaryWord = regexp.MustCompile(`^[A-Z][a-z-]* `)
 
 // sentenceOf is like Warning.Sentence, but it has the labels of the figure, because its readers do not see the scenario.
 func (c *draft) sentenceOf(w warning.Warning) string {
-	text := columnName.ReplaceAllStringFunc(w.Text, analysis.Label)
-	var parts []string
-	for _, only := range w.Only {
-		labels := slices.Clone(only.Values)
-		for i := range labels {
-			if only.Key != "" {
-				labels[i] = c.Source.LabelOf(c.Figure, only.Key, labels[i])
-			}
-			if only.Key == "case" {
-				labels[i] = "“" + labels[i] + "”"
-			}
-		}
-		parts = append(parts, describe.Alternatives(labels))
-	}
-	if parts == nil && w.Partly {
-		parts = []string{"some values"}
-	}
-	if parts == nil {
+	text, scope := columnName.ReplaceAllStringFunc(w.Text, analysis.Label), c.scopeOf(w)
+	if scope == "" {
 		return text
 	}
-	return strings.Replace(text+" (only for "+strings.Join(parts, "; ")+")", ") (only", "; only", 1)
+	isSubject := func(cell results.Cell) bool { return strings.HasPrefix(text, cell.Title()) }
+	if !slices.ContainsFunc(c.cells, isSubject) {
+		text = ordinaryWord.ReplaceAllStringFunc(text, strings.ToLower)
+	}
+	return strings.ToUpper(scope[:1]) + scope[1:] + ", " + text
+}
+
+var countsTrials = regexp.MustCompile(`\d trials?\b`)
+
+// scopeOf returns words such as "for Zab with 3 servers", or "" if a warning concerns the whole figure.
+func (c *draft) scopeOf(w warning.Warning) string {
+	var parts, swept []string
+	if w.Partly && !countsTrials.MatchString(w.Text) { // a count already says that not all are affected
+		parts = []string{"in some configurations"}
+	}
+	for _, only := range w.Only {
+		switch {
+		case only.Key == "case":
+			parts = append(parts, "in the "+c.anyOf(only.Key, only.Values)+" case")
+		case only.Key != "":
+			swept = append(swept, c.anyOf(only.Key, only.Values))
+		case only.Values[0] == "simulated":
+			parts = append(parts, "in simulation")
+		case only.Values[0] == "real processes":
+			parts = append(parts, "on real servers")
+		default:
+			parts = append(parts, "for "+warning.JoinWords(only.Values))
+		}
+	}
+	if swept != nil {
+		parts = append(parts, "with "+warning.JoinWords(swept))
+	}
+	return strings.Join(parts, " ")
+}
+
+var nameOfAmount = regexp.MustCompile(`^(\D+ )\d`)
+
+// anyOf joins the labels of some values of a key, as in "loss 20% or 30%".
+func (c *draft) anyOf(key string, values []string) string {
+	var all []string
+	for _, value := range values {
+		all = append(all, c.Source.LabelOf(c.Figure, key, value))
+	}
+	name := ""
+	if m := nameOfAmount.FindStringSubmatch(all[0]); m != nil && key != "case" {
+		name = m[1]
+	}
+	for i := range all {
+		all[i] = strings.TrimPrefix(all[i], name)
+		if key == "case" {
+			all[i] = "“" + all[i] + "”"
+		}
+	}
+	return name + describe.Alternatives(all)
 }
 
 func (c *draft) isDisturbed() bool {

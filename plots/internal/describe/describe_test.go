@@ -81,7 +81,7 @@ func TestCaptionsSummarizeTheFaultsOfAllCells(t *testing.T) {
 		"the leader crashes or is isolated":                           {crash, `{"Kind":"isolate","Target":"leader"}`},
 		"the leader or a follower crashes":                            {crash, `{"Kind":"crash","Target":"follower"}`},
 		"the leader crashes, or a follower is paused for 2 s":         {crash, pause},
-		"a follower is paused for 2 s; after 3 s, the leader crashes": {crash + "," + pause},
+		"a follower is paused for 2 s; 3 s later, the leader crashes": {crash + "," + pause},
 		"a follower is paused for 2 or 3 s":                           {strings.ReplaceAll(pause, "2s", "3s"), pause},
 		"in the cases with a fault, the leader crashes":               {"", crash},
 		"the leader crashes; the other faults (pauses) vary by case":  {crash, crash + "," + pause},
@@ -107,6 +107,22 @@ func TestEachKindOfFaultHasWords(t *testing.T) {
 		e := event{FaultSpec: &settings.FaultSpec{Kind: kind}}
 		if kinds[kind].noun == "" || e.clause().predicate == "" {
 			t.Errorf("%v lacks a noun or a verb", kind)
+		}
+	}
+}
+
+func TestDifferentLinkFaultsReadDifferently(t *testing.T) {
+	const flap = "kind = 'flap', down = '1s', up = '1s', "
+	for keys, want := range map[string]string{
+		flap + "target = 'follower'":                   "a follower is repeatedly isolated",
+		flap + "from = 'follower'":                     "the links from a follower are repeatedly cut",
+		flap + "from = 'follower', both = true":        "the links to and from a follower are repeatedly cut",
+		"kind = 'isolate', target = 'follower'":        "a follower is isolated",
+		"kind = 'cut', target = 'follower'":            "the links from a follower are cut",
+		"kind = 'cut', from = 'follower', both = true": "the links to and from a follower are cut",
+	} {
+		if got := setupOf(t, "fault = [{at = '2s', for = '5s', "+keys+"}]").Faults(); !strings.HasPrefix(got, want) {
+			t.Errorf("%s is described as %q, want %q", keys, got, want)
 		}
 	}
 }

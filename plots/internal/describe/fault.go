@@ -27,7 +27,7 @@ var kinds = [fault.AllKinds]struct{ noun, one, many string }{
 	fault.Cut:       {noun: "link failures"},
 	fault.Heal:      {noun: "link repairs"},
 	fault.Link:      {noun: "degraded links"},
-	fault.Flapping:  {noun: "flapping links"},
+	fault.Flapping:  {"flapping links", "is repeatedly isolated", "are repeatedly isolated"},
 	fault.Reset:     {noun: "connection resets"},
 	fault.Clock:     {noun: "clock faults"},
 	fault.Transfer:  {noun: "leadership transfers"},
@@ -88,9 +88,9 @@ func (e event) action(s section) (subject, predicate string) {
 		return s.links(), "have " + s.quality()
 	case fault.Flapping:
 		if s["from"] == "" {
-			return "all links" + s.take("target", " of $"), "flap"
+			break
 		}
-		return s.links(), "flap"
+		return s.links(), "are repeatedly cut"
 	case fault.Reset:
 		return "the connections" + s.take("target", " of $") + s.take("from", " from $") + s.take("to", " to $"), "are reset"
 	case fault.Disk:

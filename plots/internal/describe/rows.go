@@ -26,7 +26,7 @@ func (s *Setup) Rows() []Row {
 		cells := s.cellsWith(key)
 		isShown := func(c *cell) bool { return c.isChosen(key) || c.values[key] != nil && slices.Contains(basics, key) }
 		if !keyInList.MatchString(key) && slices.ContainsFunc(cells, isShown) {
-			rows = append(rows, Row{labelOf(key), s.setting(key, cells) + overrides(key, cells)})
+			rows = append(rows, Row{labelOf(key), s.setting(key, cells) + qualifier(key, cells)})
 		}
 	}
 	inWords := func(c *cell, name string, skip int, word func(section) string) string {
@@ -152,13 +152,17 @@ func (s *Setup) setting(key string, cells []*cell) string {
 	return join("; ", append(parts, last)...)
 }
 
-// overrides points from the delay and the timeout to the rows that can replace them.
-func overrides(key string, cells []*cell) string {
+// qualifier says what a value applies to, or points to the rows that can replace it.
+func qualifier(key string, cells []*cell) string {
 	hasTimeout := func(n settings.Node) bool { return n.Timeout.Max > 0 }
 	for _, c := range cells {
 		switch {
 		case key == "network.delay" && slices.ContainsFunc(c.settings.Links, func(l settings.Link) bool { return l.Delay != nil }):
 			return ", unless set per link below"
+		case key == "network.bandwidth":
+			return ", per link and direction"
+		case key == "workload.attach" && c.settings.Readers.Attach+c.settings.Writers.Attach != "":
+			return ", unless set for readers or writers"
 		case key == "raft.election_timeout" && slices.ContainsFunc(c.settings.Nodes, hasTimeout):
 			return ", unless set per server below"
 		}

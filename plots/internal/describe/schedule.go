@@ -198,11 +198,10 @@ func (all schedule) String() string {
 			text = "then " + text
 		case gap == "0 ms":
 			text = "at the same time, " + text
+		case strings.Contains(parts[len(parts)-1], " later"): // else the gap would seem to count from the restart
+			text = gap + " after that failure, " + text
 		default:
-			text = "after " + gap + ", " + text
-			if len(parts) > 1 {
-				text = strings.Replace(text, "after", "after another", 1)
-			}
+			text = gap + " later, " + text
 		}
 		parts, all = append(parts, text), all[n:]
 	}

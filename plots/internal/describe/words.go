@@ -28,6 +28,7 @@ var names = map[string]string{
 
 	"network.delay": "one-way delay", "network.loss": "packet loss", "network.duplicate": "packet duplication",
 	"network.reorder": "packet reordering", "network.rtt": "RTT file", "network.rto_min": "minimum TCP RTO",
+	"network.channel": "transport",
 	"network.rto_max": "maximum TCP RTO", "cpu.quota": "CPU quota (cores)", "cpu.timer": "timer latency",
 	"clients.delay": "one-way delay", "writers.delay": "one-way delay", "readers.delay": "one-way delay",
 
@@ -36,7 +37,7 @@ var names = map[string]string{
 	"zab.init_limit": "initLimit", "zab.sync_limit": "syncLimit", "zab.finalize_wait": "finalizeWait",
 	"zab.jvm": "JVM flags", "zab.jvm_warmup": "JVM warm-up", "zab.ours": "voters running our Zab",
 
-	"workload.rate": "operations per second", "workload.skew": "Zipf skew", "workload.timeout": "request timeout",
+	"workload.rate": "total operations/s", "workload.skew": "Zipf skew", "workload.timeout": "request timeout",
 	"workload.attach": "clients attach to", "writers.attach": "attach to", "readers.attach": "attach to",
 	"workload.monotonic": "monotonic reads", "workload.warmup": "workload warm-up", "workload.from": "measured from",
 	"workload.window": "time-series window", "workload.stay": "clients stay attached",
@@ -97,6 +98,8 @@ func format(key string, value any) string {
 		return strings.Join(parts, ", ")
 	case isTarget && target.UnmarshalText([]byte(text)) == nil:
 		return figure.TargetName(target)
+	case key == "network.channel":
+		return cmp.Or(map[string]string{"stream": "TCP", settings.Datagram: "UDP"}[text], text)
 	case name == "attach":
 		return cmp.Or(warning.Servers[text], text)
 	case text == "true", text == "false":
@@ -109,7 +112,12 @@ func format(key string, value any) string {
 
 func quantity(name string, x float64) string {
 	switch name {
-	case "loss", "duplicate", "reorder", "reads", "drift", "clock_drift":
+	case "drift":
+		if x > 0 {
+			return "+" + number.Setting(100*x) + "%"
+		}
+		fallthrough
+	case "loss", "duplicate", "reorder", "reads", "clock_drift":
 		return number.Setting(100*x) + "%"
 	case "bandwidth":
 		if x == 0 {
@@ -143,36 +151,17 @@ func times(text string) string {
 		return m[1] + "(" + strings.Join(args, ", ") + ")"
 	}
 	if low, high, _ := strings.Cut(text, "-"); duration(low) != low && duration(high) != high {
-		return span(duration(low), duration(high))
+		return number.Span(duration(low), duration(high))
 	}
 	return duration(text)
 }
 
 func duration(text string) string {
 	d, err := time.ParseDuration(strings.TrimSpace(text))
-	switch {
-	case err != nil || text == "0":
+	if err != nil || text == "0" {
 		return text
-	case d < time.Second:
-		return number.Setting(settings.Milliseconds(d)) + " ms"
-	case d >= time.Hour && d%time.Hour == 0:
-		return number.Setting(d.Hours()) + " h"
 	}
-	return number.Setting(d.Seconds()) + " s"
-}
-
-// span joins two formatted durations, as in "0.5-1 s".
-func span(low, high string) string {
-	x, unit, _ := strings.Cut(low, " ")
-	switch {
-	case low == high:
-		return low
-	case strings.HasSuffix(high, " "+unit):
-		return x + "-" + high
-	case unit == "ms" && strings.HasSuffix(high, " s"):
-		return number.Setting(number.Parse(x)/1000) + "-" + high
-	}
-	return low + " to " + high
+	return number.Duration(d)
 }
 
 // briefForms words the distributions other than uniform for a caption, which omits their shape parameters.
@@ -190,7 +179,7 @@ func brief(text string) string {
 	}
 	return uniform.ReplaceAllStringFunc(text, func(one string) string {
 		m := uniform.FindStringSubmatch(one)
-		return span(m[1], m[2])
+		return number.Span(m[1], m[2])
 	})
 }
 
