@@ -274,7 +274,7 @@ func TestTicksHaveTheUnitOfTheirLabel(t *testing.T) {
 }
 
 func TestAFigureWithoutATitleHasThatOfTheScenario(t *testing.T) {
-	if f := mustDrawStyled(t, figure.Line, ""); !strings.HasPrefix(f.caption, "Test. ") {
+	if f := mustDrawStyled(t, figure.Line, ""); !strings.HasPrefix(f.caption, "Test: ") {
 		t.Errorf("caption = %q, want it to begin with the scenario's title, Test", f.caption)
 	}
 }
