@@ -20,7 +20,7 @@ var phrases = map[string]string{
 	"fault.from": "links from %s", "fault.to": "links to %s",
 	"workload.attach": "clients at %s", "readers.attach": "readers at %s", "writers.attach": "writers at %s",
 	"readers.region": "readers in %s", "writers.region": "writers in %s",
-	"workload.read_mode": "%s reads", "network.channel": "%ss",
+	"workload.read_mode": "%s reads", "network.channel": "%ss", "observe": "observed for %s",
 }
 
 // axisWords has the labels of the axes whose key says too little.
@@ -30,7 +30,7 @@ var axisWords = map[string]string{
 	"fault.delay": "one-way delay during the fault (ms)", "fault.loss": "packet loss during the fault",
 	"fault.fsync": "fsync during the fault (ms)", "workload.read_mode": "read mode",
 	"workload.attach": "servers of the clients", "readers.attach": "servers of the readers",
-	"writers.attach": "servers of the writers",
+	"writers.attach": "servers of the writers", "observe": "observation period (ms)", "limit": "time limit (ms)",
 }
 
 var nouns = map[string]string{"power-off": "power loss", "isolate": "isolation", "readindex": "ReadIndex"}

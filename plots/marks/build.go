@@ -108,6 +108,7 @@ func (r *Request) buildDrawing(s *figure.Source, f *figure.Figure) (*builder, er
 	}
 	b.chart.remarks.OpenEnds = b.chart.drawsOpenEnd()
 	b.chart.remarks.Gaps = s.GapsOf(f)
+	b.chart.remarks.OnlyFigure = r.hasOneFigure
 	r.addNeeds(b.chart)
 	b.caption = caption.Of(caption.Subject{
 		Figure:   f,

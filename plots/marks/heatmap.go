@@ -159,6 +159,9 @@ func (p *chart) heatDecimals(measure string) int {
 
 // fixedNumber formats a number with the given decimals, or with more if rounding would distort it.
 func fixedNumber(x float64, decimals int) string {
+	if x == 0 {
+		return "0"
+	}
 	label := strconv.FormatFloat(x, 'f', decimals, 64)
 	if math.Abs(number.Parse(label)-x) <= 0.05*math.Abs(x) {
 		return number.Grouped(label)

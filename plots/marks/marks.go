@@ -49,9 +49,10 @@ type Request struct {
 	// Mentioned is optional. It reports the entries of docs/reference/warnings.md that Warn does not need, by their names.
 	Mentioned func(name string) bool
 
-	warnings  *warning.Sheet // of all figures
-	needs     estimate.Needs // of the figures built so far
-	isDefault bool           // the scenario declares no figures, so no value of them was requested
+	warnings     *warning.Sheet // of all figures
+	needs        estimate.Needs // of the figures built so far
+	hasOneFigure bool
+	isDefault    bool // the scenario declares no figures, so no value of them was requested
 }
 
 // Draw draws the figures of a scenario into the figures folder. Each figure is written in all formats, with
@@ -110,6 +111,7 @@ func (r *Request) prepare(data *results.Data, declared figure.File) (*figure.Sou
 	source := figure.NewSource(data, declared)
 	r.warnings = source.Warnings().Sheet()
 	r.isDefault = declared.Figures == nil
+	r.hasOneFigure = len(declared.Figures) == 1
 	if r.isDefault {
 		return source, figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
 	}

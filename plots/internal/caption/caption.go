@@ -53,6 +53,7 @@ type Remarks struct {
 	OpenShares   bool     // cdf: unfinished trials turn a curve into an area
 	OnlyLive     bool     // timeline: it shows only real processes
 	FaultsDiffer bool     // rate: the trials had their faults at different times
+	OnlyFigure   bool     // the scenario has no other figure, so its title can describe this one
 	Reads        int      // visibility: the number of reads
 	Roles        string   // visibility: the servers that answered them
 
@@ -84,7 +85,6 @@ type draft struct {
 	setup *describe.Setup
 
 	sentences    []string
-	title        string // "" if the caption omits it
 	saidNoLeader bool
 }
 

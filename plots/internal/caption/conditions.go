@@ -41,16 +41,14 @@ func (c *draft) addConditions() {
 
 // addTitle completes the title of the scenario, which rarely says what one of its figures shows.
 func (c *draft) addTitle() {
-	c.title = c.Figure.Title
-	switch title, shown := c.title, c.quantities(); {
+	switch title, shown := c.Figure.Title, c.quantities(); {
 	case shown == "", title != "" && !c.setup.IsScenarioTitle(title):
 		c.add(title)
 	case title == "", strings.ContainsAny(title, ":?."):
 		c.add(title)
 		c.addf("%s", shown)
-	case repeats(shown, title):
-		c.title = ""
-		c.addf("%s", shown)
+	case c.Remarks.OnlyFigure && sharesWord(shown, title):
+		c.add(title)
 	default:
 		c.add(title + ": " + shown)
 	}
@@ -58,19 +56,11 @@ func (c *draft) addTitle() {
 
 var fillers = strings.Fields("a an the of to in on at by and for with without under after during against versus")
 
-// repeats reports whether a text contains most of the significant words of a title.
-func repeats(text, title string) bool {
-	words, balance := strings.Fields(strings.ToLower(text)), 0
-	for word := range strings.FieldsSeq(strings.ToLower(title)) {
-		switch {
-		case slices.Contains(fillers, word):
-		case slices.Contains(words, word):
-			balance++
-		default:
-			balance--
-		}
-	}
-	return balance > 0
+// sharesWord reports whether a text contains a significant word of a title.
+func sharesWord(text, title string) bool {
+	words := strings.Fields(strings.ToLower(text))
+	isShared := func(word string) bool { return slices.Contains(words, word) && !slices.Contains(fillers, word) }
+	return slices.ContainsFunc(strings.Fields(strings.ToLower(title)), isShared)
 }
 
 var unitOfAxis = regexp.MustCompile(` \((m?s|%)\)$`)
@@ -89,7 +79,7 @@ func (c *draft) quantities() string {
 	case mark == figure.Rate:
 		return text + " over time"
 	case mark == figure.Line && c.Panels[0].XAxis != "":
-		return text + " vs. " + cmp.Or(keyNames[c.Figure.X], unitOfAxis.ReplaceAllString(c.Panels[0].XAxis, ""))
+		return text + " vs. " + unitOfAxis.ReplaceAllString(cmp.Or(c.Figure.XLabel, keyNames[c.Figure.X], c.Panels[0].XAxis), "")
 	}
 	return text
 }
@@ -100,8 +90,8 @@ var leaderCrash = regexp.MustCompile(`(?i)crash.*leader|leader.*crash`)
 // "failures" does not say what failed.
 func (c *draft) addFault() {
 	f, text := c.Figure, c.setup.Faults()
-	isSaid := strings.Contains(strings.ToLower(c.title+" "+f.Caption), strings.ToLower(text))
-	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(c.title)
+	isSaid := strings.Contains(strings.ToLower(c.Figure.Title+" "+f.Caption), strings.ToLower(text))
+	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(c.Figure.Title)
 	c.addIf(!isSaid && !isInTitle, text)
 	c.addIf(strings.Contains(text, "are cut") && slices.ContainsFunc(c.cells, cutsOneWay),
 		"A one-way cut also blocks TCP acknowledgements, which soon stalls the other direction")
@@ -123,7 +113,7 @@ func (c *draft) addCluster() {
 	if slices.ContainsFunc(c.cells, func(c results.Cell) bool { return settings.Of(c.Settings).Cluster.Observers > 0 }) {
 		server = "voter"
 	}
-	if name := OnlySystem(c.Placed); !strings.Contains(c.title+c.Figure.Caption, name) {
+	if name := OnlySystem(c.Placed); !strings.Contains(c.Figure.Title+c.Figure.Caption, name) {
 		server = name + " " + server
 	}
 	parts := []string{cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),

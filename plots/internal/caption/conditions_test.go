@@ -72,10 +72,10 @@ func TestRangesOfDelaysNameTheirStatistic(t *testing.T) {
 	}
 }
 
-func TestOnlyRepetitiveTitlesAreOmitted(t *testing.T) {
-	for title, want := range map[string]bool{"Time without a leader": true, "Leader crash": false} {
-		if got := repeats("time to a new leader", title); got != want {
-			t.Errorf("the title %q is omitted: %v, want %v", title, got, want)
+func TestATitleThatNamesTheQuantityNeedsNoCompletion(t *testing.T) {
+	for title, want := range map[string]bool{"Time without a leader by timeout": true, "A study of PreVote": false} {
+		if got := sharesWord("time to a new leader", title); got != want {
+			t.Errorf("the title %q names the quantity: %v, want %v", title, got, want)
 		}
 	}
 }

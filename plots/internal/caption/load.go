@@ -131,7 +131,7 @@ func (c *draft) addRouting() {
 
 // reads names the read mode, which decides both the speed and the freshness of reads.
 func (c *draft) reads() string {
-	if !c.showsThroughputOverTime() && !slices.ContainsFunc(c.columns(), isOfRequests) {
+	if c.Figure.Mark != figure.Visibility && !c.showsThroughputOverTime() && !slices.ContainsFunc(c.columns(), isOfRequests) {
 		return ""
 	}
 	cells := slices.DeleteFunc(slices.Clone(c.cells), func(cell results.Cell) bool { return attachOf(&cell, false) == "" })

@@ -67,6 +67,8 @@ func delayOf(cells []results.Cell) string {
 		return "one-way delay " + describe.Alternatives(slices.Compact([]string{describe.Time(all[0]), describe.Time(all[1])})) + byLink
 	case !(figure.Size(all[0]) < figure.Size(all[last])): // Measured delays have no size.
 		return "several one-way delays"
+	case !slices.ContainsFunc(all, func(d string) bool { return !strings.HasPrefix(d, "uniform(") }): // the spread matters too
+		return "one-way delay from " + describe.Time(all[0]) + " to " + describe.Time(all[last]) + byLink
 	}
 	return fmt.Sprintf("%s %s to %s ms%s", nameOfDelays(all),
 		number.Format(figure.Size(all[0])), number.Format(figure.Size(all[last])), byLink)

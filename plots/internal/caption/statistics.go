@@ -27,7 +27,7 @@ func (c *draft) addStatistics(t *tally, w wording) {
 	c.addIf(t.requests == 0 && c.shows(medianOfTrial), "Each trial contributes its median")
 	c.addKey(t.singles, "Small dots: single trials")
 	c.addKey(live && sim, w.bothModes)
-	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.title), "real"), "Real processes")
+	c.addIf(live && !sim && !strings.Contains(strings.ToLower(c.Figure.Title), "real"), "Real processes")
 	c.addIf(t.arrows, w.arrows)
 	c.addUnfinished(t)
 	c.addFailures(t)

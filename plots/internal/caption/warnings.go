@@ -1,6 +1,7 @@
 package caption
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -84,7 +85,8 @@ var nameOfAmount = regexp.MustCompile(`^(\D+ )\d`)
 // anyOf joins the labels of some values of a key, as in "loss 20% or 30%".
 func (c *draft) anyOf(key string, values []string) string {
 	var all []string
-	for _, value := range values {
+	bySize := func(a, b string) int { return cmp.Compare(figure.Size(a), figure.Size(b)) }
+	for _, value := range slices.SortedStableFunc(slices.Values(values), bySize) {
 		all = append(all, c.Source.LabelOf(c.Figure, key, value))
 	}
 	name := ""
