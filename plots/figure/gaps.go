@@ -28,7 +28,8 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		}
 		rows := s.trials[c.String()].measured
 		trials := min(rows, s.cells[c].Trials) // A simulated trial can have two rows.
-		g.FewTrials = g.FewTrials || isPartial && rows > 0 && trials < results.LeastForInterval
+		isSampled := c.Mode != "conversation" && rows > 0
+		g.FewTrials = g.FewTrials || isPartial && isSampled && trials < results.LeastForInterval
 		if c.Mode == "live" {
 			wanted = appendNew(wanted, c.System)
 		}

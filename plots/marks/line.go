@@ -24,7 +24,8 @@ type lineChart struct {
 	*chart
 	mixed          bool // The chart has both simulated and live series.
 	separateTheory bool
-	depths         map[*figure.Point]int // nestingDepths of the panel being drawn
+	shifts         map[*figure.Point]vg.Length // how far a live marker is moved to the right
+	depths         map[*figure.Point]int       // nestingDepths of the panel being drawn
 }
 
 func newLineChart(p *chart) lineChart {
@@ -33,7 +34,14 @@ func newLineChart(p *chart) lineChart {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
-	return lineChart{chart: p, mixed: sim && live, separateTheory: with && (without || sim && live)}
+	l := lineChart{chart: p, mixed: sim && live, separateTheory: with && (without || sim && live)}
+	if l.mixed && !p.hasMeasuredX() {
+		l.shifts = map[*figure.Point]vg.Length{}
+		for i := range p.panels {
+			l.spreadOverlapping(p.panels[i].Series, p.valueScale(i))
+		}
+	}
+	return l
 }
 
 func hasTheory(s *figure.Series) bool {
@@ -317,10 +325,11 @@ func isOffLine(s *figure.Series, k int, ys scale) bool {
 }
 
 // drawMarkers draws the markers of a series, and returns the places of those with disturbed trials.
-func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys scale) (disturbed []vg.Point) {
+func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform, ys scale) (disturbed []vg.Point) {
 	style := styleOf(s, l.systems)
 	whisker := draw.LineStyle{Color: style.line.Color, Width: 0.6}
 	for k, x := range s.Points {
+		at := func(x, y float64) vg.Point { return place(x, y).Add(vg.Point{X: l.shifts[&s.Points[k]]}) }
 		v, depth := x.Values[0], l.depths[&s.Points[k]]
 		style.marker.growth = growthAt(depth)
 		centre := at(x.X, v.X)
@@ -330,7 +339,7 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys
 		if s.Constant {
 			centre.X = c.Center().X
 		}
-		spread := vg.Length(3.6) // of the signs that cannot be nested: dots of trials, arrows and question marks
+		spread := vg.Length(trialsWidth) // of the signs that cannot be nested: dots of trials, arrows and question marks
 		if x.MeasuredX != nil {
 			spread = 0
 		}

@@ -30,7 +30,7 @@ func (l lineChart) nestingDepths(all []figure.Series, at transform, ys scale) ma
 			if s.Constant || math.IsNaN(v.X) || l.isLineOnly(&s) && !isOffLine(&s, k, ys) {
 				continue
 			}
-			own := layer{centre: at(x.X, placesOf(v)[0])}
+			own := layer{centre: at(x.X, placesOf(v)[0]).Add(vg.Point{X: l.shifts[&s.Points[k]]})}
 			for _, o := range above {
 				d, reach := o.centre.Sub(own.centre), covered+growthAt(o.depth)
 				if d.Dot(d) < reach*reach {

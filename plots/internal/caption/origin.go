@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -44,6 +45,10 @@ func (c *draft) footer() string {
 		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
 	}
 	if c.Figure.Footer == nil || *c.Figure.Footer {
+		hasAsterisk := func(w warning.Warning) bool { return number.Signs(w.Name) == "*" }
+		if c.Figure.Mark == figure.Table && slices.ContainsFunc(c.Warnings, hasAsterisk) {
+			parts = append(parts, "*: see the caption")
+		}
 		parts = append(parts, c.gapsInShort()...)
 		if versions := figure.VersionsInShort(c.live); versions != "" {
 			parts = append(parts, versions)
