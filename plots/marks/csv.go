@@ -207,7 +207,7 @@ func (p *chart) wideTable(digits int) [][]string {
 				row = append(row, openEndsOf(values[j]))
 			}
 			for _, j := range warned {
-				row = append(row, values[j].AllWarnings)
+				row = append(row, p.warningsOf(values[j]))
 			}
 			for _, j := range withNone {
 				row = append(row, p.noneIn(j, values[j]))
@@ -281,4 +281,12 @@ func (p *chart) partsWith(is func(verdict.Value) bool) (positions []int) {
 	})
 	slices.Sort(positions)
 	return positions
+}
+
+// warningsOf gives scripts all warnings of a value, and readers only those that the caption explains.
+func (p *chart) warningsOf(v verdict.Value) string {
+	if p.forReaders {
+		return v.Warnings
+	}
+	return v.AllWarnings
 }

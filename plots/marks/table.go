@@ -18,6 +18,7 @@ func (b *builder) printTable([]cross) bool {
 	const allDigits = 12 // A column can have more decimals than the CSV file gives to its large numbers.
 	p, full := b.chart, b.chart.withFullHeadings()
 	spread := full.spreadAcross()
+	spread.forReaders = true
 	exact := spread.wideTable(allDigits)
 	if j := slices.Index(exact[0], "mode"); j >= len(spread.panels[0].Parts) {
 		for _, row := range exact[1:] {

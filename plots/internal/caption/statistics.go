@@ -81,9 +81,10 @@ func (c *draft) addFailures(t *tally) {
 	c.addf("%s", text)
 }
 
-// ofSeries returns words such as " for Raft and Zab". It returns "" for more than two series, and for all series.
+// ofSeries returns words such as " for Raft and Zab". It returns "" for more than two series, for all, and for bare modes.
 func (t *tally) ofSeries(some labels) string {
-	if len(some) > 2 || len(some) == t.series {
+	isMode := slices.Contains(some, "simulated") || slices.Contains(some, "real")
+	if len(some) > 2 || len(some) == t.series || isMode {
 		return ""
 	}
 	return " for " + strings.Join(some, " and ")
