@@ -71,6 +71,9 @@ func dependence(k *kind, control func(c *cell, column string) string) *kind {
 
 // isAkin reports whether a column is a main time, or another time of its family, such as a phase or a percentile.
 func isAkin(main, column string) bool {
+	if main == "outage_ms" && stability.has(column) { // whether a cluster recovers depends on the same outages
+		return true
+	}
 	name := results.ColumnOf(main).Family
 	return column == main || name != "" && strings.HasSuffix(column, "_ms") && slices.Contains(family(name), column)
 }

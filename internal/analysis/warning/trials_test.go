@@ -30,3 +30,9 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestDependentOutagesConcernStability(t *testing.T) {
+	if !isAkin("outage_ms", "settled") || isAkin("commit_p50_ms", "settled") {
+		t.Error("want the column settled to share the warnings of outages, but not those of write latency")
+	}
+}
