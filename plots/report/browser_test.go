@@ -84,6 +84,9 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	with := r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Figures) > 0 && s.tests(judged.ID) })]
 	followLink(b, with.Name)
 	followLink(b, "election-latency") // This scenario has images.
+	if !browser.Evaluate[bool](b, `return [...document.querySelectorAll("dt")].some(dt => dt.textContent === "voters")`) {
+		t.Error("the opened scenarios lack their settings")
+	}
 	violation := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src);
 		await Promise.allSettled(shown.map(i => { i.loading = "eager"; return i.decode() }));
 		return shown.length < 2 ? -1 : shown.filter(i => !i.naturalWidth).length`)

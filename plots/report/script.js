@@ -3,6 +3,7 @@
 // a long one has a filter.
 const build = () => {
   for (const img of document.querySelectorAll("img:not([src])")) if (!img.closest("details:not([open])")) img.src = img.dataset.src;
+  for (const part of document.querySelectorAll("template")) if (!part.closest("details:not([open])")) part.replaceWith(part.content);
   for (const data of document.querySelectorAll("script.rows")) {
     if (data.closest("details:not([open])")) continue;
     const { Head, Rows } = JSON.parse(data.textContent);
