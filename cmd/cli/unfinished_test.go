@@ -85,7 +85,8 @@ figure = [{name = "bar", mark = "bar", y = "mean(elect_ms)"}, {name = "table", m
 	wantText(t, "the terminal", printed, f(`raft %d of 10 ≥ %d\S* \(%d censored\)`, n, bound, open), "longer limit",
 		f("no leader .* raft 10 %d ", leftOut))
 	wantInFile(t, dir, "figures/bar.csv", f(`,%d,%d,%d[.\d]*,,%d,no-leader short-warmup$`, n, open, bound, leftOut))
-	wantInFile(t, dir, "figures/bar.txt", f("n = %d ", n), f("%.0f %% of trials", 100*float64(open)/float64(n)), f("left out, up to %d ", leftOut))
+	wantInFile(t, dir, "figures/bar.txt", f("n = %d ", n), f("%.0f%% of the trials", 100*float64(open)/float64(n)),
+		f("%d trials had no stable initial leader.*excluded", leftOut))
 	counts := f("%d of %d open, %d left out", open, n, leftOut)
 	wantInFile(t, dir, "figures/table.tex", f("≥ %d", bound), counts)
 	wantText(t, "compare", mustRun(t, "compare", dir, dir), f(`%d \(%d censored, %d left out`, n, open, leftOut))

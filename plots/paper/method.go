@@ -120,7 +120,7 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 	m := &s.data.Manifest
 	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.)", prose(s.title), s.key)
 	if m.Shard != "" {
-		b.WriteString(" " + prose("Only shard "+m.Shard+" of the trials ran."))
+		b.WriteString(" Only one shard of the trials ran.")
 	}
 	if n := s.data.Run.Deferred; n > 0 {
 		fmt.Fprintf(b, " Of the live trials, %d did not fit into the time budget.", n)

@@ -105,6 +105,7 @@ func TestObserverRetriesAreNotCounted(t *testing.T) {
 func TestVotesCountAsIgnoredWhileTheLeaderIsCutOff(t *testing.T) {
 	e := newFakeEnsemble(0)
 	e.network = nopNetwork{}
+	e.in = newInbox()
 	vote := strings.Split(earlyVoteLog, "\n")[2]
 	for k, c := range []struct {
 		f    fault.Fault
