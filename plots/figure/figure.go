@@ -81,7 +81,7 @@ var Docs = map[string]string{
 	"x_scale": "line, dots, cdf, visibility: scale of the horizontal axis; default: logarithmic if the values span " +
 		"more than a factor of 30",
 	"y_scale": "scale of the axis with the numbers, or of the colours of a heatmap. visibility: \"log\" shows " +
-		"the reads that miss the write. Default: as for x_scale",
+		"the reads that miss the write. Default: as for x_scale, but an axis of fractions is linear if they reach 25%",
 	"expected": "line: expression for the theoretical value; it is drawn as a line. " +
 		"The [formulas](../formulas.md#drawing-them) are failover_time(), outage_time(), second_round(), " +
 		"stale_time() and split_votes().",

@@ -37,6 +37,15 @@ func TestAShareOfZeroIsAnUpperBoundWithoutEmptyDecades(t *testing.T) {
 	}
 }
 
+func TestOnlyRareFractionsGetALogarithmicAxis(t *testing.T) {
+	for highest, want := range map[float64]bool{0.1: true, 0.6: false} {
+		panels := []figure.Panel{{Shares: []bool{true}, Series: []figure.Series{seriesWith("raft", 0.001, highest)}}}
+		if s := newChart(&figure.Figure{Mark: figure.Line}, panels).valueScale(0); s.log != want {
+			t.Errorf("the axis of fractions up to %v is logarithmic: %v, want %v", highest, s.log, want)
+		}
+	}
+}
+
 func TestPanelsShareAScaleUnlessTheirValuesAreFarApart(t *testing.T) {
 	for other, want := range map[float64]float64{40: 40, 4000: 20} {
 		panels := []figure.Panel{{Series: []figure.Series{seriesWith("raft", 10, 20)}}, {Series: []figure.Series{seriesWith("raft", other)}}}

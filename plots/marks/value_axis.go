@@ -101,6 +101,11 @@ func (p *chart) valueScale(i int) scale {
 	for _, j := range peers {
 		values = append(values, p.extentOf(&p.panels[j], kind == "log")...)
 	}
+	// One rare event would otherwise squeeze all common ones into the top of a logarithmic axis.
+	isCommon := func(fraction float64) bool { return fraction >= 0.25 }
+	if kind == "" && slices.Contains(p.panels[i].Shares, true) && slices.ContainsFunc(values, isCommon) {
+		kind = "linear"
+	}
 	s := p.withRoomForOpenEnds(scaleWithin(values, kind, limits))
 	s.percent = isPercent(&p.panels[i], 0, cmp.Or(label, p.panels[i].Axis))
 	s.seconds = p.panels[i].Milliseconds && p.axisName() != "" && inSeconds(p.axisName(), label, p.allValues())

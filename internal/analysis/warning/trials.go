@@ -23,6 +23,8 @@ const (
 	WithoutFailures = "without-failures"
 	NoLeader        = "no-leader"
 	UnequalTimeouts = "unequal-timeouts"
+	ShortWarmup     = "short-warmup"
+	LateServers     = "late-servers"
 )
 
 var disturbed = &kind{
@@ -79,7 +81,7 @@ func isAkin(main, column string) bool {
 }
 
 var shortWarmup = &kind{
-	name:    "short-warmup",
+	name:    ShortWarmup,
 	when:    "Clients or faults began before all servers followed a leader.",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasShortWarmup) }),
@@ -92,7 +94,7 @@ var shortWarmup = &kind{
 func hasShortWarmup(t *results.Trial) bool { return t.WarmupShort == 1 && t.LeftOut() == "" }
 
 var lateServers = &kind{
-	name:    "late-servers",
+	name:    LateServers,
 	when:    "Trials [began without a server](../measurement.md#the-start-of-a-trial).",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasLateServers) }),

@@ -41,7 +41,7 @@ func (c *draft) coresNote(system string) string {
 // footer returns the origin in short. The style can remove the footer, but not its note on disturbed trials.
 func (c *draft) footer() string {
 	var parts []string
-	if c.isDisturbed() {
+	if c.hasWarning(warning.Disturbed) {
 		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
 	}
 	if c.Figure.Footer == nil || *c.Figure.Footer {
@@ -49,10 +49,10 @@ func (c *draft) footer() string {
 		if c.Figure.Mark == figure.Table && slices.ContainsFunc(c.Warnings, hasAsterisk) {
 			parts = append(parts, "*: see the caption")
 		}
-		parts = append(parts, c.gapsInShort()...)
 		if versions := figure.VersionsInShort(c.live); versions != "" {
 			parts = append(parts, versions)
 		}
+		parts = append(parts, c.gapsInShort()...) // above the versions, "not run" would seem to include them
 		for _, system := range c.models() {
 			model := catalog.Of(system)
 			if model.Sim.Model != "" {

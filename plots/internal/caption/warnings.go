@@ -20,8 +20,9 @@ func (c *draft) addWarnings() {
 		if w.Name == warning.UnequalTimeouts && strings.Contains(c.timeouts(), "(Zab") { // the setup has the values
 			w.Text = "The timeouts differ between the systems"
 		}
-		isSaid := w.Name == warning.WithoutFailures || w.Name == warning.NoLeader && c.saidNoLeader
-		if !isSaid { // by addFailures or addLeaderless
+		isSaid := w.Name == warning.WithoutFailures || w.Name == warning.NoLeader && c.saidNoLeader // by other sentences
+		isRepeated := w.Name == warning.LateServers && c.hasWarning(warning.ShortWarmup)
+		if !isSaid && !isRepeated {
 			c.addWarning(w)
 		}
 	}
@@ -37,11 +38,16 @@ func (c *draft) addWarning(w warning.Warning) {
 
 var columnName = regexp.MustCompile(`\b[a-z]+(_[a-z0-9]+)+\b`)
 
+var startsWithCount = regexp.MustCompile(`^[\d,]+ trials `)
+
 var ordinaryWord = regexp.MustCompile(`^[A-Z][a-z-]* `)
 
 // sentenceOf is like Warning.Sentence, but it has the labels of the figure, because its readers do not see the scenario.
 func (c *draft) sentenceOf(w warning.Warning) string {
 	text, scope := columnName.ReplaceAllStringFunc(w.Text, analysis.Label), c.scopeOf(w)
+	if startsWithCount.MatchString(text) { // it covers all configurations, whereas n is that of one
+		text = "A total of " + text
+	}
 	if scope == "" {
 		return text
 	}
@@ -102,6 +108,6 @@ func (c *draft) anyOf(key string, values []string) string {
 	return name + describe.Alternatives(all)
 }
 
-func (c *draft) isDisturbed() bool {
-	return slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return w.Name == warning.Disturbed })
+func (c *draft) hasWarning(name string) bool {
+	return slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return w.Name == name })
 }
