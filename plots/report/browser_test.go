@@ -84,9 +84,6 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	with := r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Figures) > 0 && s.tests(judged.ID) })]
 	followLink(b, with.Name)
 	followLink(b, "election-latency") // This scenario has images.
-	if !browser.Evaluate[bool](b, `return [...document.querySelectorAll("dt")].some(dt => dt.textContent === "voters")`) {
-		t.Error("the opened scenarios lack their settings")
-	}
 	violation := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src);
 		await Promise.allSettled(shown.map(i => { i.loading = "eager"; return i.decode() }));
 		return shown.length < 2 ? -1 : shown.filter(i => !i.naturalWidth).length`)
@@ -96,6 +93,12 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 
 	browser.Evaluate[bool](b, `document.querySelectorAll(".questions details").forEach(d => d.open = true); return true`)
 	awaitToggles(b)
+	browser.Evaluate[bool](b, `for (let d = document.querySelector("template"); d = d.parentNode.closest("details");) d.open = true;
+		return true`)
+	awaitToggles(b)
+	if !browser.Evaluate[bool](b, `return [...document.querySelectorAll("dt")].some(dt => dt.textContent === "voters")`) {
+		t.Error("an opened method section lacks its settings")
+	}
 	caption := browser.Evaluate[string](b, `return document.querySelector(".questions .scroll caption").textContent`)
 	if caption != byName(r, "failover").timeouts {
 		t.Errorf("a table has the caption %q instead of its timeouts", caption)
