@@ -36,6 +36,9 @@ func mainQuota(cell *run.Cell) int {
 	if isOurs && cell.Case != "at-follower" { // no answer uses this case of stale-reads
 		return min(cell.Trials, enoughForAFraction)
 	}
+	if cell.System == "hashicorp" && cell.Trials >= enoughForAFraction { // six elections often show no split vote by chance
+		return enoughForAFraction / 2
+	}
 	return results.LeastForInterval
 }
 
@@ -54,7 +57,7 @@ func experimentsCommand() *cobra.Command {
 
   1. The simulator answers the three main questions.
   2. Real servers answer them in about five minutes: 20 to 60 trials per cell
-     for our Raft and Zab, and six for hashicorp/raft and ZooKeeper.
+     for our Raft and Zab, and at least six for hashicorp/raft and ZooKeeper.
   3. The other scenarios are simulated, and their live trials are deferred.
 
 The last screen answers the three questions, and compares the values and claims with the reference results. The report

@@ -45,7 +45,7 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 	want := map[string][4]int{ // in the order of headline.Systems
 		"failover/crash":          {20, 6, 20, 6},
 		"failover/silent":         {20, 6, 20, 6},
-		"election-rounds/":        {60, 6, 30, 6},
+		"election-rounds/":        {60, 30, 30, 6},
 		"stale-reads/at-leader":   {20, 6, 20, 6},
 		"stale-reads/at-follower": {0, 0, 6, 6},
 	}
