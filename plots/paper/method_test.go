@@ -53,7 +53,9 @@ func described(key, place string, s *settings.Settings) [2]string {
 	other := changed
 	switch place {
 	case "one case":
-		other.Case, changed.Case, other.Settings = "a", "b", []byte(`{"Limit": "1s"}`)
+		other.Case = "a"
+		changed.Case = "b"
+		other.Settings = []byte(`{"Limit": "1s"}`)
 	case "one point of a sweep":
 		other.Settings = []byte(`{"Limit": "1s"}`)
 		other.Swept, changed.Swept = []results.Setting{{Key: "x", Value: "1"}}, []results.Setting{{Key: "x", Value: "2"}}

@@ -79,7 +79,9 @@ func (p *Panel) cell(system string) Cell {
 		return c
 	}
 	e := p.inUnit(estimate.OfValue(point.Values[0]))
-	c.Estimate, c.Trials, c.IsSimulated = e, e.Trials(), mode == simulated
+	c.Estimate = e
+	c.Trials = e.Trials()
+	c.IsSimulated = mode == simulated
 	c.Mean = e.Texts().Value
 	if e.IsExact() {
 		c.Interval = e.Texts().Brackets()

@@ -32,8 +32,9 @@ var overload = &kind{
 		fails := func(t *results.Trial) bool { return t.WritesFailed > 0 }
 		return c.hasBatchCosts() && (c.leaderUtilization() >= 0.8 || isHealthy && c.hasRow(fails))
 	}),
-	sentence: says("The simulated servers are near saturation, where real ones may differ in leader stability and severalfold in speed"),
-	remedy:   confirmLive,
+	sentence: says("The simulated servers are near saturation, " +
+		"where real ones may differ in leader stability and severalfold in speed"),
+	remedy: confirmLive,
 }
 
 // largestComparedValue is the size in bytes up to which busy servers were compared with real ones.

@@ -123,7 +123,8 @@ var leaderServed = &kind{
 	when:    "The leader survived a partition, and a returning server deposed it. The trials lack `longest_wait_ms`.",
 	columns: named("detect_ms", "vote_ms", "elect_ms", "paper_ms", "outage_ms"),
 	class:   where(func(c *cell) bool { return c.longestCut() > 0 && !c.trials.HasWaits() && c.hasRow(c.countsFromRepair) }),
-	sentence: says("Failover is timed from when the partition heals, but the old leader served until a returning server deposed it, " +
+	sentence: says("Failover is timed from when the partition heals, " +
+		"but the old leader served until a returning server deposed it, " +
 		"so these times do not measure an outage"),
 	remedy: "Write observe and probe.interval, and read longest_wait_ms",
 }

@@ -12,12 +12,13 @@ import (
 // These warnings concern elections that begin before their fault, or long after it.
 
 var earlyCandidate = &kind{
-	name:     "early-candidate",
-	when:     "An earlier fault cut links, and a server was already a candidate when the leader failed.",
-	columns:  named("detect_ms", "vote_ms"),
-	class:    where(func(c *cell) bool { return c.hasRow(c.hasEarlyCandidate) }),
-	sentence: says("A previously partitioned server was already a candidate at the fault, so failure detection counts as voting time"),
-	remedy:   "Read elect_ms, which includes both phases",
+	name:    "early-candidate",
+	when:    "An earlier fault cut links, and a server was already a candidate when the leader failed.",
+	columns: named("detect_ms", "vote_ms"),
+	class:   where(func(c *cell) bool { return c.hasRow(c.hasEarlyCandidate) }),
+	sentence: says("A previously partitioned server was already a candidate at the fault, so failure " +
+		"detection counts as voting time"),
+	remedy: "Read elect_ms, which includes both phases",
 }
 
 func (c *cell) hasEarlyCandidate(t *results.Trial) bool {

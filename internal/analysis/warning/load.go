@@ -114,7 +114,8 @@ var growingBacklog = &kind{
 	columns: speed,
 	class:   where(func(c *cell) bool { return c.backlogShare() >= relevantError && !c.networkExplainsLatency() }),
 	sentence: func(g groups) string {
-		return fmt.Sprintf("The backlog grew by up to %.0f%% of the requests, so latency and throughput can depend on the length of a trial",
+		return fmt.Sprintf("The backlog grew by up to %.0f%% of the requests, "+
+			"so latency and throughput can depend on the length of a trial",
 			100*g.most((*cell).backlogShare))
 	},
 	remedy: "Lower workload.rate, or write a longer observe to see whether the system catches up",

@@ -159,7 +159,8 @@ var initLimit = &kind{
 	}),
 	sentence: func(g groups) string {
 		limit := slices.MaxFunc(g.all(), func(a, b *cell) int { return cmp.Compare(a.initLimit(), b.initLimit()) }).initLimit()
-		return fmt.Sprintf("Zab's initLimit aborts synchronization within %g s, which may be too short for a server to join", limit.Seconds())
+		return fmt.Sprintf("Zab's initLimit aborts synchronization within %g s, "+
+			"which may be too short for a server to join", limit.Seconds())
 	},
 	remedy:    "Raise zab.init_limit",
 	condition: "zab.init_limit",

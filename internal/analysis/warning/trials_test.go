@@ -12,7 +12,11 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 	d.Manifest.Cells = []results.Cell{{Mode: "live", System: "zab", Settings: []byte(`{"Workload": {"Clients": 1, "Reads": 0.5}}`)}}
 	for i := range 60 {
 		row := results.NewTrial()
-		row.Mode, row.System, row.Trial, row.Boot, row.Outcome = "live", "zab", i, results.Number(i/10*10), results.OK
+		row.Mode = "live"
+		row.System = "zab"
+		row.Trial = i
+		row.Boot = results.Number(i / 10 * 10)
+		row.Outcome = results.OK
 		row.ElectMS = results.Number(100 + i%7 + 100*min(1, i%10))
 		row.CommitP50 = row.ElectMS
 		d.Trials = append(d.Trials, row)

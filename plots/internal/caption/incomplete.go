@@ -72,7 +72,9 @@ func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
 	var leaderless, mostLeaderless, withoutFault int
 	for _, cell := range cells { // A cell in which all trials are left out has no value.
 		noLeader, noFault := cell.LeftOut()
-		leaderless, mostLeaderless, withoutFault = leaderless+noLeader, max(mostLeaderless, noLeader), max(withoutFault, noFault)
+		leaderless += noLeader
+		mostLeaderless = max(mostLeaderless, noLeader)
+		withoutFault = max(withoutFault, noFault)
 	}
 	add := func(n int, which string) {
 		c.addIf(n > 0, which+" are excluded (up to "+number.Count(n)+" per configuration)")
