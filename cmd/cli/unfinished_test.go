@@ -87,7 +87,7 @@ figure = [{name = "bar", mark = "bar", y = "mean(elect_ms)"}, {name = "table", m
 	wantInFile(t, dir, "figures/bar.csv", f(`,%d,%d,%d[.\d]*,,%d,no-leader short-warmup$`, n, open, bound, leftOut))
 	wantInFile(t, dir, "figures/bar.txt", f("n = %d ", n), f("%.0f%% of the trials", 100*float64(open)/float64(n)),
 		f("%d trials had no stable initial leader.*excluded", leftOut))
-	counts := f("%d of %d open, %d left out", open, n, leftOut)
+	counts := f("%d of %d censored, %d left out", open, n, leftOut)
 	wantInFile(t, dir, "figures/table.tex", f("≥ %d", bound), counts)
 	wantText(t, "compare", mustRun(t, "compare", dir, dir), f(`%d \(%d censored, %d left out`, n, open, leftOut))
 	all := filepath.Dir(dir)
@@ -116,7 +116,7 @@ func TestFiguresShowWhatIsKnown(t *testing.T) {
 		{"phases under a workload", leaderCrashes + load + "observe = '2s'",
 			"mark = 'phases', measures = ['detect_ms', 'vote_ms']", "detect", "f.csv", `sum,\d.*,10,0$`},
 		{"an outage without an end", oneIsLeft + "observe = '3s'\nprobe.interval = '20ms'",
-			"mark = 'table', y = 'median(longest_wait_ms)'", `≥ (29\d\d|3000)`, "f.tex", `≥ (29\d\d|3000).*10 of 10 open`},
+			"mark = 'table', y = 'median(longest_wait_ms)'", `≥ (29\d\d|3000)`, "f.tex", `≥ (29\d\d|3000).*10 of 10 censored`},
 		{"the write unavailability in a window is known", oneIsLeft + "observe = '3s'\nprobe.interval = '20ms'",
 			"mark = 'table', y = 'median(down_ms)'", `raft 10 (29\d\d|3000)`, "f.tex", `& (29\d\d|3000)`},
 		{"an open ratio has no winner", oneIsLeft + "limit = '3s'",

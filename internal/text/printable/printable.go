@@ -203,11 +203,11 @@ func (g group) cell(row []string, isNumber bool) Cell {
 	return cell
 }
 
-// describeTrials returns a text such as "(3 of 20 open, 2 left out)", or "".
+// describeTrials returns a text such as "(3 of 20 censored, 2 left out)", or "".
 func describeTrials(n, censored, leftOut string) string {
 	var parts []string
 	if censored != "" && censored != "0" {
-		parts = append(parts, censored+" of "+n+" open")
+		parts = append(parts, censored+" of "+n+" censored")
 	}
 	if leftOut != "" && leftOut != "0" {
 		if parts == nil {

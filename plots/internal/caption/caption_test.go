@@ -48,6 +48,13 @@ func TestRemarksFollowTheStatistics(t *testing.T) {
 	}
 }
 
+func TestCaptionsNameEachStatistic(t *testing.T) {
+	f := &figure.Figure{Measures: []string{"n(up)", "sum(writes)", "median(up)"}}
+	if got, want := statisticsOf(f, nil), "totals and medians"; got != want {
+		t.Errorf("the statistics are %q, want %q", got, want)
+	}
+}
+
 func TestCaptionsNameCellsWithOnlyLeftOutTrials(t *testing.T) {
 	cell := &analysis.Cell{ID: analysis.ID{Mode: "sim", System: "zab", Case: "far"}}
 	cell.Add(&results.Trial{States: "trial:no_leader"})

@@ -113,10 +113,15 @@ func (c *draft) addCluster() {
 	if slices.ContainsFunc(c.cells, func(c results.Cell) bool { return settings.Of(c.Settings).Cluster.Observers > 0 }) {
 		server = "voter"
 	}
-	if name := OnlySystem(c.Placed); !strings.Contains(c.Figure.Title+c.Figure.Caption, name) {
+	var system string
+	switch name := OnlySystem(c.Placed); {
+	case strings.Contains(c.Figure.Title+c.Figure.Caption, name):
+	case strings.Contains(name, " "): // A phrase such as "ZooKeeper with our Zab" cannot qualify a noun.
+		system = name
+	default:
 		server = name + " " + server
 	}
-	parts := []string{cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),
+	parts := []string{system, cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),
 		c.count("cluster.observers", "observer"), delayOf(c.cells),
 		c.phrase("network.loss", "%s packet loss"), c.transport(), c.phrase("network.bandwidth", "%s links"),
 		c.fsync(), c.timeouts()}

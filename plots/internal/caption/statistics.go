@@ -49,7 +49,7 @@ func whyOpenEnd(v verdict.Value) string {
 	case strings.HasPrefix(v.Needs, "more requests"):
 		return "a percentile has too few independent requests"
 	case v.Needs != "":
-		return "both ends of an interval need " + v.Needs
+		return "a bounded interval needs " + v.Needs
 	case v.Failed > 0:
 		return "that end falls on a failed request"
 	case v.Censored > 0:
@@ -139,6 +139,7 @@ func (t *tally) exceptions() string {
 
 var statistics = map[string]string{
 	"median": "medians", "mean": "means", "share": "proportions", "max": "maxima", "min": "minima", "quantile": "percentiles",
+	"sum": "totals",
 }
 
 // statisticsOf names the statistics that a figure shows, such as "ratios of medians".
