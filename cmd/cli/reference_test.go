@@ -167,9 +167,9 @@ run = [{mode = "live", systems = ["raft"], trials = 1, loopback = true}]
 verdict = [{claim = "R3", says = "s", n = 1, holds = "max(raft.rounds) < 100"}]
 `)
 	for _, step := range []struct{ old, new, flag, want string }{
-		{"< 100", "< 99", "--force", "0 of 1 are unconfirmed"},
+		{"< 100", "< 99", "--force", "Unconfirmed rules: 0 of 1"},
 		{"< 99", "< 50", "--keep-live", "**holds**, *unconfirmed*"},
-		{"< 50", "<50", "--force", "0 of 1 are unconfirmed"},
+		{"< 50", "<50", "--force", "Unconfirmed rules: 0 of 1"},
 	} {
 		edit(t, ".", "x.toml", step.old, step.new)
 		mustRun(t, "run", "x.toml", step.flag)

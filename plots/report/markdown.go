@@ -300,7 +300,7 @@ func (w *claimsWriter) liveRules(claims []*Claim) {
 		}
 	}
 	summary := fmt.Sprintf("A rule on live trials counts as confirmed only if the results record that it was written before them. "+
-		"Of these rules, %d of %d are unconfirmed.", len(rows), total)
+		"Unconfirmed rules: %d of %d.", len(rows), total)
 	w.checkSection("Rules on live trials", summary, total, []string{"claim", "unconfirmed rule", "scenario"}, rows)
 }
 
