@@ -34,7 +34,7 @@ func TestACaptionHasTheDecisiveSettingsAndTheReasonsForGaps(t *testing.T) {
 		"mark = 'bar'\ny = 'median(read_latency_ms)'":          {"Local reads", "!fsync", "!missing", "!no bound"},
 		"mark = 'bar'\ny = 'mean(leader_changes)'":             {"!reads", "!fsync"},
 		"mark = 'rate'\ny = 'quantile(write_latency_ms, 0.5)'": {"windows of 10 ms"},
-		"mark = 'bar'\ny = 'quantile(commit_p50_ms, 0.6)'":     {"no bound, because a bounded interval needs 8 trials"},
+		"mark = 'bar'\ny = 'quantile(commit_p50_ms, 0.6)'":     {"no bound, because a two-sided interval needs 8 trials"},
 
 		"mark = 'bar'\nmeasures = ['median(write_latency_ms)', 'quantile(write_latency_ms, 0.99)']": {"lacks the 1,000 requests"},
 	} {

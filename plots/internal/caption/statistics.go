@@ -49,7 +49,7 @@ func whyOpenEnd(v verdict.Value) string {
 	case strings.HasPrefix(v.Needs, "more requests"):
 		return "a percentile has too few independent requests"
 	case v.Needs != "":
-		return "a bounded interval needs " + v.Needs
+		return "a two-sided interval needs " + v.Needs
 	case v.Failed > 0:
 		return "that end falls on a failed request"
 	case v.Censored > 0:
