@@ -1,7 +1,6 @@
 package measured
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -13,16 +12,16 @@ var (
 	plainText = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\ufeff", "", "\u200b", "", "\x00", "", "\x1a", "",
 		"\u00a0", " ", "\u202f", " ", "\u2009", " ", "\u3000", " ",
 		"０", "0", "１", "1", "２", "2", "３", "3", "４", "4", "５", "5", "６", "6", "７", "7", "８", "8", "９", "9", "．", ".")
-	terminalCode = regexp.MustCompile("\x1b(\\[[0-9;:?]*[A-Za-z]|\\(B|\\][^\a\x1b\n]*(\a|\x1b\\\\))")
-	codeFence    = regexp.MustCompile("^```\\w* *$")
+	terminalCode = newPattern("\x1b(\\[[0-9;:?]*[A-Za-z]|\\(B|\\][^\a\x1b\n]*(\a|\x1b\\\\))")
+	codeFence    = newPattern("^```\\w* *$")
 
 	// These prefixes are removed only if nearly all lines have them. In a single line, "> 100" is a bucket.
-	mailQuote  = regexp.MustCompile(`^ ?> ?`)
-	lineNumber = regexp.MustCompile(`^(?: {5}\d| {4}\d\d| {3}\d{3}| {2}\d{4})\t|^\d+:([^\d]|$)`) // of cat -n and grep -n
-	sourceName = regexp.MustCompile(`^[\w@-]*\pL[\w.@-]*( +\||: )|^[\w./-]*[./]\pL[\w-]*:`)      // of docker compose, pdsh and grep -H
+	mailQuote  = newPattern(`^ ?> ?`)
+	lineNumber = newPattern(`^(?: {5}\d| {4}\d\d| {3}\d{3}| {2}\d{4})\t|^\d+:([^\d]|$)`) // of cat -n and grep -n
+	sourceName = newPattern(`^[\w@-]*\pL[\w.@-]*( +\||: )|^[\w./-]*[./]\pL[\w-]*:`)      // of docker compose, pdsh and grep -H
 
 	// timestamp also matches what kubectl, journalctl and container runtimes print beside the time.
-	timestamp = regexp.MustCompile(`^(\[[^\]",]*(,\d+)?\]( |$))*(((\pL{3} )?\pL{3} +\d+ |\d+[-./]\d+[-./]\d+[T ,_]+)?` +
+	timestamp = newPattern(`^(\[[^\]",]*(,\d+)?\]( |$))*(((\pL{3} )?\pL{3} +\d+ |\d+[-./]\d+[-./]\d+[T ,_]+)?` +
 		`\d+:\d\d:\d\d([.,]\d+)?(Z|[-+][\d:]+)?( [AP]M)?( \pL+ \d{4})?( std(out|err) [FP]| \S+ \S+\[\d+\]:| *[-:|])?(\s|$))?`)
 )
 
@@ -52,7 +51,7 @@ func allLines(lines []string, has func(string) bool) bool {
 	return !slices.ContainsFunc(lines, func(s string) bool { return !isBlank(s) && !has(s) }) && len(filter(lines, has)) > 1
 }
 
-func replaceInEach(lines []string, prefix *regexp.Regexp, with string) {
+func replaceInEach(lines []string, prefix pattern, with string) {
 	for i, line := range lines {
 		lines[i] = prefix.ReplaceAllString(line, with)
 	}

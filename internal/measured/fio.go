@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,20 +12,20 @@ import (
 )
 
 var (
-	fioJSONSign  = regexp.MustCompile(`"(fio version|jobname)"\s*:`)
-	fioJSONStart = regexp.MustCompile(`(?m)^ *\{\s*"`)
-	fioTextSign  = regexp.MustCompile(`\(groupid=\d+, jobs=\d+\)|(sync|lat) (percentiles \([num]sec\):|\([num]sec\): min=)`)
+	fioJSONSign  = newPattern(`"(fio version|jobname)"\s*:`)
+	fioJSONStart = newPattern(`(?m)^ *\{\s*"`)
+	fioTextSign  = newPattern(`\(groupid=\d+, jobs=\d+\)|(sync|lat) (percentiles \([num]sec\):|\([num]sec\): min=)`)
 
-	fioJob         = regexp.MustCompile(`^(.+?): \(groupid=\d+`)
-	fioOperation   = regexp.MustCompile(`^(read|write|trim|mixed) ?: (IOPS|io)=`)
-	fioRange       = regexp.MustCompile(`^(sync|clat|lat) \(([num]sec)\): min= *([\d.]+[kKM]?) *, max= *([\d.]+[kKM]?)`)
-	fioMean        = regexp.MustCompile(`avg= *(\d[\d.]*[kKM]?)`)
-	fioPercentiles = regexp.MustCompile(`^(sync|clat|lat) percentiles \(([num]sec)\):`)
-	fioPercentile  = regexp.MustCompile(`([\d.]+)th=\[ *([\d.]+[kKM]?)\]`)
-	fioIssued      = regexp.MustCompile(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?(?:,? short=(\d+))?`)
+	fioJob         = newPattern(`^(.+?): \(groupid=\d+`)
+	fioOperation   = newPattern(`^(read|write|trim|mixed) ?: (IOPS|io)=`)
+	fioRange       = newPattern(`^(sync|clat|lat) \(([num]sec)\): min= *([\d.]+[kKM]?) *, max= *([\d.]+[kKM]?)`)
+	fioMean        = newPattern(`avg= *(\d[\d.]*[kKM]?)`)
+	fioPercentiles = newPattern(`^(sync|clat|lat) percentiles \(([num]sec)\):`)
+	fioPercentile  = newPattern(`([\d.]+)th=\[ *([\d.]+[kKM]?)\]`)
+	fioIssued      = newPattern(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?(?:,? short=(\d+))?`)
 
-	fioLogLine = regexp.MustCompile(`^\d+, (\d+), ([0-3]), (\d+)(, (0x)?[[:xdigit:]]+){0,3}$`)
-	fioLogName = regexp.MustCompile(`_(bw|iops|slat|clat|lat)(\.\d+)?\.log`)
+	fioLogLine = newPattern(`^\d+, (\d+), ([0-3]), (\d+)(, (0x)?[[:xdigit:]]+){0,3}$`)
+	fioLogName = newPattern(`_(bw|iops|slat|clat|lat)(\.\d+)?\.log`)
 )
 
 // fioOperations lists the operations in the order in which fio numbers them.

@@ -1,7 +1,6 @@
 package measured
 
 import (
-	"regexp"
 	"strings"
 )
 
@@ -57,7 +56,7 @@ func readTable(f *file, names []string, _ Purpose) (reading, error) {
 }
 
 // propertyName matches a name such as zk_uptime or "Node count:". Its group lacks a number at the end.
-var propertyName = regexp.MustCompile(`^([A-Za-z]+[_.][\w.]*?|[A-Za-z][\w ()/]*:)\d*$`)
+var propertyName = newPattern(`^([A-Za-z]+[_.][\w.]*?|[A-Za-z][\w ()/]*:)\d*$`)
 
 // listsProperties reports whether most rows have the name of another property, and its value. Such values are no samples.
 func (t *table) listsProperties() bool {

@@ -1,7 +1,6 @@
 package measured
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -49,8 +48,8 @@ func takeUnit(names []string) (others []string, unit time.Duration) {
 }
 
 var (
-	wordPattern = regexp.MustCompile(`\pL+`)
-	camelCase   = regexp.MustCompile(`(\pL\pL\p{Ll}|\pL\d+)(\p{Lu})`)
+	wordPattern = newPattern(`\pL+`)
+	camelCase   = newPattern(`(\pL\pL\p{Ll}|\pL\d+)(\p{Lu})`)
 )
 
 // A vocabulary is a set of lower-case words.
@@ -67,11 +66,11 @@ var timeWords = vocabulary(strings.Fields(`delay delays latency latencies lat rt
 	pauses fsync sync le latenz verzögerung laufzeit dauer zeit latence délai durée temps latencia latência retardo tiempo tempo latenza задержка время 延迟 遅延`))
 
 var (
-	announcesUnit = regexp.MustCompile(`(?i)(^|\b(in|en|em|are|is) +|[(\[_] *|[:=,] *)$`)
-	afterNumber   = regexp.MustCompile(`(?i)((^|[^\pL\d])\d+|\b(every|per|few|each|one|a)) *$`)
-	afterFactor   = regexp.MustCompile(`(?i)([(\[×]|\bin |\bof |\bx) *(10+|0[.,]0*1|1/10+) *$`)
-	beforeRegion  = regexp.MustCompile(`(?i)^[-_ ]?(east|west|central|north|south|gov|eu|to\b)`)
-	endsPhrase    = regexp.MustCompile(`^ *($|[)\].;])`)
+	announcesUnit = newPattern(`(?i)(^|\b(in|en|em|are|is) +|[(\[_] *|[:=,] *)$`)
+	afterNumber   = newPattern(`(?i)((^|[^\pL\d])\d+|\b(every|per|few|each|one|a)) *$`)
+	afterFactor   = newPattern(`(?i)([(\[×]|\bin |\bof |\bx) *(10+|0[.,]0*1|1/10+) *$`)
+	beforeRegion  = newPattern(`(?i)^[-_ ]?(east|west|central|north|south|gov|eu|to\b)`)
+	endsPhrase    = newPattern(`^ *($|[)\].;])`)
 )
 
 // unitsIn returns the units that a header or a title names. It prefers a unit that the text announces, as in
@@ -111,7 +110,7 @@ func unitsIn(text string, title bool) unitSet {
 }
 
 var (
-	countryCode = regexp.MustCompile(`(\pL+)[^\pL(\[]*(?:[^\pL(\[](?:us|US)|Us)(?:\PL|$)|^us[^\pL)\]]+\pL`)
+	countryCode = newPattern(`(\pL+)[^\pL(\[]*(?:[^\pL(\[](?:us|US)|Us)(?:\PL|$)|^us[^\pL)\]]+\pL`)
 	beforeUnit  = vocabulary(strings.Fields("in en p avg mean median min max value way clat bound"))
 )
 
@@ -137,7 +136,7 @@ const (
 	roundTrip
 )
 
-var pathPattern = regexp.MustCompile(`(\bnot (?:an? |the )?)?\b(?:(one.?way|owd|einweg\w*|aller simple|(?:rtt|round.?trip) ?/ ?2|half (?:of )?(?:an? |the )?(?:rtt|round.?trip))|round.?trips?|rtts?|aller.retour)\b`)
+var pathPattern = newPattern(`(\bnot (?:an? |the )?)?\b(?:(one.?way|owd|einweg\w*|aller simple|(?:rtt|round.?trip) ?/ ?2|half (?:of )?(?:an? |the )?(?:rtt|round.?trip))|round.?trips?|rtts?|aller.retour)\b`)
 
 // pathIn returns the first path that text names and does not deny.
 func pathIn(text string) path {

@@ -3,7 +3,6 @@ package measured
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -51,10 +50,10 @@ func weightKindOf(header string) weightKind {
 }
 
 var (
-	infinity    = regexp.MustCompile(`(?i)^(\+?inf(inity)?|\+?∞|more)$`)
-	bucketBelow = regexp.MustCompile(`^(?:<=?|≤) *(.+)$`)
-	bucketAbove = regexp.MustCompile(`^(?:>=?|≥) *(.+)$|^(.+?) *\+$`)
-	bucketRange = regexp.MustCompile(`^[\[(] *(.+?) *[,;] +(.+?) *[\])]$|^[\[(]([^,]+)[,;]([^,]+)[\])]$|^(.*?[^eE]) *(?:->|-|–|\.\.| to ) *(.+)$`)
+	infinity    = newPattern(`(?i)^(\+?inf(inity)?|\+?∞|more)$`)
+	bucketBelow = newPattern(`^(?:<=?|≤) *(.+)$`)
+	bucketAbove = newPattern(`^(?:>=?|≥) *(.+)$|^(.+?) *\+$`)
+	bucketRange = newPattern(`^[\[(] *(.+?) *[,;] +(.+?) *[\])]$|^[\[(]([^,]+)[,;]([^,]+)[\])]$|^(.*?[^eE]) *(?:->|-|–|\.\.| to ) *(.+)$`)
 )
 
 // splitBucket returns the bounds of a bucket such as "1-2ms", "[1, 2)", "<1" or "+Inf". A bound that s lacks
@@ -200,7 +199,7 @@ func (s *sheet) isCumulative(points []point, hasBounds bool) (bool, error) {
 	return false, nil
 }
 
-var notCumulative = regexp.MustCompile(`(?i)\b(not|non|nicht)[- ]?[ck]um`)
+var notCumulative = newPattern(`(?i)\b(not|non|nicht)[- ]?[ck]um`)
 
 func saysCumulative(title string) bool {
 	return cumulativeWords.in(title) && !notCumulative.MatchString(title)

@@ -2,7 +2,6 @@ package measured
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,14 +9,14 @@ import (
 
 // Each of these patterns matches the line of one event. One of its groups has the length of the event.
 var (
-	slowSync = regexp.MustCompile(`slow fdatasync.*?took\\?"?[:=] ?\\?"?([\d.hmsµ]+)|sync duration of ([\d.hmsµ]+)`)
+	slowSync = newPattern(`slow fdatasync.*?took\\?"?[:=] ?\\?"?([\d.hmsµ]+)|sync duration of ([\d.hmsµ]+)`)
 
 	// A JVM stops at a safepoint for each pause of its collector, and for other reasons.
-	safepoint = regexp.MustCompile(`Safepoint ".* Total: (\d+ ns)|application threads were stopped: ([\d.,]+ s)`)
-	gcPause   = regexp.MustCompile(`GC\(\d+\) (?:\w: )?Pause .* ([\d.,]+ms)\s*$|(?:\[(?:Full GC|GC (?:\(|pause|remark|cleanup)).*|^), ([\d.,]+ s)ecs\]`)
+	safepoint = newPattern(`Safepoint ".* Total: (\d+ ns)|application threads were stopped: ([\d.,]+ s)`)
+	gcPause   = newPattern(`GC\(\d+\) (?:\w: )?Pause .* ([\d.,]+ms)\s*$|(?:\[(?:Full GC|GC (?:\(|pause|remark|cleanup)).*|^), ([\d.,]+ s)ecs\]`)
 
-	wallClock = regexp.MustCompile(`(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)|^(\w{3} [ \d]\d \d\d:\d\d:\d\d)`)
-	jvmClock  = regexp.MustCompile(`\[ *([\d.,]+m?s)\]|^([\d.,]+): `)
+	wallClock = newPattern(`(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)|^(\w{3} [ \d]\d \d\d:\d\d:\d\d)`)
+	jvmClock  = newPattern(`\[ *([\d.,]+m?s)\]|^([\d.,]+): `)
 )
 
 func containsAny(text string, parts ...string) bool {
@@ -25,7 +24,7 @@ func containsAny(text string, parts ...string) bool {
 }
 
 // hasEvent reports whether a line matches a pattern. It tries only the lines with one of the words, which is faster.
-func hasEvent(text string, event *regexp.Regexp, words ...string) bool {
+func hasEvent(text string, event pattern, words ...string) bool {
 	for line := range strings.Lines(text) {
 		if containsAny(line, words...) && event.MatchString(line) {
 			return true
@@ -62,7 +61,7 @@ func readJVMLog(f *file, names []string, p Purpose) (reading, error) {
 }
 
 // readLog adds the lengths of the events in a log to x, and the period that the log covers.
-func (f *file) readLog(x reading, event *regexp.Regexp, names []string) (reading, error) {
+func (f *file) readLog(x reading, event pattern, names []string) (reading, error) {
 	if len(names) > 0 {
 		return x, f.errorf(0, "is the %s, and has nothing to choose; remove %q", x.format, names[0])
 	}

@@ -2,7 +2,6 @@ package measured
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -26,7 +25,7 @@ type matrixParser struct {
 }
 
 // otherQuantity matches the name or the unit of something that providers publish beside round trips.
-var otherQuantity = regexp.MustCompile(`(?i)\b(loss|jitter|bandwidth|throughput|distance|price|cost|hops|km|miles|[kmg]i?(bit|b)(/s|ps))\b|[(\[]%|^%`)
+var otherQuantity = newPattern(`(?i)\b(loss|jitter|bandwidth|throughput|distance|price|cost|hops|km|miles|[kmg]i?(bit|b)(/s|ps))\b|[(\[]%|^%`)
 
 func (t *table) parseMatrices(wanted func(string) bool) ([]link, error) {
 	p := &matrixParser{table: t, wanted: wanted, sources: map[string]bool{}}

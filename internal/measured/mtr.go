@@ -2,15 +2,14 @@ package measured
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 )
 
 var (
-	mtrHeader = regexp.MustCompile(`(?im)^\s*host\b.*\sLoss% `)
-	mtrHop    = regexp.MustCompile("^\\d+\\.(?:[|`]--)? +(?:AS\\S+ +)?(\\S+)")
+	mtrHeader = newPattern(`(?im)^\s*host\b.*\sLoss% `)
+	mtrHop    = newPattern("^\\d+\\.(?:[|`]--)? +(?:AS\\S+ +)?(\\S+)")
 )
 
 // readMtr reads the reports of mtr. Only the last hop of a report is the other server. It has the same numbers as the

@@ -3,7 +3,6 @@ package measured
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,9 +11,9 @@ import (
 )
 
 var (
-	numberPattern = regexp.MustCompile(`^[-+−]?(\d[\d.,'’ ]*|[.,]\d+)([eE][-+]?\d+)?$`)
-	groupedDigits = regexp.MustCompile(`^[1-9]\d{0,2}([.,'’ ]\d{2,3})*[.,'’ ]\d{3}$`)
-	eitherMark    = regexp.MustCompile(`^[1-9]\d{0,2}[.,]\d{3}$`) // 1,234 can be about one or about a thousand
+	numberPattern = newPattern(`^[-+−]?(\d[\d.,'’ ]*|[.,]\d+)([eE][-+]?\d+)?$`)
+	groupedDigits = newPattern(`^[1-9]\d{0,2}([.,'’ ]\d{2,3})*[.,'’ ]\d{3}$`)
+	eitherMark    = newPattern(`^[1-9]\d{0,2}[.,]\d{3}$`) // 1,234 can be about one or about a thousand
 )
 
 // splitUnit separates a number from the unit after it. The unit is 0 if s does not end with one.

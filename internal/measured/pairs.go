@@ -1,7 +1,6 @@
 package measured
 
 import (
-	"regexp"
 	"slices"
 )
 
@@ -12,8 +11,8 @@ var (
 	// typicalWords name the preferred column of a list that has several times for each pair, best first.
 	typicalWords = []vocabulary{{"median"}, {"avg", "average", "mean"}}
 
-	middlePercentile = regexp.MustCompile(`(?i)p_?50($|\D)|50th`)
-	clockTime        = regexp.MustCompile(`\d:\d\d|\d{4}-\d\d-\d\d`)
+	middlePercentile = newPattern(`(?i)p_?50($|\D)|50th`)
+	clockTime        = newPattern(`\d:\d\d|\d{4}-\d\d-\d\d`)
 )
 
 // parsePairs returns the cells of a list in which each row has two regions and a time. It returns nil if the
@@ -116,7 +115,7 @@ func (t *table) findPairTime(header row, candidates []int, first row) (int, erro
 	return 0, t.errorf(header.line, "several columns can be the round trip; add \"median\" to the name of one, or remove the others: %s", list(header.cells))
 }
 
-var arrow = regexp.MustCompile(` *(<?-+>|→|↔|⇄|=>| to | [-–] ) *`)
+var arrow = newPattern(` *(<?-+>|→|↔|⇄|=>| to | [-–] ) *`)
 
 // splitPairs converts a matrix with one column to a list of pairs, if its rows have names such as "us -> eu".
 // A hyphen divides a name only between two wanted regions.

@@ -1,15 +1,14 @@
 package measured
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 )
 
 var (
-	pandasFooter = regexp.MustCompile(`^\[\d+ rows x \d+ columns\]$|^(?:Name: (.*?), )?(?:Length: \d+, )?dtype: \w+$`)
-	pandasRow    = regexp.MustCompile(`^\d+ +\S`)
-	pandasGap    = regexp.MustCompile(`^[. ]*\.\.\.[. ]*$`)
+	pandasFooter = newPattern(`^\[\d+ rows x \d+ columns\]$|^(?:Name: (.*?), )?(?:Length: \d+, )?dtype: \w+$`)
+	pandasRow    = newPattern(`^\d+ +\S`)
+	pandasGap    = newPattern(`^[. ]*\.\.\.[. ]*$`)
 )
 
 // fromPandas changes the lines of a DataFrame or a Series, as pandas prints it, into an ordinary table. pandas numbers

@@ -3,7 +3,6 @@ package measured
 import (
 	"cmp"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,21 +11,21 @@ import (
 
 // The patterns use the numbers and the punctuation of a line, because ping translates its words.
 var (
-	pingTime      = regexp.MustCompile(`([=<]) ?(\d+(?:[.,]\d+)?) ?(ms|мс|m\b)`) // Spanish Windows prints "<1m"
-	pingSequence  = regexp.MustCompile(`(?:seq|icmp_req)[= ](\d{1,9})`)
-	pingReplySign = regexp.MustCompile(`(?i)\b(ttl|hlim)=\d`)
-	pingAddress   = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*`)
-	otherUnit     = regexp.MustCompile(`((?:ttl=\d+ .+[=<]|/[\d.,]+/) ?[\d.,]+) ?([\pL\pM]+)\.?($|,| \()|([=<]\d+) ?([\pL\pM]+)\.?( TTL=)`)
-	anyTime       = regexp.MustCompile(`\d ?(ms|мс)`)
+	pingTime      = newPattern(`([=<]) ?(\d+(?:[.,]\d+)?) ?(ms|мс|m\b)`) // Spanish Windows prints "<1m"
+	pingSequence  = newPattern(`(?:seq|icmp_req)[= ](\d{1,9})`)
+	pingReplySign = newPattern(`(?i)\b(ttl|hlim)=\d`)
+	pingAddress   = newPattern(`\d+\.\d+\.\d+\.\d+|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*`)
+	otherUnit     = newPattern(`((?:ttl=\d+ .+[=<]|/[\d.,]+/) ?[\d.,]+) ?([\pL\pM]+)\.?($|,| \()|([=<]\d+) ?([\pL\pM]+)\.?( TTL=)`)
+	anyTime       = newPattern(`\d ?(ms|мс)`)
 
-	unixStart   = regexp.MustCompile(`^PING6?\(.*--> (\S+)|^PING ([^\s(]+?):?[\s(].*\d`)
-	unixHeading = regexp.MustCompile(`^(?:\^C)?--- (\S+) .*---$`)
-	unixCounts  = regexp.MustCompile(`^(\d{1,12}) [^\d,=]+, (\d{1,12}) [^\d=]+,.*%`)
-	unixPeriod  = regexp.MustCompile(`%.* (\d{1,12}) ?\pL+$`)
-	unixTimes   = regexp.MustCompile(`/.*= ([\d.,]+)/([\d.,]+)/([\d.,]+)(?:/([\d.,]+|nan))? (?:ms|мс)`)
+	unixStart   = newPattern(`^PING6?\(.*--> (\S+)|^PING ([^\s(]+?):?[\s(].*\d`)
+	unixHeading = newPattern(`^(?:\^C)?--- (\S+) .*---$`)
+	unixCounts  = newPattern(`^(\d{1,12}) [^\d,=]+, (\d{1,12}) [^\d=]+,.*%`)
+	unixPeriod  = newPattern(`%.* (\d{1,12}) ?\pL+$`)
+	unixTimes   = newPattern(`/.*= ([\d.,]+)/([\d.,]+)/([\d.,]+)(?:/([\d.,]+|nan))? (?:ms|мс)`)
 
-	windowsName   = regexp.MustCompile(`(\S+) \[[[:xdigit:].:%]+\]`)
-	windowsCounts = regexp.MustCompile(`= ?(\d{1,12})[^\d=]+= ?(\d{1,12})[^\d=]+= ?(\d{1,12})`)
+	windowsName   = newPattern(`(\S+) \[[[:xdigit:].:%]+\]`)
+	windowsCounts = newPattern(`= ?(\d{1,12})[^\d=]+= ?(\d{1,12})[^\d=]+= ?(\d{1,12})`)
 )
 
 // isPing reports whether text has a reply or the summary of ping.

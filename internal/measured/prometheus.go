@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,15 +15,15 @@ import (
 const labelPattern = `\s*([\w.]+|"[^"]*")\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^",}\s]+))\s*,?`
 
 var (
-	prometheusSign = regexp.MustCompile(`(?m)^\s*(# (TYPE [\w:.]+ (counter|gauge|histogram|summary|untyped|unknown)|HELP [\w:.]+ )|[\w:.]*\{\s*\w+\s*=\s*"|[\w:]+_sum \d.*\n\s*[\w:]+_count \d)`)
-	selectorText   = regexp.MustCompile(`^([A-Za-z_:][\w:.]*)?\s*(\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})?`)
-	labelText      = regexp.MustCompile(labelPattern)
+	prometheusSign = newPattern(`(?m)^\s*(# (TYPE [\w:.]+ (counter|gauge|histogram|summary|untyped|unknown)|HELP [\w:.]+ )|[\w:.]*\{\s*\w+\s*=\s*"|[\w:]+_sum \d.*\n\s*[\w:]+_count \d)`)
+	selectorText   = newPattern(`^([A-Za-z_:][\w:.]*)?\s*(\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})?`)
+	labelText      = newPattern(labelPattern)
 
 	// obviousMetrics has patterns for the metrics of each purpose, best first.
-	obviousMetrics = map[Purpose][]*regexp.Regexp{
-		Delay: {regexp.MustCompile(`peer_round_trip`), regexp.MustCompile(`round_?trip|(^|_)(rtt|ping)(_|$)`)},
-		Fsync: {regexp.MustCompile(`wal_fsync|fsynctime$`), regexp.MustCompile(`fsync|fdatasync`)},
-		Pause: {regexp.MustCompile(`(^|_)(gc|jvm|vm|process)_.*pause|^go_gc_duration`)},
+	obviousMetrics = map[Purpose][]pattern{
+		Delay: {newPattern(`peer_round_trip`), newPattern(`round_?trip|(^|_)(rtt|ping)(_|$)`)},
+		Fsync: {newPattern(`wal_fsync|fsynctime$`), newPattern(`fsync|fdatasync`)},
+		Pause: {newPattern(`(^|_)(gc|jvm|vm|process)_.*pause|^go_gc_duration`)},
 	}
 
 	// usualMetrics names the metrics that a file should have for each purpose.
@@ -35,7 +34,7 @@ var (
 	}
 
 	// otherFsyncs matches the fsyncs of etcd that no write waits for.
-	otherFsyncs = regexp.MustCompile(`^etcd_snap_`)
+	otherFsyncs = newPattern(`^etcd_snap_`)
 
 	// machineLabels say where a series was measured. Series that differ only in these labels are added.
 	machineLabels = strings.Fields("instance job pod node host hostname server member container endpoint service namespace")
@@ -280,7 +279,7 @@ func (p *page) obvious(all []*series, purpose Purpose) ([]*series, error) {
 }
 
 // matching returns the series that match the first pattern with any match.
-func matching(all []*series, patterns []*regexp.Regexp) []*series {
+func matching(all []*series, patterns []pattern) []*series {
 	for _, pattern := range patterns {
 		if found := filter(all, func(s *series) bool { return pattern.MatchString(s.metric) }); found != nil {
 			return found

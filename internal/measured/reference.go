@@ -3,7 +3,6 @@ package measured
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,13 +21,13 @@ type Reference struct {
 const everything = "*"
 
 var (
-	referencePattern = regexp.MustCompile(`(?s)^samples\((.*)\)\s*(/\s*2)?$`)
+	referencePattern = newPattern(`(?s)^samples\((.*)\)\s*(/\s*2)?$`)
 
 	// argumentPattern matches one argument and its comma. Quotes and the braces of a metric can contain commas.
-	argumentPattern = regexp.MustCompile(`^\s*(?:("(?:[^"\\]|\\.)*")|'([^']*)'|([^,{]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})|([^,]*?))\s*,`)
+	argumentPattern = newPattern(`^\s*(?:("(?:[^"\\]|\\.)*")|'([^']*)'|([^,{]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})|([^,]*?))\s*,`)
 
 	// plainArgument matches an argument that needs no quotes.
-	plainArgument = regexp.MustCompile(`^(?:[^\s"',{](?:[^,{]*[^\s,{])?|[\w:.]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})$`)
+	plainArgument = newPattern(`^(?:[^\s"',{](?:[^,{]*[^\s,{])?|[\w:.]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})$`)
 )
 
 // ParseReference parses the output of Reference.String. The result ok is false if s does not start with

@@ -3,7 +3,6 @@ package measured
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -114,7 +113,7 @@ func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
 }
 
 // cellRemark matches an approximation sign, and an uncertainty or a footnote mark after a time.
-var cellRemark = regexp.MustCompile(`^[~≈] *| *(\(? *(±|\+/-) *[\d.,]+ *\)|(±|\+/-) *[\d.,]+|[†‡¹²³]|\[\d\])`)
+var cellRemark = newPattern(`^[~≈] *| *(\(? *(±|\+/-) *[\d.,]+ *\)|(±|\+/-) *[\d.,]+|[†‡¹²³]|\[\d\])`)
 
 // parseLinks returns the round-trip times in the cells of one pair. It omits cells without data.
 func (t *table) parseLinks(links []link, mark byte, units *unitSet) (spans []span, err error) {
@@ -253,9 +252,9 @@ func (t *table) namesFor(region string, sides [2][]string) (names []string, err 
 }
 
 var (
-	punctuation = regexp.MustCompile(`[^\pL\d]+`)
-	nameDivider = regexp.MustCompile(`[()\[\]/,:]| [-–] `)
-	regionCode  = regexp.MustCompile(`^(.*\p{Lu}.*?) ?\b([a-z][a-z\d-]+)$|^([a-z]+-[a-z\d-]+) (.*\p{Lu}.*)$`)
+	punctuation = newPattern(`[^\pL\d]+`)
+	nameDivider = newPattern(`[()\[\]/,:]| [-–] `)
+	regionCode  = newPattern(`^(.*\p{Lu}.*?) ?\b([a-z][a-z\d-]+)$|^([a-z]+-[a-z\d-]+) (.*\p{Lu}.*)$`)
 )
 
 // squeeze removes the case, the spaces and the punctuation from a name.

@@ -1,7 +1,6 @@
 package measured
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,9 +9,9 @@ import (
 
 var (
 	// damagedNumber matches a cell that is probably a number with a mistake. It does not match "99th".
-	damagedNumber = regexp.MustCompile(`^[-+]?[.,]?\d[^\pL]*(\pL|\pL?[^\PLt]\pL)?[^\pL]*$|^\d+[.,]\d+[/:]`)
-	rowCount      = regexp.MustCompile(`^\(?\d+ rows?\b`) // as clients of databases print it
-	summaryLabel  = regexp.MustCompile(`(?i)^(total|sum|summe|gesamt|average|avg|mean|mittelwert|moyenne|` +
+	damagedNumber = newPattern(`^[-+]?[.,]?\d[^\pL]*(\pL|\pL?[^\PLt]\pL)?[^\pL]*$|^\d+[.,]\d+[/:]`)
+	rowCount      = newPattern(`^\(?\d+ rows?\b`) // as clients of databases print it
+	summaryLabel  = newPattern(`(?i)^(total|sum|summe|gesamt|average|avg|mean|mittelwert|moyenne|` +
 		`median|min|minimum|max|maximum|std ?dev|stdev|count|p\d\d[\d.]*):?$`)
 )
 

@@ -3,7 +3,6 @@ package measured
 import (
 	"bufio"
 	"encoding/csv"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -43,15 +42,15 @@ func (r *row) words() string {
 }
 
 var (
-	markdownRule = regexp.MustCompile(`^[-:|+= ]*(--|==|\|:?-:?\|)[-:|+= ]*$`)
-	markup       = regexp.MustCompile(`(?i)\[([^\]]*)\]\([^)]*\)|<sup>.*?</sup>|\[\^\w+\]|</?(?:br|b|i|em|strong|span|code|nobr)\b[^>]*>|&nbsp;`)
-	declaration  = regexp.MustCompile(`(?i)\bdecimal (comma|point)\b`)
-	namedSep     = regexp.MustCompile(`^"?sep=(.)"?[,;\t]*$`)
-	quotedText   = regexp.MustCompile(`"[^"]*"`)
-	cellError    = regexp.MustCompile(`^#(N/A|NV|[A-Z/0]+[!?])`)
-	wideSpace    = regexp.MustCompile(`\s{2,}`)
-	decimalComma = regexp.MustCompile(`(\d),(\d)`)
-	otherFormat  = regexp.MustCompile(`(?i)^\s*(\{\s*"|\[\s*[{\["]|<(!doctype|html|table|\?xml|div))`)
+	markdownRule = newPattern(`^[-:|+= ]*(--|==|\|:?-:?\|)[-:|+= ]*$`)
+	markup       = newPattern(`(?i)\[([^\]]*)\]\([^)]*\)|<sup>.*?</sup>|\[\^\w+\]|</?(?:br|b|i|em|strong|span|code|nobr)\b[^>]*>|&nbsp;`)
+	declaration  = newPattern(`(?i)\bdecimal (comma|point)\b`)
+	namedSep     = newPattern(`^"?sep=(.)"?[,;\t]*$`)
+	quotedText   = newPattern(`"[^"]*"`)
+	cellError    = newPattern(`^#(N/A|NV|[A-Z/0]+[!?])`)
+	wideSpace    = newPattern(`\s{2,}`)
+	decimalComma = newPattern(`(\d),(\d)`)
+	otherFormat  = newPattern(`(?i)^\s*(\{\s*"|\[\s*[{\["]|<(!doctype|html|table|\?xml|div))`)
 )
 
 // parseTable divides the text into rows and cells.
@@ -182,7 +181,7 @@ func findSeparator(lines []string) rune {
 			return '|'
 		}
 		if s != "" && !isComment(s) && len(sample) < 200 {
-			sample = append(sample, quotedText.ReplaceAllStringFunc(line, hideSeparators))
+			sample = append(sample, quotedText().ReplaceAllStringFunc(line, hideSeparators))
 		}
 	}
 	count := func(separator string) int {

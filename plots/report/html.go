@@ -29,7 +29,7 @@ var (
 	script string
 )
 
-var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
+var pageFuncs = template.FuncMap{
 	"style":           func() template.CSS { return template.CSS(style) },
 	"script":          func() template.JS { return template.JS(script) },
 	"slug":            func(verdict string) string { return strings.ReplaceAll(verdict, " ", "-") },
@@ -69,7 +69,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"timeouts":           timeoutsOf,
 	"partTimeouts":       partTimeouts,
 	"differenceTimeouts": differenceTimeouts,
-}).Parse(page + openingPage))
+}
 
 // verdictSymbols holds a symbol for each verdict and standing, so readers can distinguish them without colour.
 var verdictSymbols = map[string]string{
@@ -87,7 +87,7 @@ func svgDataURL(svg []byte) template.URL {
 // HTML returns the report as a self-contained page.
 func (r *Report) HTML() ([]byte, error) {
 	var b bytes.Buffer
-	err := pageTemplate.Execute(&b, r)
+	err := template.Must(template.New("report").Funcs(pageFuncs).Parse(page+openingPage)).Execute(&b, r)
 	return b.Bytes(), err
 }
 

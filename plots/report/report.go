@@ -313,7 +313,7 @@ func (r *Report) Write(dir string) error {
 	}
 	list := owned.Read(dir)
 	for name := range files {
-		if text, err := list.Read(name); err == nil && signatures[name].Match(text) {
+		if text, err := list.Read(name); err == nil && regexp.MustCompile(signatures[name]).Match(text) {
 			list.Adopt(name)
 		}
 	}
@@ -325,8 +325,8 @@ func (r *Report) Write(dir string) error {
 
 // signatures holds a pattern for each file of a report. The patterns recognize files that raftzab wrote, even
 // if the folder has no list of owned files.
-var signatures = map[string]*regexp.Regexp{
-	"report.html": regexp.MustCompile(`(?s)^<!doctype html>.{0,200}<title>Raft and Zab, measured</title>.{0,200}id="packed">`),
-	"CLAIMS.md":   regexp.MustCompile("(?s)^# Claims\\s.*`raftzab report` (writes|has written) this page"),
-	LabFile:       regexp.MustCompile(`(?s)^<!doctype html>.{0,200}<title>Raft and Zab, step by step</title>`),
+var signatures = map[string]string{
+	"report.html": `(?s)^<!doctype html>.{0,200}<title>Raft and Zab, measured</title>.{0,200}id="packed">`,
+	"CLAIMS.md":   "(?s)^# Claims\\s.*`raftzab report` (writes|has written) this page",
+	LabFile:       `(?s)^<!doctype html>.{0,200}<title>Raft and Zab, step by step</title>`,
 }
