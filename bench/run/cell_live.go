@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/machine/schedstat"
 	"raftzab/internal/settings"
+	"raftzab/protocols"
 )
 
 // This file says what the live trials of a cell need: how often their servers start, and beside which other clusters they run.
@@ -106,10 +107,27 @@ func (c *Cell) class() pool.Class {
 		return pool.Exclusive
 	case c.runtime() == catalog.OwnProgram && s.Declared == nil:
 		return pool.Light
-	case c.System == "zookeeper" && waitsForZabTimeout(s):
+	case c.System == "zookeeper" && (waitsForZabTimeout(s) || c.canIdle()):
 		return pool.JVM
 	}
 	return pool.Exclusive
+}
+
+// trialPhase returns whether the trials of a cell of the class pool.JVM may overlap.
+func (c *Cell) trialPhase() admission.Phase {
+	if c.LiveJobs > 1 || waitsForZabTimeout(&c.Settings) {
+		return admission.MeasuringTogether
+	}
+	return admission.MeasuringAlone
+}
+
+// canIdle reports whether a cluster may wait for the turns of other clusters before and after a trial. Its fault lasts for that
+// time, its leader may change, and its clients would keep dialling the failed server.
+func (c *Cell) canIdle() bool {
+	s := &c.Settings
+	isOther := func(f FaultSpec) bool { return f.Kind != fault.Crash && f.Kind != fault.PowerOff }
+	hasClients := s.Probe.Interval > 0 || s.Workload.Clients > 0
+	return !hasClients && len(s.Faults) <= 1 && !slices.ContainsFunc(s.Faults, isOther) && c.firstLeader(0) == protocols.None
 }
 
 // needsWholeMachine reports whether a cluster of the cell fills the cores, or measures how much work they can do.

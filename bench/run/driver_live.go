@@ -225,6 +225,12 @@ func (w *liveWorker) prepare(trial int) error {
 			return err
 		}
 	}
+	if trial >= 0 {
+		w.enter(w.cell.trialPhase())
+	}
+	if err := w.awaitServers(); err != nil { // the JVMs of other clusters may have caused an election
+		return err
+	}
 	for end := w.servers.Now() + w.cell.waitBeforeTrial(); trial >= 0 && w.servers.Now() < end && w.ctx.Err() == nil; {
 		if err := w.between(min(settlePoll, end-w.servers.Now()), func(Time) {}); err != nil {
 			return err
@@ -233,7 +239,6 @@ func (w *liveWorker) prepare(trial int) error {
 	if err := w.openLibrary(); err != nil {
 		return err
 	}
-	w.enter(admission.Measuring)
 	return w.awaitServers()
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/bench/internal/admission"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/machine/schedstat"
@@ -154,7 +155,11 @@ func (w *liveWorker) watchMachine() (stop func() machineLoad) {
 		if after, _ := live.ReadPressure(); hasPressure {
 			m.pressure = results.Number(after.Since(before))
 		}
-		m.coreWait = results.Number(w.processes.Read().WaitSince(threads, m.clusters))
+		atWork := m.clusters
+		if w.placement.Phases != nil && w.cell.trialPhase() == admission.MeasuringAlone {
+			atWork = 1
+		}
+		m.coreWait = results.Number(w.processes.Read().WaitSince(threads, atWork))
 		if w.cell.Settings.CPU.Quota > 0 { // the servers mostly wait for their quota
 			m.coreWait = results.None
 		}

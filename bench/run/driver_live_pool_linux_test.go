@@ -147,6 +147,13 @@ func TestADisturbedTrialIsRepeatedLaterAndKeepsItsFirstAttempt(t *testing.T) {
 }
 
 func TestSomeKindsOfCellRunAlone(t *testing.T) {
+	zooKeeper := func(change func(*Settings)) func(*Cell) {
+		return func(c *Cell) {
+			s := &c.Settings
+			c.System, s.Faults, s.Probe, s.Zab.Tick = "zookeeper", []FaultSpec{{Kind: fault.Crash}}, Probe{}, Duration(100*ms)
+			change(s)
+		}
+	}
 	for name, c := range map[string]struct {
 		change      func(*Cell)
 		auto, asked bool // whether it runs beside others by default, and with a number of jobs
@@ -161,8 +168,12 @@ func TestSomeKindsOfCellRunAlone(t *testing.T) {
 			c.System, c.Settings.Faults = "hashicorp", []FaultSpec{{}}
 			c.Settings.Workload = Workload{Clients: 3, Rate: 100}
 		}, false, true},
-		"etcd":     {func(c *Cell) { c.System = "etcd-server" }, false, true},
-		"declared": {func(c *Cell) { c.Settings.Declared = &declared.Program{Client: declared.Maelstrom} }, false, true},
+		"ZooKeeper's election":        {zooKeeper(func(*Settings) {}), true, true},
+		"ZooKeeper with probes":       {zooKeeper(func(s *Settings) { s.Probe.Interval = Duration(10 * ms) }), false, true},
+		"ZooKeeper's short partition": {zooKeeper(func(s *Settings) { s.Faults[0].Kind = fault.Partition }), false, true},
+		"ZooKeeper's chosen leader":   {zooKeeper(func(s *Settings) { s.Cluster.Leader.Who = fault.Random }), false, true},
+		"etcd":                        {func(c *Cell) { c.System = "etcd-server" }, false, true},
+		"declared":                    {func(c *Cell) { c.Settings.Declared = &declared.Program{Client: declared.Maelstrom} }, false, true},
 	} {
 		for jobs, want := range map[int]bool{AutoJobs: c.auto, 4: c.asked, 1: false} {
 			cell := liveCell("raft", 300*ms)

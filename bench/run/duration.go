@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/stopwatch"
@@ -100,7 +101,11 @@ func estimateLive(cell *Cell) time.Duration {
 		return all
 	}
 	clusters := newController(cell).Expected(cell.demand(), all/time.Duration(boots))
-	return time.Duration(float64(all) / min(clusters, float64(boots)))
+	shared := time.Duration(float64(all) / min(clusters, float64(boots)))
+	if cell.class() == pool.JVM && cell.trialPhase() == admission.MeasuringAlone { // only starts and warm-ups overlap
+		return max(shared, all*2/3)
+	}
+	return shared
 }
 
 // Boot is the time in which five ZooKeeper servers start on two cores.

@@ -7,12 +7,12 @@ import (
 )
 
 // Phases keeps the starts of JVMs away from the trials of other clusters, because such a start fills the cores for about a second.
-// Either clusters prepare their servers, or clusters measure. The zero value is ready for use.
+// All clusters that are at work are in the same phase, and the others are idle. The zero value is ready for use.
 type Phases struct {
 	mu        sync.Mutex
-	members   [2]int // by phase
-	waiting   [2]int
-	next      Phase // the phase that goes first when no cluster is in any
+	current   Phase
+	members   int
+	waiting   [phaseCount]int
 	nextTrial time.Time
 }
 
@@ -20,8 +20,10 @@ type Phases struct {
 type Phase int
 
 const (
-	Preparing Phase = iota
-	Measuring
+	Preparing         Phase = iota // any number of clusters start their servers, or warm them up
+	MeasuringAlone                 // one cluster runs a trial
+	MeasuringTogether              // clusters begin their trials one trialInterval apart
+	phaseCount
 )
 
 // trialInterval is the least time between the starts of two trials. Otherwise their elections would come at the same time.
@@ -29,7 +31,7 @@ const trialInterval = 1500 * time.Millisecond
 
 const phasePoll = 10 * time.Millisecond
 
-// Enter waits until no cluster is in the other phase, or until ctx ends. The caller must call leave before it enters again.
+// Enter waits until the caller may work in a phase, or until ctx ends. The caller must call leave before it enters again.
 func (p *Phases) Enter(ctx context.Context, phase Phase) (leave func()) {
 	p.update(func() { p.waiting[phase]++ })
 	for !p.tryEnter(phase) {
@@ -40,7 +42,7 @@ func (p *Phases) Enter(ctx context.Context, phase Phase) (leave func()) {
 		case <-time.After(phasePoll):
 		}
 	}
-	return func() { p.update(func() { p.members[phase]-- }) }
+	return func() { p.update(func() { p.members-- }) }
 }
 
 func (p *Phases) update(f func()) {
@@ -52,18 +54,26 @@ func (p *Phases) update(f func()) {
 func (p *Phases) tryEnter(phase Phase) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	other := 1 - phase
-	if p.members[other] > 0 || p.members[phase] == 0 && p.next == other && p.waiting[other] > 0 {
+	if !p.admits(phase) {
 		return false
 	}
-	if phase == Measuring {
-		if p.members[phase] > 0 && time.Now().Before(p.nextTrial) {
-			return false
-		}
+	if phase == MeasuringTogether {
 		p.nextTrial = time.Now().Add(trialInterval)
 	}
 	p.waiting[phase]--
-	p.members[phase]++
-	p.next = other
+	p.members++
+	p.current = phase
 	return true
+}
+
+// admits lets a phase serve all clusters that wait for it before another phase begins. So the clusters stay in step, and their
+// JVMs start at the same time.
+func (p *Phases) admits(phase Phase) bool {
+	switch {
+	case phase != p.current:
+		return p.members == 0 && p.waiting[p.current] == 0
+	case p.members == 0 || phase == Preparing:
+		return true
+	}
+	return phase == MeasuringTogether && !time.Now().Before(p.nextTrial)
 }
