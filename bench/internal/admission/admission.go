@@ -17,8 +17,8 @@ type Demand struct {
 // The shares of the cores that may be busy in all, and with starting servers. At this load, a server that wakes mostly finds an
 // idle core.
 const (
-	busyShare  = 0.4
-	startShare = 0.15
+	busyShare  = 0.55
+	startShare = 0.2
 )
 
 // clustersPerCore limits the threads and open files of this process.

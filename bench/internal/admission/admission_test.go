@@ -35,12 +35,12 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 		memory, real, other float64
 		least, most         int
 	}{
-		"idle machine":        {0, 2, 1e10, 0.1, 0, 7, 10},
-		"many cores":          {0, 32, 1e12, 0.1, 0, 110, 160},
+		"idle machine":        {0, 2, 1e10, 0.1, 0, 10, 13},
+		"many cores":          {0, 32, 1e12, 0.1, 0, 150, 220},
 		"little memory":       {0, 32, 1e9, 0.1, 0, 5, 5},
 		"one busy core":       {0, 2, 1e10, 0.1, 1, 1, 1},
-		"demand was too low":  {0, 2, 1e10, 0.3, 0, 2, 4},
-		"demand was too high": {0, 2, 1e10, 0.04, 0, 15, 25},
+		"demand was too low":  {0, 2, 1e10, 0.3, 0, 3, 5},
+		"demand was too high": {0, 2, 1e10, 0.04, 0, 21, 34},
 		"fixed number":        {12, 2, 1e10, 0.1, 1, 12, 12},
 	} {
 		if got := simulate(New(c.fixed, float64(c.cores), c.memory), d, c.real, c.other); got < c.least || got > c.most {
@@ -52,7 +52,7 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 // meanClusters returns how many of 12 possible clusters run on average, during 600 attempts.
 func meanClusters(seed uint64, disturbance func(clusters int) float64) float64 {
 	const attempts = 600
-	c, d, now := New(0, 2, 1e10), Demand{Cores: 0.065}, time.Unix(1e9, 0)
+	c, d, now := New(0, 2, 1e10), Demand{Cores: 2 * busyShare / 12.3}, time.Unix(1e9, 0)
 	rng, sum := rand.New(rand.NewPCG(seed, 0)), 0
 	for range attempts {
 		for c.Admits(now, d) {
@@ -84,18 +84,34 @@ func TestStallsOfTheHostDoNotLowerTheNumber(t *testing.T) {
 }
 
 func TestNoClusterMeasuresWhileAnotherPrepares(t *testing.T) {
+	for _, measuring := range []Phase{MeasuringAlone, MeasuringTogether} {
+		var p Phases
+		leave := p.Enter(context.Background(), Preparing)
+		p.waiting[measuring]++
+		if p.tryEnter(measuring) {
+			t.Error("a cluster measures while another prepares")
+		}
+		leave()
+		if !p.tryEnter(measuring) {
+			t.Error("no cluster measures, although the last one has prepared")
+		}
+		p.waiting[Preparing]++
+		if p.tryEnter(Preparing) {
+			t.Error("a cluster prepares while another measures")
+		}
+	}
+}
+
+func TestClustersMeasureInTurnBeforeAnyPreparesAgain(t *testing.T) {
 	var p Phases
-	leave := p.Enter(context.Background(), Preparing)
-	p.waiting[Measuring]++
-	if p.tryEnter(Measuring) {
-		t.Error("a cluster measures while another prepares")
+	leave := p.Enter(context.Background(), MeasuringAlone)
+	p.waiting[MeasuringAlone]++
+	p.waiting[Preparing]++
+	if p.tryEnter(MeasuringAlone) {
+		t.Error("two clusters measure at once")
 	}
 	leave()
-	p.waiting[Preparing]++
-	if p.tryEnter(Preparing) {
-		t.Error("a cluster prepares again, although another has waited to measure")
-	}
-	if !p.tryEnter(Measuring) || p.tryEnter(Preparing) {
-		t.Error("after the last cluster has prepared, want that only measuring may begin")
+	if p.tryEnter(Preparing) || !p.tryEnter(MeasuringAlone) {
+		t.Error("the first cluster prepares before the second one has measured")
 	}
 }
