@@ -58,6 +58,7 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 	}
 	keepSharedCores(s, m)
 	keepCapAndLeader(s, m)
+	KeepProbeIntervals(s, m)
 	return s, shard, nil
 }
 
@@ -65,10 +66,7 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 // conditions = "equal" differently, so its results would not reproduce otherwise. It also recorded another
 // default cap in live cells.
 func keepCapAndLeader(s *scenario.Scenario, m *results.Manifest) {
-	stored := map[string]json.RawMessage{}
-	for _, c := range m.Cells {
-		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
-	}
+	stored := recordedSettings(m)
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		if cell.Mode != run.Live && !scenario.HasEqualConditions(s, cell) {
@@ -82,6 +80,33 @@ func keepCapAndLeader(s *scenario.Scenario, m *results.Manifest) {
 			cell.Settings.Cluster.Leader = was.Cluster.Leader
 		}
 	}
+}
+
+// KeepProbeIntervals gives live cells the probe interval of their stored trials, and returns the cells that this changes. The
+// reference results keep such trials until they are measured again.
+func KeepProbeIntervals(s *scenario.Scenario, m *results.Manifest) (changed []analysis.ID) {
+	stored := recordedSettings(m)
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		if cell.Mode != run.Live {
+			continue
+		}
+		was := settings.Of(stored[keyOf(cell)]).Probe.Interval
+		if was > 0 && was != cell.Settings.Probe.Interval {
+			cell.Settings.Probe.Interval = was
+			changed = append(changed, IDOf(cell))
+		}
+	}
+	return changed
+}
+
+// recordedSettings returns the settings of each stored cell, by cellKey.
+func recordedSettings(m *results.Manifest) map[string]json.RawMessage {
+	stored := map[string]json.RawMessage{}
+	for _, c := range m.Cells {
+		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
+	}
+	return stored
 }
 
 // keepSharedCores gives the cells of ZooKeeper's model the cores that their stored trials had. Earlier versions always

@@ -22,6 +22,7 @@ import (
 func (j *job) isReference() bool { return owned.IsReference(j.Out) }
 
 // omitUnneeded removes the live cells that would have to run, although nothing in the plan of the reference needs them.
+// With --keep-live, another probe interval is no reason to run a cell.
 func (j *job) omitUnneeded(scenarios []*scenario.Scenario) error {
 	if !j.isReference() {
 		return nil
@@ -34,6 +35,9 @@ func (j *job) omitUnneeded(scenarios []*scenario.Scenario) error {
 		old, before := readStored(j.dirOf(s)), len(s.Cells)
 		omit := func(reason func(*scenario.Scenario, *run.Cell) string) {
 			s.Cells = slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return plan.Spares(s.Name, IDOf(&c)) && reason(s, &c) != "" })
+		}
+		if j.KeepLive && old != nil {
+			KeepProbeIntervals(s, &old.Manifest)
 		}
 		if j.KeepLive {
 			omit(old.unusableReason) // trials with a corrected error stay, with their warning

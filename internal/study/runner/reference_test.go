@@ -3,6 +3,7 @@ package runner
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -42,6 +43,7 @@ func TestTheReferenceResultsAreCurrent(t *testing.T) {
 				t.Fatal("there are no reference results; run make reference")
 			}
 			s.Cells = slices.DeleteFunc(s.Cells, func(c run.Cell) bool { return plan.Spares(s.Name, IDOf(&c)) && old.cellRuns[keyOf(&c)] == nil })
+			KeepProbeIntervals(s, &old.Manifest) // the inventory requires such cells in outdated.txt
 			if why := j.changedSinceRun(s, old); why != "" {
 				t.Errorf("outdated: %s; if this is intended, run make reference", why)
 			}
@@ -109,6 +111,32 @@ func TestTheReferenceOmitsOnlyOutdatedCellsThatNothingNeeds(t *testing.T) {
 		if got := liveSystems(readStored(dir).scenario()); !slices.Equal(got, strings.Fields(c.want)) {
 			t.Errorf("with %s, the stored live systems are %q; want %s", c.plan, got, c.want)
 		}
+	}
+}
+
+func TestKeepLiveKeepsReferenceTrialsWithTheirProbeInterval(t *testing.T) {
+	out := filepath.Join(t.TempDir(), ReferenceResults)
+	dir := copyReleasedLive(t, out)
+	before := readStored(dir)
+	text := regexp.MustCompile(`interval *= *"\w+"`).ReplaceAllString(before.Manifest.Text, `interval = "17ms"`)
+	load := func() *scenario.Scenario {
+		s, err := scenario.LoadText("live.toml", []byte(text), scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	if _, err := Run(t.Context(), []*scenario.Scenario{load()}, Config{Out: out, KeepLive: true}); err != nil {
+		t.Fatal(err)
+	}
+	after, s := readStored(dir), load()
+	for _, c := range s.Cells {
+		if c.Mode == run.Live && (!after.hasAllTrials(s, after.cells()[keyOf(&c)]) || after.repeatReason(s, &c) == "") {
+			t.Errorf("%v: want its stored trials, and that a run without --keep-live repeats them", &c)
+		}
+	}
+	if kept := KeepProbeIntervals(s, &after.Manifest); len(kept) != 2 || after.Manifest.Text != text {
+		t.Errorf("the cells %v have the earlier interval, want the two live ones under the new scenario", kept)
 	}
 }
 

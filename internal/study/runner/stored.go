@@ -38,12 +38,9 @@ func readStored(dir string) *storedResults {
 	if err != nil {
 		return nil
 	}
-	o := &storedResults{Data: d, dir: dir, cellRuns: map[string]*results.CellRun{}, settings: map[string]json.RawMessage{}}
+	o := &storedResults{Data: d, dir: dir, cellRuns: map[string]*results.CellRun{}, settings: recordedSettings(&d.Manifest)}
 	for i, c := range d.Run.Cells {
 		o.cellRuns[cellKey(c.Mode, c.Case, c.System, c.Swept)] = &d.Run.Cells[i]
-	}
-	for _, c := range d.Manifest.Cells {
-		o.settings[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
 	}
 	o.scenario = sync.OnceValue(func() *scenario.Scenario {
 		s, _, _ := ScenarioFromManifest(dir, &d.Manifest)

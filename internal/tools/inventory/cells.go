@@ -7,7 +7,9 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/scenario"
 	"raftzab/internal/study/citations"
+	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 
@@ -23,7 +25,7 @@ type cell struct {
 	folder   string
 	origin   results.Origin
 	seconds  float64
-	outdated []string // names of corrections
+	outdated []string // names of corrections, and keys that the scenario has changed
 	needs    []citations.Need
 }
 
@@ -64,9 +66,18 @@ func readFolder(root, dir string, plan citations.Plan) (cells []cell, err error)
 		byKey[c.Key()] = c
 	}
 	warnings := warning.WithTrials(d, trials)
+	s, err := scenario.LoadText(d.Manifest.Scenario+".toml", []byte(d.Manifest.Text), scenario.Options{Tables: d.Manifest.Tables})
+	if err != nil {
+		return nil, err
+	}
+	otherProbes := runner.KeepProbeIntervals(s, &d.Manifest)
 	for _, r := range d.Run.Cells {
 		id := analysis.ID{Mode: r.Mode, Case: r.Case, System: r.System, Swept: r.Swept}
-		cells = append(cells, cell{byKey[id.Key()], folder, d.OriginOf(&r), r.Seconds, warnings.Outdated(id), plan.NeedsOf(folder, id)})
+		outdated := warnings.Outdated(id)
+		if slices.ContainsFunc(otherProbes, func(o analysis.ID) bool { return o.Key() == id.Key() }) {
+			outdated = append(outdated, "probe.interval")
+		}
+		cells = append(cells, cell{byKey[id.Key()], folder, d.OriginOf(&r), r.Seconds, outdated, plan.NeedsOf(folder, id)})
 	}
 	return cells, nil
 }
