@@ -17,20 +17,18 @@ import (
 
 // The quotas determine how long the real servers run. The time is a ceiling for slow or busy machines.
 var (
-	mainBudget   = runner.Budget{Time: 360 * time.Second, Overtime: 40 * time.Second, Quota: mainQuota}
+	mainBudget   = runner.Budget{Time: 450 * time.Second, Overtime: 40 * time.Second, Quota: mainQuota}
 	noLiveTrials = runner.Budget{DeferAll: true}
 )
 
-// mainQuota returns the number of live trials for a cell of a main scenario. Our Raft and Zab get most trials, because their
-// clusters are cheap. A number that depended on results would invalidate the intervals.
+// mainQuota returns the number of live trials for a cell of a main scenario. A number that depended on results would invalidate
+// the intervals.
 func mainQuota(cell *run.Cell) int {
 	const enoughForAFraction = 60
 	isOurs := cell.System == "raft" || cell.System == "zab"
-	if isOurs && isInSummary(cell) {
+	hasElection := len(cell.Settings.Faults) > 0 // a trial without one averages hundreds of writes, and varies little
+	if isInSummary(cell) && (isOurs || hasElection) {
 		return min(cell.Trials, enoughForAFraction)
-	}
-	if cell.System == "hashicorp" && cell.Trials >= enoughForAFraction { // six elections often show no split vote by chance
-		return enoughForAFraction / 2
 	}
 	return results.LeastForInterval
 }

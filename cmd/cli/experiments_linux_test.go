@@ -46,9 +46,9 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string][4]int{ // in the order of headline.Systems
-		"failover/crash":          {20, 6, 20, 6},
-		"failover/silent":         {20, 6, 20, 6},
-		"election-rounds/":        {60, 30, 30, 6},
+		"failover/crash":          {20, 20, 20, 12},
+		"failover/silent":         {20, 20, 20, 12},
+		"election-rounds/":        {60, 60, 30, 30},
 		"stale-reads/at-leader":   {20, 6, 20, 6},
 		"stale-reads/at-follower": {0, 0, 6, 6},
 	}
