@@ -17,7 +17,7 @@ import (
 
 // The quotas determine how long the real servers run. The time is a ceiling for slow or busy machines.
 var (
-	mainBudget   = runner.Budget{Time: 450 * time.Second, Overtime: 40 * time.Second, Quota: mainQuota}
+	mainBudget   = runner.Budget{Time: 510 * time.Second, Overtime: 40 * time.Second, Quota: mainQuota}
 	noLiveTrials = runner.Budget{DeferAll: true}
 )
 

@@ -17,7 +17,7 @@ type Demand struct {
 // The shares of the cores that may be busy in all, and with starting servers. At this load, a server that wakes mostly finds an
 // idle core.
 const (
-	busyShare  = 0.55
+	busyShare  = 0.5
 	startShare = 0.2
 )
 

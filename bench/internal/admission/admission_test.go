@@ -35,12 +35,12 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 		memory, real, other float64
 		least, most         int
 	}{
-		"idle machine":        {0, 2, 1e10, 0.1, 0, 10, 13},
-		"many cores":          {0, 32, 1e12, 0.1, 0, 150, 220},
+		"idle machine":        {0, 2, 1e10, 0.1, 0, 9, 12},
+		"many cores":          {0, 32, 1e12, 0.1, 0, 140, 200},
 		"little memory":       {0, 32, 1e9, 0.1, 0, 5, 5},
 		"one busy core":       {0, 2, 1e10, 0.1, 1, 1, 1},
-		"demand was too low":  {0, 2, 1e10, 0.3, 0, 3, 5},
-		"demand was too high": {0, 2, 1e10, 0.04, 0, 21, 34},
+		"demand was too low":  {0, 2, 1e10, 0.3, 0, 2, 5},
+		"demand was too high": {0, 2, 1e10, 0.04, 0, 19, 31},
 		"fixed number":        {12, 2, 1e10, 0.1, 1, 12, 12},
 	} {
 		if got := simulate(New(c.fixed, float64(c.cores), c.memory), d, c.real, c.other); got < c.least || got > c.most {
