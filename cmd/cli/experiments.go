@@ -34,8 +34,8 @@ func experimentsCommand() *cobra.Command {
 		Long: `Run the built-in scenarios with a few trials each, in three stages. OUT/report.html is valid after each stage.
 
   1. The simulator answers the three main questions.
-  2. Real servers answer them in about eight minutes: 12 to 60 elections per cell,
-     and 6 to 20 trials of read staleness.
+  2. Real servers answer them in about eight minutes: 12 to 60 elections per
+     cell, and 6 to 20 trials of read staleness.
   3. The other scenarios are simulated, and their live trials are deferred.
 
 The last screen answers the three questions, and compares the values and claims with the reference results. The report
