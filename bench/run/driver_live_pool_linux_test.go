@@ -149,8 +149,11 @@ func TestADisturbedTrialIsRepeatedLaterAndKeepsItsFirstAttempt(t *testing.T) {
 func TestSomeKindsOfCellRunAlone(t *testing.T) {
 	zooKeeper := func(change func(*Settings)) func(*Cell) {
 		return func(c *Cell) {
+			c.System = "zookeeper"
 			s := &c.Settings
-			c.System, s.Faults, s.Probe, s.Zab.Tick = "zookeeper", []FaultSpec{{Kind: fault.Crash}}, Probe{}, Duration(100*ms)
+			s.Faults = []FaultSpec{{Kind: fault.Crash}}
+			s.Probe = Probe{}
+			s.Zab.Tick = Duration(100 * ms)
 			change(s)
 		}
 	}

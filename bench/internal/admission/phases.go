@@ -66,8 +66,8 @@ func (p *Phases) tryEnter(phase Phase) bool {
 	return true
 }
 
-// admits lets a phase serve all clusters that wait for it before another phase begins. So the clusters stay in step, and their
-// JVMs start at the same time.
+// admits reports whether a cluster may enter a phase now. The phase changes only when no cluster is waiting for the current one,
+// which keeps the clusters synchronized so that their JVMs start at the same time.
 func (p *Phases) admits(phase Phase) bool {
 	switch {
 	case phase != p.current:
