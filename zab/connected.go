@@ -27,6 +27,7 @@ func (v Vote) isAheadOf(w Vote) bool {
 // A candidacy is the state of the three rules.
 type candidacy struct {
 	lostLeader  bool // the server has just stopped following a leader that served
+	passedOver  bool // it has just stopped following a winner whose history was behind its own
 	failedLeads int  // elections won without a quorum of followers, since this server last served
 	standAt     Time // earliest time at which the pre-vote may become a vote
 }
@@ -34,6 +35,7 @@ type candidacy struct {
 // recordEndOfRole runs before a server looks for a leader.
 func (r *Replica) recordEndOfRole() {
 	r.lostLeader = r.role == protocols.Follower && r.phase == protocols.Broadcast
+	r.passedOver = r.role == protocols.Follower && r.initialVote.isAheadOf(r.currentVote)
 	if r.phase == protocols.Broadcast {
 		r.failedLeads, r.standAt = 0, 0
 	} else if r.role == protocols.Leader {
@@ -43,12 +45,17 @@ func (r *Replica) recordEndOfRole() {
 
 // beginWithPreVote turns the initial vote of a round into a pre-vote. A follower that has just lost its leader stands at
 // once, so the option does not slow an ordinary failover.
+//
+// A server that was passed over keeps its time to stand. A pending change can make it the only server that is able to lead,
+// and the failures of the other winners would then postpone it for ever.
 func (r *Replica) beginWithPreVote(now Time) {
 	if r.cfg.ConnectedCandidates && r.isVoter(r.cfg.ID) && !r.lostLeader {
 		r.initialVote.PeerEpoch |= preVoteBit
-		r.standAt = now + r.drawStandDelay()
+		if !r.passedOver {
+			r.standAt = now + r.drawStandDelay()
+		}
 	}
-	r.lostLeader = false
+	r.lostLeader, r.passedOver = false, false
 }
 
 // drawStandDelay implements rule 3. After each failure, the other servers get the time of a few elections more.

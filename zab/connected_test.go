@@ -97,3 +97,22 @@ func TestOtherRoundsDoNotExtendTheFinalWait(t *testing.T) {
 		}
 	}
 }
+
+// A pending change can make every winner depend on this server. The winners then resign, one after the other, when they see
+// its newer history.
+func TestFollowingAnOlderHistoryKeepsTheTimeToStand(t *testing.T) {
+	const waited = 500 * millisecond
+	for winnersEpoch, want := range map[uint64]Time{0: firstStandDelay - waited, 1: firstStandDelay} {
+		s := newSolo(t, 3, 3, newDisk(1, 1), func(c *Config) { c.ConnectedCandidates, c.FinalizeWait = true, 0 })
+		s.winRound()
+		s.awaitFollowersInVain()
+		s.advance(waited)
+		winner := Vote{Leader: 2, PeerEpoch: winnersEpoch}
+		s.receive(1, following(2, winner))
+		s.receive(2, leading(2, winner))
+		s.fromLeader(Message{Type: Close})
+		if got := s.winRound(); got != want {
+			t.Errorf("after a winner of epoch %d, the server stands in %d ms, want %d", winnersEpoch, got/millisecond, want/millisecond)
+		}
+	}
+}

@@ -264,7 +264,7 @@ func (r *Replica) becomeLeader(now Time, out *Output) {
 	ls.reset()
 	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
 	ls.learners[r.cfg.ID] = learnerHandler{stage: connected}
-	r.invitePromoted(out)
+	r.inviteNewVoters(out)
 	r.raiseEpoch(r.acceptedEpoch)
 	r.maybeChooseEpoch(now, out)
 }

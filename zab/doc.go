@@ -188,6 +188,7 @@
 //     as its answer, and not the result of the last election.
 //   - If a pending change promotes an observer, an election counts that observer without asking it. The winner invites it, and
 //     needs its answers in discovery and synchronization. ZooKeeper asks for the observer's vote.
+//   - The winner also invites the newcomers of a pending change. ZooKeeper's winner waits until they ask.
 //   - An observer acknowledges no proposal. If its promotion needs that, the leader resigns and the next leader commits it.
 //   - A winner that does not serve yet resigns when it learns of a newer configuration. ZooKeeper's winner waits until initLimit.
 //   - The active majority is enough to join an elected leader.

@@ -29,11 +29,12 @@ func (r *Replica) isElectionQuorum(holds func(NodeID) bool) bool {
 // isPromoted reports whether the pending change gives a vote to an observer.
 func (r *Replica) isPromoted(id NodeID) bool { return r.pending.IsVoter(id) && r.observes(id) }
 
-// invitePromoted tells the promoted observers that this server has won. It may need them for its quorum, and cannot
-// wait until they ask.
-func (r *Replica) invitePromoted(out *Output) {
+// inviteNewVoters tells the servers to which the pending change gives a vote that this server has won. It may need them for
+// its quorum, and cannot wait until they ask: voters that lack the change send them no votes, and they may repeat their own
+// only after initLimit.
+func (r *Replica) inviteNewVoters(out *Output) {
 	for _, id := range r.peers {
-		if r.isPromoted(id) {
+		if r.pending.IsVoter(id) && !r.isVoter(id) {
 			invitation := r.newNotification(r.currentVote)
 			invitation.IsInvitation = true
 			out.Send(id, invitation)
@@ -41,7 +42,7 @@ func (r *Replica) invitePromoted(out *Output) {
 	}
 }
 
-// acceptInvitation ends the election of an observer. An observer that is not in a round asks for the leader later.
+// acceptInvitation ends the election of a newcomer or an observer. An observer that is not in a round asks for the leader later.
 func (r *Replica) acceptInvitation(now Time, n ballot, out *Output) {
 	if r.role == protocols.Candidate && r.lookAt == 0 {
 		r.logicalClock = n.round

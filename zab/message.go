@@ -82,7 +82,7 @@ type Message struct {
 	// proposed leader.
 	Leader        NodeID // in a Close: the designated leader, if any
 	IsAnswer      bool   // the receiver must not answer; see answerOutsider
-	IsInvitation  bool   // the receiver should follow at once; see invitePromoted
+	IsInvitation  bool   // the receiver should follow at once; see inviteNewVoters
 	ElectionEpoch uint64 // the sender's logicalclock
 	PeerEpoch     uint64 // the proposed leader's currentEpoch
 
