@@ -59,7 +59,7 @@ func (s *Source) sideOf(o verdict.Operand, series verdict.Series) (winner.Side, 
 	v, err := measure.Value(s.rows, &series, 0)
 	cell := &s.scope.Cells[i]
 	return winner.Side{Value: v, Cell: analysis.ID(*cell), Settings: settings.Of(s.cells[cell].Settings),
-		FailedReads: winner.FailedReadRate(analysis.CellOf(s.Data, s.cells[cell]).Rows)}, err == nil
+		Failures: winner.FailuresOf(analysis.CellOf(s.Data, s.cells[cell]).Rows)}, err == nil
 }
 
 // nameWinners words the ends of the colour scale. One legend serves all cells, so each difference must be a fair win.

@@ -144,6 +144,9 @@ func TestSpacesAndRedundantBracketsChangeNothing(t *testing.T) {
 
 func TestTheTableShowsWhatHappened(t *testing.T) {
 	const load = jitter + "observe = '2s'; workload = {clients = 3, rate = 100}; "
+	const hungDisk = jitter + "observe = '2s'; readers.attach = 'followers'; raft.election_timeout = '5s-10s'; " +
+		"fault = [{at = '20s', kind = 'disk', target = 'leader', fsync = '60s', for = '4s'}]; " +
+		"workload.clients = 4; workload.rate = 100; workload.reads = 0.8; workload.keys = 1; workload.from = 'fault'; "
 	for name, c := range map[string]struct{ systems, keys, y, want string }{
 		"failures in a closed loop": {raftAndZab, jitter + crash + "observe = '2s'; workload.clients = 3", "mean(writes_failed)",
 			`failed writes\n.*\n.*not compared: needs workload.rate`},
@@ -166,7 +169,9 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 			"mean(leader_changes)", `zab .*none in 6 trials\S* +lower`},
 		"fresh by rejecting reads": {raftAndZab, "observe = '3s'; workload = {clients = 6, rate = 200, reads = 0.8, keys = 1, stay = true}; " +
 			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(writes)", `maximum staleness.*\n.*\n.*zab.*lower`},
-		"equal trials": {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
+		"fresh by accepting no writes": {"'raft', 'etcd-server'", hungDisk, "mean(stale)", `lower by .*; 100% vs. 0% of writes failed`},
+		"fresh by stalling writes":     {"'raft', 'etcd-server'", hungDisk + "workload.timeout = '9s'", "mean(stale)", `lower by .*stalled writes`},
+		"equal trials":                 {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
 	} {
 		if text := printCells(figureOf(c.y), simulate(t, 1, 6, c.systems, c.keys)...); !regexp.MustCompile(c.want).MatchString(text) {
 			t.Errorf("%s: no match for %s in%s", name, c.want, text)

@@ -47,7 +47,7 @@ func (s *summary) compare(k, row, base int) difference {
 	switch {
 	case r.Finding == winner.NotCompared:
 		return difference{d.finding, "with", ": " + r.Reason}
-	case r.Reason != "":
+	case r.Finding == winner.NoDifference && r.Reason != "":
 		return difference{d.finding, "from", ": " + r.Reason}
 	case r.Finding == winner.NoDifference:
 		d.link = "from"
@@ -68,12 +68,15 @@ func (s *summary) compare(k, row, base int) difference {
 		d.finding = "nearly equal, " + d.finding
 	}
 	d.amount += signsOf(s.columns[k].Texts[row], s.columns[k].Texts[base])
+	if r.Reason != "" {
+		d.amount += "; " + r.Reason
+	}
 	return d
 }
 
 func (s *summary) side(k, row int) winner.Side {
 	return winner.Side{Value: *s.values[k][row], Cell: runner.IDOf(s.specs[row]), Settings: &s.specs[row].Settings,
-		FailedReads: winner.FailedReadRate(s.Cells[row].Rows)}
+		Failures: winner.FailuresOf(s.Cells[row].Rows)}
 }
 
 // affected returns the fraction of a row's trials in which a column is above 0, or the zero Value.

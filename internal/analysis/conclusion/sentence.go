@@ -45,10 +45,12 @@ func (p *Panel) against(system, baseline, mode string, x float64) winner.Result 
 	if a == nil || b == nil {
 		return winner.Result{Finding: winner.NotCompared}
 	}
-	side := func(point *figure.Point) winner.Side {
-		return winner.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode}, Settings: settings.Of(point.Cell)}
-	}
-	return winner.Compare(expression.Parse(p.Expressions[0]), side(a), side(b))
+	return winner.Compare(expression.Parse(p.Expressions[0]), p.side(system, mode, a), p.side(baseline, mode, b))
+}
+
+func (p *Panel) side(system, mode string, point *figure.Point) winner.Side {
+	return winner.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode, System: system}, Settings: settings.Of(point.Cell),
+		Failures: p.failures[pointKey{system, mode, string(point.Cell)}]}
 }
 
 // An order ranks two systems. It is empty if neither wins.

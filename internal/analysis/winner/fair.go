@@ -1,7 +1,7 @@
 package winner
 
 import (
-	"encoding/json"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,69 +13,59 @@ import (
 	"raftzab/results"
 )
 
-// isScore reports whether a difference in the measure says which side did better.
-func isScore(measure *expression.Tree, a, b Side) bool {
-	sameTask := atSamePoint(a.Cell, b.Cell) || taskOf(a.Settings) == taskOf(b.Settings)
-	return measure.Direction() != 0 && sameTask && a.isFair(measure) && b.isFair(measure)
+// whyUnranked says in a few words why a difference is no merit of the leading side, which is a or b. It returns "" if it is one.
+func whyUnranked(measure *expression.Tree, a, b, leading Side, gap float64) string {
+	if key := unequalCondition(a, b); key != "" {
+		return key + " differs"
+	}
+	if measure.Direction() == 0 {
+		return "not a score"
+	}
+	switch why := cmp.Or(undoneWork(measure, a, b, leading), a.whyMisleading(measure), b.whyMisleading(measure)); {
+	case why != "":
+		return why
+	case leading.Provisional: // its lead may not last
+		return "an outage had not ended"
+	case gap <= max(a.healthyWrite(measure), b.healthyWrite(measure)):
+		return "less than one write takes"
+	}
+	return ""
 }
 
-// atSamePoint reports whether the scenario gives two cells the same settings. Their systems' defaults can still differ.
-func atSamePoint(a, b analysis.ID) bool {
-	agree := func(x, y results.Setting) bool { return x == y || x.Value == "" || y.Value == "" }
-	return a.Case == b.Case && slices.EqualFunc(a.Swept, b.Swept, agree)
-}
-
-// taskOf encodes what a system has to cope with, and how it is observed. An easier task is no merit.
-func taskOf(s *settings.Settings) string {
-	load := s.Workload
-	load.ReadMode, load.Attach, load.FindLeader, load.Stay, load.Monotonic = "", "", "", false, nil // design choices
-
-	text, _ := json.Marshal([]any{ // manifests encode the same types
-		load, s.Requests, s.Faults, s.Cluster.Behind, s.Cluster.Absent, s.Disk, s.CPU, s.Observe, s.Probe,
-		s.Network, s.Links, s.Cluster.Regions,
-		s.Clients.Delay, s.Clients.Region, s.Writers.Delay, s.Writers.Region, s.Readers.Delay, s.Readers.Region,
-	})
-	return string(text)
-}
-
-// isFair reports whether the measure means what its label says, under this side's workload and faults.
-func (s Side) isFair(measure *expression.Tree) bool {
+// whyMisleading says why the measure does not mean what its label says under this side's workload and faults, or returns "".
+func (s Side) whyMisleading(measure *expression.Tree) string {
 	c, statistic := expression.FactsOf(measure.RisesWith()), measure.Statistic().Name
 	hasFault := len(s.Settings.Faults) > 0
-	// A client that waits for each reply sends few requests into a stall, so statistics over requests reward stalling.
-	omitsStalls := hasFault && settings.HasClosedLoop(s.Settings)
+	isLatency := c.Family == column.WriteLatency || c.Family == column.ReadLatency
+	isOfRequests := isLatency || c.Family == column.Staleness && c.IsShare()
 	switch {
 	case 10*s.LeftOut() > s.N: // the remaining trials can be the easy or the hard ones
-		return false
-	case isProbed(c) && statistic == "share": // the threshold can separate two values within one probe interval
-		return false
-	case c.Name == "leader_changes", c.Name == "terms": // a new leader can be the cure
-		return !hasFault
-	case c.Name == "outage_ms": // unless the leader stops at once, the outage can end before the harm begins
-		return !hasFault || settings.OnlyKillsLeader(s.Settings)
-	case c.Family == column.WriteLatency, c.Family == column.ReadLatency:
-		omitsFailures := statistic == "mean" && s.Failed > 0
-		return !omitsStalls && !omitsFailures && !strings.Contains(s.AllWarnings, "coordinated-omission")
-	case c.Family == column.Staleness && c.IsShare():
-		return !omitsStalls
+		return "many trials lack this value"
+	case isProbed(c) && statistic == "share": // it can separate two values within one probe interval
+		return "probes blur the threshold"
+	case hasFault && (c.Name == "leader_changes" || c.Name == "terms"):
+		return "a fault can need a new leader"
+	case hasFault && c.Name == "outage_ms" && !settings.OnlyKillsLeader(s.Settings): // it can end before the harm begins
+		return "it omits later stalls"
+	case isOfRequests && hasFault && settings.HasClosedLoop(s.Settings),
+		isLatency && strings.Contains(s.AllWarnings, "coordinated-omission"):
+		// A client that waits for each reply sends few requests into a stall, so statistics over requests reward stalling.
+		return "a closed loop hides stalls"
+	case isLatency && statistic == "mean" && s.Failed > 0: // even a few timeouts can outweigh the gap
+		return "a mean omits failed requests"
 	}
-	return true
-}
-
-// avoidsStaleReads reports whether s, the fresher of two sides, fails reads that the other answers. That is a trade-off.
-func (s Side) avoidsStaleReads(measure *expression.Tree, a, b Side) bool {
-	isStaleness := expression.FactsOf(measure.RisesWith()).Family == column.Staleness
-	return isStaleness && s.FailedReads > min(a.FailedReads, b.FailedReads)+negligible
+	return ""
 }
 
 // countsRejections reports whether the measure counts failures in a closed loop. There each failure triggers the next
 // request, so the count shows how fast a system rejects requests, and not for how long.
 func (s Side) countsRejections(measure *expression.Tree) bool {
-	isFailure := func(name string) bool {
-		return slices.Contains([]string{"writes_failed", "reads_failed", "refused", "unanswered"}, name)
-	}
-	counts := func(x expression.Statistic) bool { return slices.ContainsFunc(x.Of.Columns(), isFailure) }
+	counts := func(x expression.Statistic) bool { return slices.ContainsFunc(x.Of.Columns(), countsFailures) }
 	return settings.HasClosedLoop(s.Settings) && slices.ContainsFunc(measure.Statistics(), counts)
+}
+
+func countsFailures(column string) bool {
+	return slices.Contains([]string{"writes_failed", "reads_failed", "refused", "unanswered"}, column)
 }
 
 func isProbed(c results.Column) bool {
@@ -125,15 +115,4 @@ func (s Side) unseenLoss(measure *expression.Tree) float64 {
 		return 0
 	}
 	return s.X * 3 / float64(s.N)
-}
-
-// FailedReadRate returns Side.FailedReads for the rows of a cell.
-func FailedReadRate(rows []*results.Trial) float64 {
-	var failed, all results.Number
-	for _, t := range rows {
-		if n := t.Reads + t.ReadsFailed; n > 0 {
-			failed, all = failed+t.ReadsFailed, all+n
-		}
-	}
-	return float64(failed / max(all, 1))
 }

@@ -1,9 +1,11 @@
 // Package winner has the one rule by which the terminal, the first-run summary and the report call a result better than
-// another. [Compare] decides whether two values differ, and fair.go whether such a difference is a merit.
+// another. [Compare] decides whether two values differ. A difference is a merit only if both cells had the same task
+// (conditions.go), the leading one did the work (work.go), and the measure means what it says (fair.go).
 package winner
 
 import (
 	"math"
+	"slices"
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
@@ -19,11 +21,10 @@ type Side struct {
 	verdict.Value
 	Cell     analysis.ID
 	Settings *settings.Settings
+	Failures Failures
 
 	// Affected is the fraction of trials in which the measure's column is above 0. It is optional; see Result.ByTrials.
 	Affected verdict.Value
-
-	FailedReads float64 // the fraction of reads that were rejected or timed out
 }
 
 // A Finding is the outcome of a comparison, in the words of the terminal.
@@ -41,7 +42,7 @@ const (
 // A Result says how a side differs from its baseline.
 type Result struct {
 	Finding    Finding
-	Reason     string          // for NotCompared, and for NoDifference although the interval excludes 0
+	Reason     string          // why nobody wins, unless the values say so themselves
 	Difference number.Estimate // the side minus the baseline
 
 	AtLeast     bool // a value is only a bound, so Difference is the gap between the intervals
@@ -69,7 +70,6 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 		lower = b
 	}
 	isUnresolved := gap <= max(a.resolution(measure), b.resolution(measure))*(1+noise)
-	isAhead := r.Difference.Value*float64(measure.Direction()) > 0
 	isShare := measure.Statistic().Name == "share" || expression.FactsOf(measure.RisesWith()).IsShare()
 	switch {
 	case isUnresolved && r.AtLeast:
@@ -80,13 +80,15 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 		return Result{Finding: NoDifference, Reason: "a rare packet loss can close the gap"}
 	case !r.AtLeast && !isShare && gap < negligible*lower.X:
 		r.NearlyEqual = true
-	case lower.avoidsStaleReads(measure, a, b):
-	case a.Provisional && isAhead, b.Provisional && !isAhead: // its outage has not ended, so its lead may not last
-	case !isScore(measure, a, b), gap <= max(a.healthyWrite(measure), b.healthyWrite(measure)):
-	case isAhead:
-		r.Finding = Better
-	default:
-		r.Finding = Worse
+		return r
+	}
+	leading, rank := b, Worse
+	if r.Difference.Value*float64(measure.Direction()) > 0 {
+		leading, rank = a, Better
+	}
+	r.Reason = whyUnranked(measure, a, b, leading, gap)
+	if r.Reason == "" {
+		r.Finding = rank
 	}
 	return r
 }
@@ -106,8 +108,17 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 		return "too few independent trials"
 	case a.countsRejections(measure) || b.countsRejections(measure):
 		return "needs workload.rate"
+	case a.N != b.N && growsWithTrials(measure):
+		return "totals over unequal numbers of trials"
 	}
 	return ""
+}
+
+// growsWithTrials reports whether the measure contains a total, unless it divides totals by each other.
+func growsWithTrials(measure *expression.Tree) bool {
+	all := measure.Statistics()
+	others := slices.DeleteFunc(slices.Clone(all), func(x expression.Statistic) bool { return x.Name == "sum" || x.Name == "n" })
+	return len(others) < len(all) && (len(others) > 0 || !measure.IsRatio())
 }
 
 // isUnbounded reports whether an exact value has no interval ends, as with live trials from few server starts.
