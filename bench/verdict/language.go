@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/types"
 
 	"raftzab/internal/analysis"
@@ -195,7 +197,7 @@ func languageOptions(env map[string]any) []expr.Option {
 	define := func(sign, name string, f func(...any) (any, error), types ...any) {
 		o = append(o, expr.Function(name, f, types...))
 		if sign != "" {
-			o = append(o, expr.Operator(sign, name))
+			o = append(o, expr.Operator(sign, callName(name)))
 		}
 	}
 	for _, c := range comparisons {
@@ -214,7 +216,32 @@ func languageOptions(env map[string]any) []expr.Option {
 	}
 	define("", "where", applyWhere, new(func(Words, ...any) Words), new(func(Truth, ...any) Truth), new(func(Column, ...any) Column))
 	o = append(o, statisticOptions()...)
-	return append(o, expr.Patch(theoryCalls{}), expr.Patch(clearCallTypes{}))
+	return append(o, addCallNames, expr.Patch(useCallNames{env}), expr.Patch(clearCallTypes{}))
+}
+
+// callName returns a name for a function that no column or system can hide. Package expr has one namespace for all of them,
+// but split_votes is both a formula and a column, and a user's system may be called n or mean.
+func callName(function string) string { return function + "()" }
+
+func addCallNames(c *conf.Config) {
+	for name, f := range maps.Clone(c.Functions) {
+		c.Functions[callName(name)] = f
+	}
+}
+
+// useCallNames renames the calls of formulas, and of the functions that a system hides.
+type useCallNames struct{ env map[string]any }
+
+func (u useCallNames) Visit(node *ast.Node) {
+	call, ok := (*node).(*ast.CallNode)
+	if !ok {
+		return
+	}
+	if name, ok := call.Callee.(*ast.IdentifierNode); ok {
+		if _, isHidden := u.env[name.Value].(map[string]any); isHidden || formulas[name.Value] != nil {
+			ast.Patch(&call.Callee, &ast.IdentifierNode{Value: callName(name.Value)})
+		}
+	}
 }
 
 // indexesAsKeys turns fault[0] into fault["0"]; see addSweptKey.

@@ -182,7 +182,7 @@ func statisticOptions() (o []expr.Option) {
 	for _, a := range arithmetic {
 		define(a.name, a.apply, new(func(Column, Column) Column), new(func(Statistic, Statistic) Statistic),
 			new(func(Statistic, int) Statistic), new(func(Statistic, float64) Statistic), new(func(int, Statistic) Statistic), new(func(float64, Statistic) Statistic))
-		o = append(o, expr.Operator(a.sign, a.name))
+		o = append(o, expr.Operator(a.sign, callName(a.name)))
 	}
 	return o
 }

@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/expr-lang/expr/ast"
-
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
@@ -25,23 +23,10 @@ var formulas = map[string]func(c *theoryCell) (float64, error){
 	"stale_time":       (*theoryCell).staleTime,
 }
 
-// theoryCalls adds parentheses to the name in each call of a formula. This separates split_votes() from the column of that name.
-type theoryCalls struct{}
-
-func (theoryCalls) Visit(node *ast.Node) {
-	call, ok := (*node).(*ast.CallNode)
-	if !ok {
-		return
-	}
-	if name, ok := call.Callee.(*ast.IdentifierNode); ok && formulas[name.Value] != nil {
-		ast.Patch(&call.Callee, &ast.IdentifierNode{Value: name.Value + "()"})
-	}
-}
-
 // addFormulas adds the formulas to the environment of a series.
 func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 	for name, formula := range formulas {
-		env[name+"()"] = func() (Statistic, error) {
+		env[callName(name)] = func() (Statistic, error) {
 			if e.dry {
 				return Statistic{e: e, value: analysis.Exact(1), noInterval: true}, nil
 			}
