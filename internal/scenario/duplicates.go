@@ -10,7 +10,7 @@ import (
 
 // allowsDuplicates reports whether keys and values are compared only by their spelling. That holds for a text
 // that can come from a manifest, because results of earlier versions must stay readable.
-func (f *source) allowsDuplicates() bool { return f.fromManifest || f.rulesOnly }
+func (f *source) allowsDuplicates() bool { return f.fromManifest }
 
 // canonicalKey returns the usual spelling of a key. It returns an invalid key unchanged.
 func canonicalKey(path string) string {

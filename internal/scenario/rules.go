@@ -14,7 +14,7 @@ import (
 // Rules returns the rules in a scenario text from a manifest. A non-nil error has type Problems, and uses
 // path as the file name.
 func Rules(path string, text []byte) ([]*verdict.Rule, error) {
-	f := &source{path: path, rulesOnly: true, r: &report{}}
+	f := &source{path: path, fromManifest: true, rulesOnly: true, r: &report{}}
 	f.parseTree(text)
 	if f.root != nil {
 		f.expand(nil, Options{})

@@ -178,3 +178,13 @@ func TestTextsThatDifferInTheQuickTierAreAlike(t *testing.T) {
 		t.Error("the number of trials makes none")
 	}
 }
+
+func TestTheRulesOfStoredResultsNeedNoValidFigures(t *testing.T) {
+	const base = "observe = '1s'\nrun = [{mode = 'sim', systems = ['raft'], trials = 6}]\ncluster.voters = 3\n" +
+		"workload = {clients = 3, rate = 100, reads = 0.5}\n[[figure]]\nname = 'a'\nmark = 'dots'\ny = 'median(commit_p50_ms)'\n"
+	for _, key := range []string{"by = ['system', 'role']", "published = 'beside-the-scenario.csv'"} {
+		if _, err := Rules("manifest.json", []byte(base+key)); err != nil {
+			t.Errorf("%s: %v", key, err)
+		}
+	}
+}
