@@ -174,16 +174,32 @@ type sharedWorker interface {
 	stop() error // adds the servers' notes to the statistics of the cell, and closes the worker
 }
 
+// A rechecker is a worker whose servers can still reveal a violation after their last trial.
+type rechecker interface {
+	recheck(last *results.Trial) *Violation // also enters the violation into the row
+}
+
 // A pooledCluster is a worker as a pool.Cluster.
 type pooledCluster struct {
 	run         *liveRun
 	worker      sharedWorker
 	owner       *pooledCell         // the cell that has started the servers, and gets their notes
 	firstTrials map[*pooledCell]int // for each cell, its first trial on these servers
+
+	// last is the latest attempt. Stored rows cannot change, so a rechecker's attempt waits here until the next one begins, or
+	// until the servers stop.
+	last *attempt
+}
+
+type attempt struct {
+	cell   *pooledCell
+	index  int
+	result *TrialResult
 }
 
 func (p *pooledCluster) Attempt(cell int, t pool.Trial) (_ pool.Outcome, err error) {
 	defer panics.Recover(&err)
+	p.release()
 	c := p.run.cells[cell]
 	if _, known := p.firstTrials[c]; !known {
 		p.firstTrials[c] = t.Number
@@ -197,41 +213,86 @@ func (p *pooledCluster) Attempt(cell int, t pool.Trial) (_ pool.Outcome, err err
 		return pool.Unrated, err
 	}
 	result.Rows[0].Boot = results.Number(p.firstTrials[c])
+	p.last = &attempt{c, t.Index, result}
+	if _, waits := p.worker.(rechecker); !waits || err != nil {
+		defer p.release()
+	}
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
-	return c.store(t.Index, result), err
+	return c.rate(t.Index, result), err
+}
+
+// release passes on the result of the latest attempt, unless a further attempt will replace it.
+func (p *pooledCluster) release() {
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	if a := p.last; a != nil && !a.result.Provisional {
+		a.cell.finish(a.index, a.result)
+	}
+	p.last = nil
 }
 
 func (p *pooledCluster) Stop() error {
+	err := p.recheck()
+	p.release()
 	p.worker.switchCell(p.owner.cell)
-	return p.worker.stop()
+	return errors.Join(err, p.worker.stop())
+}
+
+// recheck adds a violation that has appeared since the latest attempt to that attempt.
+func (p *pooledCluster) recheck() (err error) {
+	defer panics.Recover(&err)
+	w, ok := p.worker.(rechecker)
+	if !ok {
+		return nil
+	}
+	a, row := p.last, results.NewTrial()
+	if a != nil {
+		row = a.result.Rows[0]
+	}
+	v := w.recheck(&row)
+	if v == nil {
+		return nil
+	}
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	if a == nil || a.result.Provisional && a.cell.provisional[a.index] != a.result { // it has failed, or was replaced
+		v.Cell.stats.update(func() { v.Cell.stats.violations = append(v.Cell.stats.violations, v) })
+		return nil
+	}
+	a.result.Rows[0], a.result.Breaches = row, append(a.result.Breaches, v)
+	if a.result.Provisional {
+		a.cell.keepProvisional(a.index, a.result)
+	}
+	return nil
 }
 
 // maxTries is how often a disturbed trial is attempted. The last attempt is always accepted.
 var maxTries = 3 // this package's tests set maxTries to 1, because they do not check timing
 
-// store keeps the result of an attempt, as final or as provisional.
-func (c *pooledCell) store(i int, result *TrialResult) pool.Outcome {
+// rate decides whether the result of an attempt is final, and keeps it if it is only provisional.
+func (c *pooledCell) rate(i int, result *TrialResult) pool.Outcome {
 	rule := disturbance.NewRule(&c.cell.Settings)
 	if earlier := c.provisional[i]; earlier != nil {
 		result.Replaced = slices.Concat(earlier.Replaced, earlier.Rows)
 		c.cell.stats.countDisturbed(rule.Reason(&earlier.Rows[0]), true)
 		delete(c.provisional, i)
+		if earlier.Breaches != nil && result.Breaches == nil { // recheck has found them, and no repetition may hide them
+			*result = *earlier
+			result.Provisional = false
+		}
 	}
 	row := &result.Rows[0]
 	switch reason := rule.Reason(row); {
 	case row.Outcome == results.Failed || c.cell.unmeasured:
-		c.finish(i, result)
 		return pool.Unrated
 	case reason == "":
-		c.finish(i, result)
 		return pool.Undisturbed
 	case len(result.Replaced)+1 < maxTries && result.Breaches == nil:
 		c.keepProvisional(i, result)
 		return pool.Repeat
 	default:
 		c.cell.stats.countDisturbed(reason, false)
-		c.finish(i, result)
 		return pool.Disturbed
 	}
 }

@@ -30,7 +30,7 @@ type liveStats struct {
 	late       lan.Lateness
 	reported   effective.Config // the configuration that the product's servers reported last
 	notes      []string
-	violations []*Violation // those that were found when servers stopped
+	violations []*Violation // those that were found when servers stopped, and for which no row is left
 	zookeeper  zookeeperStats
 	state      stateFile
 }

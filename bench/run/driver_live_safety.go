@@ -121,7 +121,7 @@ func (w *liveWorker) takeViolation(row *results.Trial, trial int) *Violation {
 		return nil
 	}
 	w.violation, v.Cell, v.Trial = nil, w.cell, trial
-	if v.IsMeasured() {
+	if v.IsMeasured() && row.Outcome != results.Violated {
 		row.Safety = results.Lost
 	} else {
 		row.Safety, row.Outcome = string(results.Violated), results.Violated

@@ -196,7 +196,10 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 		}
 		w.logs = logAudit{compare: w.servers.Compare, version: inst.ZooKeeperVersion}
 		w.auditLogs = w.logs.check
-		w.serverNotes = func() []string { return append(w.network.Observed(), w.checkLogsAtStop()...) }
+		w.serverNotes = func() []string {
+			cell.stats.update(func() { cell.stats.zookeeper.logs.Add(w.logs.last) })
+			return w.network.Observed()
+		}
 		return w.servers, w.servers.Dir(), nil
 	})
 	cell.stats.addNote("flags of the servers' JVMs: " + strings.Join(cfg.JVMFlags(), " "))

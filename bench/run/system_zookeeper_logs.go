@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/safety/loss"
 	"raftzab/protocols"
+	"raftzab/results"
 )
 
 // A logAudit finds safety violations in the transaction logs of one ensemble. A gap stays in a log for all later
@@ -80,25 +81,30 @@ func describeLogLoss(c zookeeper.Comparison, lost []protocols.EntryID) string {
 	return text
 }
 
-// checkLogsAtStop compares the logs a last time, because a server can catch up after the last trial was checked. That
-// trial's row is already stored, so a violation goes to the cell. The result is a warning if the logs were unreadable.
-func (w *zookeeperWorker) checkLogsAtStop() []string {
+// recheck compares the logs a last time, because a server can catch up after the last trial was checked.
+func (w *zookeeperWorker) recheck(row *results.Trial) *Violation {
 	w.logs.isFinal = true
 	found, err := w.logs.check(w.cell)
 	if err != nil {
-		return []string{"warning: the logs were not compared: " + err.Error()}
+		w.cell.stats.addNote(fmt.Sprintf("%s: warning: the logs were not compared: %v", w.cell, err))
 	}
-	h, stats := &w.handler, w.cell.stats
-	stats.update(func() { stats.zookeeper.logs.Add(w.logs.last) })
 	if found.what == "" {
 		return nil
 	}
-	v := &Violation{w.cell, max(0, h.trial), h.probed, found.what + "\n  This was found after the trial, when the servers stopped."}
-	stats.update(func() { stats.violations = append(stats.violations, v) })
+	h := &w.handler
+	w.violation = &Violation{Probed: h.probed, What: found.what + "\n  " + loss.AtStop}
+	v := w.takeViolation(row, max(0, h.trial))
+	if countsLostWrites(&w.cell.Settings) {
+		lost := results.Number(found.lost)
+		if row.WritesLost > 0 {
+			lost += row.WritesLost
+		}
+		row.WritesLost = lost
+	}
 	if w.lastRecord != nil && !v.IsMeasured() {
 		h.record = w.lastRecord
 		found.addTo(h.record)
 		w.reportRecord(nil)
 	}
-	return nil
+	return v
 }

@@ -3,10 +3,14 @@
 package run
 
 import (
+	"errors"
+	"fmt"
 	"io/fs"
+	"slices"
 	"testing"
 
 	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/internal/pool"
 	"raftzab/internal/safety"
 	"raftzab/internal/safety/loss"
 	"raftzab/protocols"
@@ -68,14 +72,56 @@ func TestALossInTheLogsDoesNotHideOneThatClientsSaw(t *testing.T) {
 	}
 }
 
-func TestALossAfterTheLastTrialCounts(t *testing.T) {
-	w := &zookeeperWorker{}
-	w.cell, w.lastRecord = &Cell{System: "zookeeper", stats: &liveStats{}}, &safety.Record{}
-	w.logs.compare = func() (zookeeper.Comparison, error) {
-		return zookeeper.Comparison{Lost: []protocols.EntryID{{Epoch: 1, Index: 7}}}, nil
-	}
-	w.checkLogsAtStop()
-	if len(w.cell.stats.violations) != 1 || !loss.IsOnlyInLogs(w.lastRecord.Failure) {
-		t.Errorf("violations %v, evidence %q", w.cell.stats.violations, w.lastRecord.Failure)
+// A passingWorker stands for an ensemble whose trials pass, so that only the last comparison of the logs can find a loss.
+type passingWorker struct {
+	zookeeperWorker
+	lateMS results.Number
+}
+
+func (w *passingWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
+	row := w.cell.newRow(trial, false)
+	row.Safety, row.WritesLost, row.LateMS = results.Passed, 0, w.lateMS
+	w.handler.trial, w.lastRecord = trial, &safety.Record{}
+	return row, 0, nil, nil
+}
+
+func (w *passingWorker) switchCell(cell *Cell)                 { w.cell = cell }
+func (w *passingWorker) clientRows(*results.Trial) TrialResult { return TrialResult{} }
+
+func TestALossAtShutdownReachesTheRowOfTheLastTrial(t *testing.T) {
+	defer func(n int) { maxTries = n }(maxTries)
+	maxTries = 3
+	for name, c := range map[string]struct {
+		columns []string
+		lateMS  results.Number
+		want    string
+	}{
+		"a violation":         {want: "violated 0"},
+		"a study of losses":   {columns: []string{"writes_lost"}, want: "lost 1"},
+		"a disturbed attempt": {lateMS: 1000, want: "violated 0"},
+	} {
+		cell := &Cell{Mode: Live, System: "zookeeper", Trials: 1, Settings: Settings{Columns: c.columns}}
+		var got []string
+		r := newLiveRun(t.Context(), []*Cell{cell}, []Options{{Ended: func(_ int, result *TrialResult) {
+			got = append(got, fmt.Sprint(result.Rows[0].Safety, " ", result.Rows[0].WritesLost))
+		}}})
+		boot := func(lateMS results.Number, lost ...protocols.EntryID) pool.Outcome {
+			w := &passingWorker{lateMS: lateMS}
+			w.logs.compare = func() (zookeeper.Comparison, error) { return zookeeper.Comparison{Lost: lost}, nil }
+			p := &pooledCluster{run: r, worker: w, owner: r.cells[0], firstTrials: map[*pooledCell]int{}}
+			outcome, err := p.Attempt(0, pool.Trial{})
+			err = errors.Join(err, p.Stop())
+			if hasEvidence := w.lastRecord.Failure != ""; err != nil || hasEvidence != (lost != nil && c.columns == nil) {
+				t.Errorf("%s: error %v, evidence %q", name, err, w.lastRecord.Failure)
+			}
+			return outcome
+		}
+		repeats := boot(c.lateMS, protocols.EntryID{Epoch: 1, Index: 7}) == pool.Repeat
+		if repeats {
+			boot(0)
+		}
+		if proofs := r.cells[0].sum.Breaches; !slices.Equal(got, []string{c.want}) || len(proofs) != 1 || repeats != (c.lateMS > 0) {
+			t.Errorf("%s: rows %q, proofs %v, repeated %t; want %q and one proof", name, got, proofs, repeats, c.want)
+		}
 	}
 }

@@ -14,6 +14,8 @@ const (
 	InLogs = Title + " from ZooKeeper's logs"
 	// LogsDiffer begins the text of other differences between logs, which no scenario may study.
 	LogsDiffer = "the logs differ"
+	// AtStop ends the text of a violation that the last comparison of the logs has found.
+	AtStop = "This was found after the trial, when the servers stopped."
 )
 
 // IgnoreKnownBugs makes trials overlook gaps in the logs of a ZooKeeper with known data-loss bugs. Only this project's
