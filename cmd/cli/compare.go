@@ -64,6 +64,7 @@ that both have in common (same mode, case, system and swept values), and shows f
 			}
 			var sides [2]*results.Data
 			for i, dir := range args {
+				printStoredViolations(cmd.ErrOrStderr(), dir)
 				d, err := results.Load(dir)
 				if errors.Is(err, fs.ErrNotExist) && d != nil {
 					return exit.Errorf(exit.Usage, "compare: %s: data files are missing; to create them: %s (%w)", dir, store.Command(d), err)

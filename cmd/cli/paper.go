@@ -40,6 +40,9 @@ Without DIR it uses your own results, results/*. In a clone without such results
 			if err != nil {
 				return err
 			}
+			for _, dir := range dirs {
+				printStoredViolations(cmd.ErrOrStderr(), dir)
+			}
 			if !cmd.Flags().Changed("out") {
 				if err := owned.RefuseLinks(out, filepath.Join(out, "figures")); err != nil {
 					return fmt.Errorf("paper: %w", err)

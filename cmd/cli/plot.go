@@ -13,6 +13,7 @@ import (
 
 	texts "raftzab"
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/outline"
@@ -50,11 +51,13 @@ results/NAME/figures without modifying them.`,
 			}
 			incomplete := 0
 			for _, dir := range dirs {
+				printStoredViolations(cmd.ErrOrStderr(), dir)
 				r := marks.Request{Dir: dir, Warn: func(warnings []string) {
 					for _, what := range warnings {
 						fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", dir, what)
 					}
 				}}
+				r.Mentioned = func(name string) bool { return name == warning.Violated }
 				r.Note = func(text string) { fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", dir, text) }
 				if len(args) == 0 {
 					r.Into = filepath.Join(runner.OwnResults, filepath.Base(dir))

@@ -223,17 +223,14 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 	for i := range cells {
 		t, violation, err := run.Record(&cells[i], r.trial, r.hasProbes(&cells[i]))
 		if err != nil {
-			return err
+			return errors.Join(violated, err)
 		}
 		traces = append(traces, t)
 		if violation != nil {
 			violated = exit.Errorf(exit.Violated, "%s", violation.What)
 		}
 	}
-	if err := r.writeTraces(out, scenarios[0].Title, traces); err != nil {
-		return err
-	}
-	return violated
+	return errors.Join(violated, r.writeTraces(out, scenarios[0].Title, traces))
 }
 
 // chooseSystems returns the systems to replay. If the scenario lacks the default system, it returns the scenario's first system.
@@ -314,7 +311,7 @@ func (r *replayer) replaySeed(out io.Writer, seed uint64) error {
 
 // playSwarm calls the function play to replay a swarm run, and writes the trace. A text trace ends with a
 // summary line.
-func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm.Report) error {
+func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm.Report) (err error) {
 	var report *swarm.Report
 	if r.format == "text" {
 		report = play(eventPrinter(out))
@@ -325,14 +322,12 @@ func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm
 		report = play(t.Add)
 		t.Header.Name = fmt.Sprintf("swarm %s, seed %d", report.System, report.Seed)
 		t.System, t.Protocol, t.Seed, t.Voters, t.Observers = report.System, registry.ProtocolOf(report.System), report.Seed, report.Voters, report.Learners
-		if err := r.writeTraces(out, t.Name, []*trace.Trace{t}); err != nil {
-			return err
-		}
+		err = r.writeTraces(out, t.Name, []*trace.Trace{t})
 	}
 	if report.Violation != "" {
-		return exit.Errorf(exit.Violated, "%s", report.Violation)
+		return errors.Join(exit.Errorf(exit.Violated, "%s", report.Violation), err)
 	}
-	return nil
+	return err
 }
 
 // diagramMargin is the time that a diagram shows before the fault and after the election.

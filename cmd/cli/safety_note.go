@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/safety"
 	"raftzab/internal/study/runner"
@@ -61,6 +62,21 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 		if i := slices.IndexFunc(cells, func(c *analysis.Cell) bool { return analysis.SafetyOf(c).Trials[r.value] > 0 }); i >= 0 {
 			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for example in %s: %s. See the safety column", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
 		}
+	}
+}
+
+// printStoredViolations warns if the results in dir have a violation. Commands call it before any step that can fail, and
+// report unreadable results themselves.
+func printStoredViolations(errs io.Writer, dir string) {
+	d, err := results.Describe(dir)
+	if err != nil || d.Run.Violated == 0 && len(warning.In(d).Violations()) == 0 {
+		return
+	}
+	if whole, err := results.Load(dir); err == nil { // the rows have the number of trials
+		d = whole
+	}
+	for _, w := range warning.In(d).Violations() {
+		fmt.Fprintf(errs, "%s: %s\n", dir, w)
 	}
 }
 

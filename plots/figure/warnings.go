@@ -16,6 +16,7 @@ func (s *Source) WithWarnings(f *Figure, cells []Placed) (*Source, *warning.Shee
 	own.rows = &rows
 	rows.Warnings = s.Warnings().Among(idsOf(cells)).Sheet()
 	rows.Warnings.ShowsModes = f.Mark == Box
+	rows.Warnings.AddViolations()
 	if f.hasOwnData() {
 		rows.Warnings.AddAll(f.columns()...)
 	}
@@ -62,6 +63,15 @@ func problemsOf(all []warning.Warning) (problems []Problem) {
 
 // CompleteCaption adds the warnings that a caption of an earlier version lacks. The argument declared has the figures of that version.
 func (s *Source) CompleteCaption(caption, name string, declared []Figure) string {
+	return s.extendCaption(caption, name, declared, func(f *Figure, sheet *warning.Sheet) { sheet.AddAll(f.columns()...) })
+}
+
+// WithViolations is like CompleteCaption, but adds only safety violations, which captions lacked up to version 1.6.
+func (s *Source) WithViolations(caption, name string, declared []Figure) string {
+	return s.extendCaption(caption, name, declared, func(_ *Figure, sheet *warning.Sheet) { sheet.AddViolations() })
+}
+
+func (s *Source) extendCaption(caption, name string, declared []Figure, add func(*Figure, *warning.Sheet)) string {
 	i := slices.IndexFunc(declared, func(f Figure) bool { return f.Name == name })
 	if i < 0 {
 		return caption
@@ -71,9 +81,10 @@ func (s *Source) CompleteCaption(caption, name string, declared []Figure) string
 		return caption
 	}
 	sheet := s.Warnings().ForStored().Among(idsOf(cells)).Sheet()
-	sheet.AddAll(declared[i].columns()...)
+	add(&declared[i], sheet)
+	has := func(text string) bool { return strings.Contains(strings.ToLower(caption), strings.ToLower(text)) }
 	for _, w := range sheet.Warnings() {
-		if !strings.Contains(caption, w.Text) && !strings.Contains(caption, strings.ReplaceAll(w.Text, " %", "%")) {
+		if !has(w.Text) && !has(strings.ReplaceAll(w.Text, " %", "%")) {
 			caption = strings.TrimSpace(caption) + " " + w.Sentence() + "."
 		}
 	}

@@ -107,6 +107,7 @@ type scenario struct {
 	notes                 [][]string // rows of notes.csv
 	stats                 []stat
 	macros                macros
+	violations            []warning.Warning
 	warnings              []warning.Warning   // of the statistics
 	verdictWarnings       [][]warning.Warning // for each verdict
 }

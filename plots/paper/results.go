@@ -75,6 +75,9 @@ func resultsOf(main []*scenario) string {
 	chosen := mainFigures(main)
 	for _, s := range main {
 		fmt.Fprintf(&b, "\\subsection{%s}\\label{sec:%s}\n", prose(s.title), s.key)
+		for _, w := range s.violations {
+			fmt.Fprintf(&b, "\\textbf{%s.}\n", prose(w.Sentence()))
+		}
 		var references []string
 		for _, f := range s.figures {
 			if columns, _, _ := f.extent(); chosen[f] {

@@ -32,12 +32,13 @@ func (s *scenario) findWarnings(dir string, d *results.Data, stats [][]stat, isO
 		ofVerdict.AddVerdicts(v)
 		s.verdictWarnings = append(s.verdictWarnings, ofVerdict.Warnings())
 	}
-	if !isOld {
-		return
-	}
+	s.violations = finder.Violations()
 	declared := store.DeclaredFigures(dir, s.data)
 	for _, f := range s.figures {
-		f.caption = source.CompleteCaption(f.caption, f.name, declared)
+		f.caption = source.WithViolations(f.caption, f.name, declared)
+		if isOld {
+			f.caption = source.CompleteCaption(f.caption, f.name, declared)
+		}
 	}
 }
 

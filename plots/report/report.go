@@ -201,7 +201,7 @@ func readScenario(dir string) (*Scenario, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
-		f.Caption = strings.TrimSpace(string(caption))
+		f.Caption = source.WithViolations(strings.TrimSpace(string(caption)), f.Name, declared)
 		if isOld {
 			f.Caption = source.CompleteCaption(f.Caption, f.Name, declared)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/catalog"
 	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/safety/loss"
 	"raftzab/internal/text/number"
@@ -21,7 +22,7 @@ type Safety struct {
 	violated          int
 
 	Proofs    []string // of the recorded violations
-	knownBugs string   // a sentence on the ZooKeeper that lost a write, after a space
+	knownBugs string   // sentences on the ZooKeeper that lost a write, after a space
 }
 
 // SafetyOf counts the trials of results with their rows.
@@ -44,8 +45,8 @@ func SafetyOf(d *results.Data) (n Safety) {
 		for _, v := range analysis.ViolationsOf(d, &d.Run.Cells[i]) {
 			n.Proofs = append(n.Proofs, fmt.Sprintf("%s, trial %d: %s", idOf(&d.Run.Cells[i]), v.Trial, v.What))
 			version := d.OriginOf(&d.Run.Cells[i]).Versions["zookeeper"]
-			if bugs := zkinstall.LossBugs(version); bugs != nil && strings.HasPrefix(v.What, loss.Title) {
-				n.knownBugs = fmt.Sprintf(" ZooKeeper %s has known data-loss bugs (%s).", version, strings.Join(bugs, ", "))
+			if version != "" && strings.HasPrefix(v.What, loss.Title) && catalog.RunsZooKeeper(d.Run.Cells[i].System) {
+				n.knownBugs = " " + zkinstall.ExplainLoss(version)
 			}
 		}
 	}

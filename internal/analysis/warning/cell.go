@@ -21,6 +21,8 @@ type cell struct {
 	replaced []results.Trial
 	origin   results.Origin
 
+	violations []results.Breach // those in run.json
+
 	writing func() writing
 	written map[string]any // nil until it is needed
 

@@ -304,4 +304,8 @@ var corrections = []correction{
 		was: "etcd's model skipped the database commits of a restart, and could start other commits one fsync late"},
 	{number: 12, name: "etcd-blocked-reads", columns: staleness, applies: refreshedBlockedReads,
 		was: "etcd's model understated the staleness of reads that waited for the disk"},
+
+	// The errors of version 1.6.
+	{number: 13, name: "late-loss", columns: named("writes_lost"), applies: lostAtStop,
+		was: "lost writes were not counted if they appeared only when the servers stopped"},
 }

@@ -43,6 +43,7 @@ func WithTrials(d *results.Data, trials []*analysis.Cell) *Finder {
 	for i, r := range d.Run.Cells {
 		if c := f.byKey[analysis.ID{Mode: r.Mode, Case: r.Case, System: r.System, Swept: r.Swept}.Key()]; c != nil {
 			c.origin = d.OriginOf(&d.Run.Cells[i])
+			c.violations = r.Violations
 			c.corrections = correctionsOf(&c.origin, &d.Manifest)
 		}
 	}

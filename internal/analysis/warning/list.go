@@ -1,6 +1,7 @@
 // Package warning has the one list of reasons to doubt a number. It finds them in the settings and the trials when results
 // are read, so results of earlier versions get them too.
 //
+//	violations.go          trials that violated safety
 //	unequal*.go, leader.go defaults that treat the compared cells differently
 //	setup.go               settings that measure something else than they seem to
 //	kernel.go              settings of TCP that a live run did not obtain
@@ -65,6 +66,7 @@ type topic struct {
 }
 
 var topics = []topic{
+	{"Safety", []*kind{violated}},
 	{"Unequal conditions", unequalKinds},
 	{"Settings", setupKinds},
 	{"Load", loadKinds},
@@ -75,7 +77,8 @@ var topics = []topic{
 }
 
 // list has all warnings, in the order in which outputs print them.
-var list = slices.Concat(correctionKinds(), unequalKinds, setupKinds, loadKinds, staleReadKinds, modelKinds, costKinds, electionKinds, trialKinds)
+var list = slices.Concat([]*kind{violated}, correctionKinds(),
+	unequalKinds, setupKinds, loadKinds, staleReadKinds, modelKinds, costKinds, electionKinds, trialKinds)
 
 // where turns a condition into a function for the field class.
 func where(applies func(c *cell) bool) func(*cell) string {

@@ -117,7 +117,7 @@ var withoutCase = map[string][]string{
 		"dependent-trials",
 		"replaced-attempts"},
 	"concerns a statistic, and not a setting":          {"between-modes", "without-failures", "sparse-windows"},
-	"asks for a diagnosis, and has no one remedy":      {"late-servers", "idle-fault", "not-recovered"},
+	"asks for a diagnosis, and has no one remedy":      {"violated", "late-servers", "idle-fault", "not-recovered"},
 	"remains for the greatest age, as it says":         {"startup-staleness"},
 	"is only in JSON, because it is the user's choice": {"broken-lease"},
 }

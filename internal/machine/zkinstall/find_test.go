@@ -3,6 +3,7 @@ package zkinstall
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -83,9 +84,10 @@ func TestVersionsAreReadFromWhatTheProgramsPrint(t *testing.T) {
 func TestLossBugsEndWithTheFixOfEachBranch(t *testing.T) {
 	for version, want := range map[string]string{
 		"3.6.2": "3911 4409 4785", "3.6.3": "4409 4785", "3.8.4": "4409 4785", "3.8.5": "4409", "3.9.0": "4409 4785",
-		"3.9.2": "4409", "3.9.3": "4925", "3.9.4": "", "3.10.0": "", Recommended: "", "": "",
+		"3.9.2": "4409", "3.9.3": "4925", "3.9.4": "", "3.10.0": "", Recommended: "",
 	} {
-		if got := strings.ReplaceAll(strings.Join(LossBugs(version), " "), "ZOOKEEPER-", ""); got != want {
+		want = strings.TrimSpace(want + " 2846") // it has no fix
+		if got := strings.Join(regexp.MustCompile(`\d{4}`).FindAllString(DescribeBugs(version), -1), " "); got != want {
 			t.Errorf("bugs of version %q = %q, want %q", version, got, want)
 		}
 	}

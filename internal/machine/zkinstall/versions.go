@@ -9,7 +9,7 @@ import (
 // oldest is the oldest ZooKeeper whose log and settings the harness understands.
 const oldest = "3.6"
 
-// The release that the set-up downloads, and that the messages recommend.
+// The release that the set-up downloads.
 const (
 	Recommended   = "3.9.6"
 	ApacheArchive = "https://archive.apache.org/dist/zookeeper"
@@ -18,37 +18,46 @@ const (
 		"69f70a57c83a726f8b9558cc0fb519fc20f201aa5d6da09884bc4be5fe6dd3b0"
 )
 
-// lossBugs lists fixed bugs that lose acknowledged writes, with one row for each range of affected versions. A range
-// ends at the first release whose tag in ZooKeeper's repository contains the fix.
-var lossBugs = []struct{ name, from, fixed string }{
+// A lossBug loses acknowledged writes in a range of versions. The range ends at the first release whose tag in ZooKeeper's
+// repository contains the fix. A bug without such a release has a workaround instead.
+type lossBug struct{ name, from, fixed, workaround string }
+
+var lossBugs = []lossBug{
 	// A follower logs the leader's history only after the leader has begun to serve.
-	{"ZOOKEEPER-3911", oldest, "3.6.3"},
+	{name: "ZOOKEEPER-3911", from: oldest, fixed: "3.6.3"},
 	// A follower keeps transactions only in memory, and loses them when it restarts.
-	{"ZOOKEEPER-4409", oldest, "3.9.3"},
+	{name: "ZOOKEEPER-4409", from: oldest, fixed: "3.9.3"},
 	// A follower accepts the new epoch before its history is durable, and can then win with a short log.
-	{"ZOOKEEPER-4785", oldest, "3.8.5"},
-	{"ZOOKEEPER-4785", "3.9.0", "3.9.2"},
+	{name: "ZOOKEEPER-4785", from: oldest, fixed: "3.8.5"},
+	{name: "ZOOKEEPER-4785", from: "3.9.0", fixed: "3.9.2"},
 	// A server that has caught up has a gap in its committed log, and propagates the gap when it leads.
-	{"ZOOKEEPER-4925", "3.9.3", "3.9.4"},
+	{name: "ZOOKEEPER-4925", from: "3.9.3", fixed: "3.9.4"},
+	// A snapshot transfer leaves a gap in the log on disk, from which the server later synchronizes others.
+	{name: "ZOOKEEPER-2846", from: oldest, workaround: "-Dzookeeper.snapshotSizeFactor=-1"},
 }
 
-// LossBugs returns the names of the known data-loss bugs of a ZooKeeper version.
-func LossBugs(version string) (names []string) {
+// LossBugs describes the known data-loss bugs of a ZooKeeper version, each with its fix or workaround.
+func LossBugs(version string) (all []string) {
 	for _, bug := range lossBugs {
-		if !before(version, bug.from) && before(version, bug.fixed) {
-			names = append(names, bug.name)
+		switch {
+		case before(version, bug.from):
+		case bug.fixed == "":
+			all = append(all, fmt.Sprintf("%s (no version is free of it; workaround: %s)", bug.name, bug.workaround))
+		case before(version, bug.fixed):
+			all = append(all, fmt.Sprintf("%s (fixed in %s)", bug.name, bug.fixed))
 		}
 	}
-	return names
+	return all
 }
 
 // DescribeBugs returns a phrase that can follow "ZooKeeper VERSION has".
 func DescribeBugs(version string) string {
-	bugs := LossBugs(version)
-	if len(bugs) == 0 {
-		return "all data-loss fixes known to raftzab"
-	}
-	return fmt.Sprintf("known data-loss bugs (%s); to get %s, see raftzab manual install", strings.Join(bugs, ", "), Recommended)
+	return "known data-loss bugs: " + strings.Join(LossBugs(version), ", ")
+}
+
+// ExplainLoss returns two sentences on a lost write. They list all possible causes, because the logs do not reveal the bug.
+func ExplainLoss(version string) string {
+	return fmt.Sprintf("ZooKeeper %s lost acknowledged writes. Possible causes include %s.", version, strings.Join(LossBugs(version), ", "))
 }
 
 // Summary returns the line with which a log names the versions in use.

@@ -30,6 +30,11 @@ type codedError struct {
 func (e *codedError) Error() string { return e.err.Error() }
 func (e *codedError) Unwrap() error { return e.err }
 
+// errViolated matches each error with the code Violated, wherever it stands among joined errors.
+var errViolated = errors.New("violated")
+
+func (e *codedError) Is(target error) bool { return target == errViolated && e.code == Violated }
+
 // Errorf is like fmt.Errorf, and attaches an exit code to the error.
 func Errorf(code int, format string, args ...any) error {
 	return &codedError{code, fmt.Errorf(format, args...)}
@@ -38,13 +43,15 @@ func Errorf(code int, format string, args ...any) error {
 // Silent returns an error without a text, for a command whose output already ends with the reason.
 func Silent(code int) error { return &codedError{code, errors.New("")} }
 
-// Code returns the exit code for an error. Errors without a known cause, such as a file that cannot be
-// read, count as errors of the environment.
+// Code returns the exit code for an error. A violation outranks all other errors. Errors without a known cause, such as a
+// file that cannot be read, count as errors of the environment.
 func Code(err error) int {
 	var coded *codedError
 	var unwritable *results.UnwritableError
 	var problems scenario.Problems
 	switch {
+	case errors.Is(err, errViolated):
+		return Violated
 	case errors.As(err, &coded):
 		return coded.code
 	case errors.As(err, &unwritable):

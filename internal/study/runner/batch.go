@@ -64,6 +64,11 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		err = runs[0].replayTimelines(ctx, checkWrite)
 	}
 	sr.progress.EndCells()
+	for _, sum := range sums {
+		if sum != nil {
+			sr.violations = append(sr.violations, sum.Breaches...)
+		}
+	}
 	if writeErr != nil {
 		return writeFailure(writeErr)
 	}

@@ -81,7 +81,6 @@ func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
 	c.rows.AddViolations(breachesOf(sum.Breaches), c.cell.Settings.Columns)
 	sr.runInfo.Violated += max(sum.Counts[results.Violated], analysis.SafetyOf(c.rows).Trials[analysis.Violated])
 	sr.measured = append(sr.measured, Cell{c.cell, c.rows})
-	sr.violations = append(sr.violations, sum.Breaches...)
 	if err := cmp.Or(err, recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sum, origin)); err != nil {
 		return err
 	}

@@ -127,7 +127,9 @@ func (j *job) confirm(c *Confirmed) error {
 	defer folder.Abandon()
 	j.shard = c.shard
 	sr := j.newScenarioRun(c.s, folder)
-	if err := errors.Join(sr.runCells(), sr.reportOutcome()); err != nil {
+	err = sr.runCells()
+	sr.logViolations()
+	if err := sr.reportOutcome(err); err != nil {
 		return err
 	}
 	for _, r := range c.s.Rules {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -53,14 +54,17 @@ func (sr *scenarioRun) isViolated() bool {
 	return slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() })
 }
 
-// reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
-// was violated, or a trial failed.
-func (sr *scenarioRun) reportOutcome() error {
-	for _, b := range sr.violations {
-		fmt.Fprintln(sr.Log, b)
+func (sr *scenarioRun) logViolations() {
+	for _, v := range sr.violations {
+		fmt.Fprintln(sr.Log, v)
 	}
+}
+
+// reportOutcome returns an error if the run was interrupted, an invariant was violated, or a trial failed. The argument is the
+// error that has stopped the run, or nil.
+func (sr *scenarioRun) reportOutcome(stopped error) error {
 	if sr.manifest.Interrupted {
-		return run.ErrInterrupted
+		return cmp.Or(stopped, run.ErrInterrupted)
 	}
 	var violated, failed error
 	known := sr.explainKnownLoss()
@@ -73,7 +77,7 @@ func (sr *scenarioRun) reportOutcome() error {
 	if sr.trialErr != nil {
 		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
 	}
-	err := errors.Join(violated, failed)
+	err := errors.Join(violated, stopped, failed)
 	switch {
 	case len(sr.evidence) == 0:
 	case err == nil: // the last reads had no answer, or a loss is tolerated
@@ -84,15 +88,13 @@ func (sr *scenarioRun) reportOutcome() error {
 	return err
 }
 
-// explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
-// Otherwise it returns "".
+// explainKnownLoss returns further sentences for the error if ZooKeeper has lost a write, and otherwise "".
 func (sr *scenarioRun) explainKnownLoss() string {
 	for _, b := range sr.violations {
 		isZooKeeper := catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live
 		version := sr.zooKeeperOf(b.Cell)
 		if isZooKeeper && strings.Contains(b.What, loss.Title) && len(zkinstall.LossBugs(version)) > 0 {
-			return ". Servers running ZooKeeper " + version + " lost an acknowledged write. This version has " +
-				zkinstall.DescribeBugs(version) + ". The results are kept"
+			return ". " + zkinstall.ExplainLoss(version)
 		}
 	}
 	return ""

@@ -20,7 +20,8 @@ func TestWhichLossesFailACommand(t *testing.T) {
 		{what: loss.InLogs, version: "3.9.3", fails: true},
 		{what: loss.InLogs, version: "3.9.3", tolerant: true},
 		{what: loss.InLogs, version: "3.9.3", studied: true},
-		{what: loss.InLogs, version: "3.9.6", tolerant: true, fails: true},
+		{what: loss.InLogs, version: "3.9.6", fails: true},
+		{what: loss.InLogs, version: "3.9.6", tolerant: true},
 		{what: loss.Title, version: "3.9.3", tolerant: true, fails: true},
 		{what: loss.LogsDiffer, version: "3.9.3", tolerant: true, studied: true, fails: true},
 	} {
@@ -31,7 +32,7 @@ func TestWhichLossesFailACommand(t *testing.T) {
 		var log strings.Builder
 		sr := &scenarioRun{job: &job{}, s: &scenario.Scenario{}, violations: []*run.Violation{{Cell: cell, What: c.what}}}
 		sr.Log, sr.TolerateKnownLoss, sr.runInfo.ZooKeeper = &log, c.tolerant, c.version
-		if err := sr.reportOutcome(); (err != nil) != c.fails || !c.fails && !strings.Contains(log.String(), "ZOOKEEPER-4925") {
+		if err := sr.reportOutcome(nil); (err != nil) != c.fails || !c.fails && !strings.Contains(log.String(), "ZOOKEEPER-2846") {
 			t.Errorf("%+v gives the error %v, and the log\n%s", c, err, &log)
 		}
 	}
@@ -40,16 +41,17 @@ func TestWhichLossesFailACommand(t *testing.T) {
 func TestALossIsAttributedToTheVersionOfItsCell(t *testing.T) {
 	cell := &run.Cell{System: "zookeeper", Mode: run.Live}
 	sr := &scenarioRun{job: &job{}, s: &scenario.Scenario{}, violations: []*run.Violation{{Cell: cell, What: loss.InLogs}}}
-	sr.Log, sr.TolerateKnownLoss = new(strings.Builder), true
 	sr.runInfo = results.Run{ZooKeeper: "3.9.3", Violated: 1, Cells: []results.CellRun{{
 		Mode: "live", System: "zookeeper", Violations: []results.Breach{{What: loss.InLogs}},
 		Origin: &results.Origin{Versions: map[string]string{"zookeeper": "3.9.6"}},
 	}}}
-	if err := sr.reportOutcome(); err == nil || strings.Contains(err.Error(), "3.9.3") {
+	if err := sr.reportOutcome(nil); err == nil || strings.Contains(err.Error(), "3.9.3") {
 		t.Errorf("a loss on 3.9.6 gives the error %v", err)
 	}
-	if !sr.failsOn(&results.Data{Run: sr.runInfo}) {
-		t.Error("a stored loss on 3.9.6 is tolerated")
+	for _, sr.TolerateKnownLoss = range []bool{false, true} {
+		if sr.failsOn(&results.Data{Run: sr.runInfo}) == sr.TolerateKnownLoss {
+			t.Errorf("a stored loss ignores TolerateKnownLoss = %t", sr.TolerateKnownLoss)
+		}
 	}
 }
 

@@ -94,9 +94,12 @@ func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 // manyRows is the number of rows whose summary and figures take about a second.
 const manyRows = 5000
 
-// runAndCommit runs all cells, and then writes the data files, verdicts and figures.
+// runAndCommit runs all cells, and then writes the data files, verdicts and figures. Violations come first, both in the log
+// and in the error, so that no later failure hides them.
 func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
+	defer func() { err = sr.reportOutcome(err) }()
 	err = sr.runCells()
+	sr.logViolations()
 	if err == nil && sr.isReference() && !sr.manifest.Interrupted {
 		sr.manifest.Fingerprint, err = Fingerprint(sr.ctx, sr.s)
 	}
@@ -115,10 +118,7 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 			sr.runInfo.Verdicts = append(sr.runInfo.Verdicts, v)
 		}
 	}
-	if err := sr.commit(dest); err != nil {
-		return err
-	}
-	return sr.reportOutcome()
+	return sr.commit(dest)
 }
 
 // analyze compares live with simulated cells, judges the claims and calls the listener. Then it frees the

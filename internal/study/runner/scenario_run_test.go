@@ -11,7 +11,7 @@ import (
 	"raftzab/results"
 )
 
-func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
+func TestOnlyALossOfZooKeeperIsCalledKnown(t *testing.T) {
 	for _, c := range []struct {
 		system, what, version string
 		known                 bool
@@ -19,14 +19,14 @@ func TestOnlyALossOfAnOldZooKeeperIsCalledKnown(t *testing.T) {
 		{"zookeeper", loss.Title, "3.8.0", true},
 		{"mixed", loss.Title, "3.9.2", true},
 		{"zookeeper", loss.Title, "3.9.3", true},
-		{"zookeeper", loss.Title, "3.9.4", false},
-		{"zookeeper", loss.Title, "3.10.0", false},
+		{"zookeeper", loss.Title, "3.9.4", true},
+		{"zookeeper", loss.Title, "3.10.0", true},
 		{"zookeeper", "the replies are not linearizable", "3.8.0", false},
 		{"zab", loss.Title, "3.8.0", false},
 	} {
 		sr := &scenarioRun{job: newJob(t.Context(), Config{}), s: &scenario.Scenario{Name: "x"}, runInfo: results.Run{ZooKeeper: c.version},
 			violations: []*run.Violation{{Cell: &run.Cell{Mode: run.Live, System: c.system}, What: c.what}}}
-		if err := sr.reportOutcome(); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-") != c.known {
+		if err := sr.reportOutcome(nil); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-") != c.known {
 			t.Errorf("%+v: error = %v, want a violation that names a known bug: %t", c, err, c.known)
 		}
 	}

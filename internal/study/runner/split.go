@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -178,8 +179,9 @@ func (p *Split) Show() (dir string, err error) {
 	for _, warning := range old.Run.Warnings {
 		fmt.Fprintf(j.Log, "warning: %s: %s\n", s.Name, warning)
 	}
-	if err == nil && j.failsOn(old.Data) {
-		err = exit.Errorf(exit.Violated, "%s: invariants were violated; see %s", s.Name, filepath.Join(old.dir, store.RunInfo))
+	if j.failsOn(old.Data) {
+		violated := exit.Errorf(exit.Violated, "%s: invariants were violated; see %s", s.Name, filepath.Join(old.dir, store.RunInfo))
+		err = errors.Join(violated, err)
 	}
 	return old.dir, err
 }

@@ -143,7 +143,7 @@ func TestAnExistingZooKeeperIsUsedUntilApacheIsRequested(t *testing.T) {
 	writeFiles(t, s.places.SystemJars, debianJars(t, "", "3.9.3"))
 	wantRun(t.Context(), t, s, "", "ZooKeeper 3.9.3 (Java 17)", "ZOOKEEPER-4925")
 	for _, s.wantApache = range []bool{true, false} {
-		wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17) has all data-loss fixes")
+		wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17) has known data-loss bugs: ZOOKEEPER-2846")
 	}
 }
 

@@ -38,9 +38,12 @@ func (c *draft) coresNote(system string) string {
 	return settings.CoresNote(system, models...)
 }
 
-// footer returns the origin in short. The style can remove the footer, but not its notes on the signs.
+// footer returns the origin in short. The style can remove the footer, but not its notes on violations and signs.
 func (c *draft) footer() string {
 	var parts []string
+	if c.hasWarning(warning.Violated) {
+		parts = append(parts, "safety was violated: see the caption")
+	}
 	if c.hasWarning(warning.Disturbed) {
 		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
 	}

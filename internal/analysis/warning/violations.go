@@ -1,0 +1,53 @@
+package warning
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftzab/internal/safety/loss"
+	"raftzab/results"
+)
+
+// Violated is the name of the warning about a safety violation, which precedes all others.
+const Violated = "violated"
+
+var violated = &kind{
+	name:    Violated,
+	when:    "A trial violated a [safety invariant](invariants.md).",
+	columns: allColumns,
+	class:   where(func(c *cell) bool { return c.trials.IsViolated() }),
+	sentence: func(g groups) string {
+		count := trials(g.count(isViolated))
+		if slices.ContainsFunc(g.all(), func(c *cell) bool { return !c.hasRow(isViolated) }) { // run.json has only examples
+			count = "at least " + trials(g.sum(func(c *cell) int { return max(1, c.trials.Count(isViolated)) }))
+		}
+		return fmt.Sprintf("Safety was violated in %s of %s", count, g.names(g[0].class))
+	},
+	remedy: "Read the proofs in run.json before you use these numbers",
+}
+
+func isViolated(t *results.Trial) bool { return t.Outcome == results.Violated }
+
+// AddViolations records the violations of all cells. A violation can end a trial before it has any number to show.
+func (s *Sheet) AddViolations() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range s.finder.cells {
+		if c.trials.IsViolated() {
+			s.shown[c] = true
+			s.record(violated, c, true, []string{"outcome"})
+		}
+	}
+}
+
+// Violations returns the one warning about the violations in the Finder's cells, if there are any.
+func (f *Finder) Violations() []Warning {
+	s := f.Sheet()
+	s.AddViolations()
+	return s.Warnings()
+}
+
+func lostAtStop(c *cell) bool {
+	return slices.ContainsFunc(c.violations, func(v results.Breach) bool { return strings.HasSuffix(v.What, loss.AtStop) })
+}
