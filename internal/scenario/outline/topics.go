@@ -32,7 +32,7 @@ var topics = []struct {
 		partition failed-write bad-link all-partitions real-partitions standstill connected-failover follow-conditions`)},
 	{"Recovery and safety", strings.Fields(`
 		recovery recovery-rto returning-leader late-joiner log-repair snapshot-loop two-restarts zookeeper-lost-writes
-		zk4925 live-chaos snapshot-chaos mixed-chaos`)},
+		zk4925 zk2846 live-chaos snapshot-chaos mixed-chaos`)},
 	{"Replacing and restarting servers", strings.Fields(`
 		rolling-restart wait-for-catch-up replace-server catch-up remove-leader removed-server promote-observer
 		unknown-candidate stuck-transfer`)},
