@@ -154,6 +154,8 @@ func printWarningsOfSides(errs io.Writer, dirs []string, a, b []warning.Warning)
 			return slices.ContainsFunc(others, func(o warning.Warning) bool { return o.String() == w.String() })
 		})
 	}
+	isSaid := func(w warning.Warning) bool { return w.Name == warning.Violated } // by printStoredViolations
+	a, b = slices.DeleteFunc(a, isSaid), slices.DeleteFunc(b, isSaid)
 	onlyA := without(a, b)
 	table.PrintWarnings(errs, "warning", without(a, onlyA))
 	table.PrintWarnings(errs, "warning: "+dirs[0], onlyA)

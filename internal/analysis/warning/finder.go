@@ -13,6 +13,9 @@ type Finder struct {
 	byKey map[string]*cell
 	peers *peerIndex // nil until it is needed
 
+	// violatedElsewhere has the unsafe cells that Among has left out. An expression can still use one as its baseline.
+	violatedElsewhere []*cell
+
 	// Runs is the choice of an output that takes all columns of some systems from one run. It can be nil.
 	Runs *analysis.RunChoice
 
@@ -78,6 +81,11 @@ func (f *Finder) Among(ids []analysis.ID) *Finder {
 	for _, id := range ids {
 		if c := f.byKey[id.Key()]; c != nil {
 			some.add(c)
+		}
+	}
+	for _, c := range f.cells {
+		if ids != nil && c.trials.IsViolated() && some.byKey[c.trials.Key()] == nil {
+			some.violatedElsewhere = append(some.violatedElsewhere, c)
 		}
 	}
 	return some

@@ -64,6 +64,12 @@ func (s *Sheet) add(id analysis.ID, statistic string, columns []string, except *
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for _, c := range s.finder.violatedElsewhere {
+		if c.trials.Key() == id.Key() {
+			s.addViolation(c)
+			return []string{Violated}
+		}
+	}
 	c := s.finder.byKey[id.Key()]
 	if c == nil || c.wasSkipped() {
 		return nil
@@ -172,7 +178,7 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 	w := Warning{Name: k.name, Remedy: k.remedy, Columns: h.columns, Key: k.key, ofAllColumns: k.columns.isAll()}
 	var g groups
 	var shown, affected []*cell
-	for _, c := range s.finder.cells {
+	for _, c := range slices.Concat(s.finder.cells, s.finder.violatedElsewhere) {
 		isAffected, isNeeded := h.cells[c]
 		if isNeeded {
 			g = g.add(c.classOf(k), c)

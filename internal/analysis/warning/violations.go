@@ -35,10 +35,14 @@ func (s *Sheet) AddViolations() {
 	defer s.mu.Unlock()
 	for _, c := range s.finder.cells {
 		if c.trials.IsViolated() {
-			s.shown[c] = true
-			s.record(violated, c, true, []string{"outcome"})
+			s.addViolation(c)
 		}
 	}
+}
+
+func (s *Sheet) addViolation(c *cell) {
+	s.shown[c] = true
+	s.record(violated, c, true, []string{"outcome"})
 }
 
 // Violations returns the one warning about the violations in the Finder's cells, if there are any.

@@ -21,7 +21,7 @@ func whyUnranked(measure *expression.Tree, a, b, leading Side, gap float64) stri
 	if measure.Direction() == 0 {
 		return "not a score"
 	}
-	switch why := cmp.Or(undoneWork(measure, a, b, leading), a.whyMisleading(measure), b.whyMisleading(measure)); {
+	switch why := cmp.Or(undoneWork(measure, a, b, leading, gap), a.whyMisleading(measure), b.whyMisleading(measure)); {
 	case why != "":
 		return why
 	case leading.Provisional: // its lead may not last

@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/analysis/expression"
 	"raftzab/internal/settings"
 	"raftzab/protocols"
+	"raftzab/results"
 )
 
 func TestABoundDecidesOnlyBeyondTheOtherInterval(t *testing.T) {
@@ -56,6 +57,7 @@ func TestEachConditionAloneWithholdsAWin(t *testing.T) {
 	withFault := func(s *Side) { s.Settings.Faults = pause }
 	inClosedLoop := func(s *Side) { s.Settings.Workload = settings.Workload{Clients: 1, Reads: 0.5} }
 	stalled := func(s *Side) { s.Settings.Faults, s.Settings.Workload.Clients = pause, 1 }
+	unsafe := func(s *Side) { s.Failures.Violated = true }
 	failsWrites := func(s *Side) { s.Failures.Writes = 0.011 }
 	for name, c := range map[string]struct {
 		measure       string
@@ -78,9 +80,11 @@ func TestEachConditionAloneWithholdsAWin(t *testing.T) {
 		"failed writes and traffic":    {"mean(write_messages)", nil, failsWrites, Lower},
 		"failed writes and throughput": {"mean(reads)", inClosedLoop, failsWrites, Lower},
 		"no writes on either side":     {"mean(stale)", func(s *Side) { s.Failures.Writes = 1 }, nil, Lower},
-		"stalled writes": {"mean(stale)", func(s *Side) { s.Settings.Faults, s.Settings.Observe = pause, long },
+		"stalled writes": {"mean(stale)", func(s *Side) { s.Settings.Observe = long },
 			func(s *Side) { s.Failures.WriteP99MS = 200 }, Lower},
-		"failed reads": {"mean(t_max_ms)", nil, func(s *Side) { s.Failures.Reads = 0.011 }, Lower},
+		"a simulated violation": {"mean(writes_failed)", func(s *Side) { s.Cell.Mode = "sim" }, unsafe, Lower},
+		"a live violation":      {"median(commit_p50_ms)", nil, unsafe, Lower},
+		"failed reads":          {"mean(t_max_ms)", nil, func(s *Side) { s.Failures.Reads = 0.011 }, Lower},
 
 		"trials without the value":   {"mean(elect_ms)", nil, func(s *Side) { s.Absent = 2 }, Lower},
 		"an outage that goes on":     {"mean(down_ms)", nil, func(s *Side) { s.Provisional = true }, Lower},
@@ -129,6 +133,17 @@ func TestFailuresThatDoNotExplainALeadLeaveItsWinner(t *testing.T) {
 	}
 }
 
+func TestShortStallsAndProbesDoNotExplainALargeLead(t *testing.T) {
+	for measure, want := range map[string]Finding{"mean(t_max_ms)": Better, "mean(elect_ms)": Better, "100 * mean(up)": Worse} {
+		a, b := sides()
+		a.Settings.Observe, a.Settings.Probe.Interval = settings.Duration(200*time.Millisecond), settings.Duration(100*time.Millisecond)
+		a.Failures.WriteP99MS, b.Settings = 50, a.Settings
+		if r := Compare(expression.Parse(measure), a, b); r.Finding != want {
+			t.Errorf("%s: %s (%s), want %s", measure, r.Finding, r.Reason, want)
+		}
+	}
+}
+
 func TestMeasuresThatRankNobody(t *testing.T) {
 	for _, measure := range []string{"mean(detect_ms)", "share(outage_ms > 100)", "sum(writes_failed) / sum(writes)"} {
 		a, b := sides()
@@ -166,5 +181,13 @@ func TestKeysWhoseRoleDependsOnTheOtherSettings(t *testing.T) {
 		if got := unequalCondition(a, b); got != c.want {
 			t.Errorf("%s: the unequal condition is %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestFailedWritesAreNoEndlessStall(t *testing.T) {
+	row := results.NewTrial()
+	row.Writes, row.WritesFailed, row.States = 98, 2, "commit_p99_ms:failed_requests"
+	if got := FailuresOf([]*results.Trial{&row}); got != (Failures{Writes: 0.02}) {
+		t.Errorf("got %+v", got)
 	}
 }
