@@ -64,7 +64,6 @@ that both have in common (same mode, case, system and swept values), and shows f
 			}
 			var sides [2]*results.Data
 			for i, dir := range args {
-				printStoredViolations(cmd.ErrOrStderr(), dir)
 				d, err := results.Load(dir)
 				if errors.Is(err, fs.ErrNotExist) && d != nil {
 					return exit.Errorf(exit.Usage, "compare: %s: data files are missing; to create them: %s (%w)", dir, store.Command(d), err)
@@ -154,8 +153,6 @@ func printWarningsOfSides(errs io.Writer, dirs []string, a, b []warning.Warning)
 			return slices.ContainsFunc(others, func(o warning.Warning) bool { return o.String() == w.String() })
 		})
 	}
-	isSaid := func(w warning.Warning) bool { return w.Name == warning.Violated } // by printStoredViolations
-	a, b = slices.DeleteFunc(a, isSaid), slices.DeleteFunc(b, isSaid)
 	onlyA := without(a, b)
 	table.PrintWarnings(errs, "warning", without(a, onlyA))
 	table.PrintWarnings(errs, "warning: "+dirs[0], onlyA)

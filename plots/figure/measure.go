@@ -28,6 +28,7 @@ type measurer struct {
 	x, expected *quantity  // a measurement on the horizontal axis, and the theoretical value; nil if there is none
 
 	findings []winner.Finding // of the cells of a heat map that are not tied
+	unranked string           // see Panel.Unranked
 }
 
 // A quantity is a compiled expression.

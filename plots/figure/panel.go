@@ -39,8 +39,9 @@ type Panel struct {
 	Shares   []bool `json:"-"` // for each of Point.Values, whether 1 means 100 %
 	XIsShare bool   `json:"-"` // the same for Point.X
 
-	Columns []string  `json:",omitempty"` // labels of the values of the key across, indexed by Series.Column
-	Winners [2]string `json:"-"`          // what values below and above Neutral mean, such as "Raft faster"
+	Columns  []string  `json:",omitempty"` // labels of the values of the key across, indexed by Series.Column
+	Winners  [2]string `json:"-"`          // what values below and above Neutral mean, such as "Raft faster"
+	Unranked string    `json:"-"`          // why one of these values is no win, or ""
 
 	Expressions []string `json:"-"` // of Point.Values
 	XExpression string   `json:"-"` // of Point.MeasuredX

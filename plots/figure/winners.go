@@ -35,10 +35,15 @@ func (m *measurer) judge(point *Point, p placement) {
 	if !okA || !okB {
 		return
 	}
-	r := winner.Compare(expression.Parse(rivals[0].Statistic), a, b)
+	measure := expression.Parse(rivals[0].Statistic)
+	r := winner.Compare(measure, a, b)
 	point.Tied = r.NearlyEqual || r.Finding == winner.NoDifference || r.Finding == winner.NotCompared
-	if !point.Tied {
-		m.findings = append(m.findings, r.Finding)
+	if point.Tied {
+		return
+	}
+	m.findings = append(m.findings, r.Finding)
+	if m.unranked == "" && measure.Direction() != 0 {
+		m.unranked = r.Reason
 	}
 }
 
@@ -70,5 +75,6 @@ func (m *measurer) nameWinners(panels []Panel) {
 	isScore := m.findings != nil && !slices.Contains(m.findings, winner.Higher) && !slices.Contains(m.findings, winner.Lower)
 	for i := range panels {
 		panels[i].Winners = m.s.winnersOf(m.f, m.numbers[0].Measure, isScore)
+		panels[i].Unranked = m.unranked
 	}
 }

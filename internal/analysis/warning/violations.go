@@ -48,6 +48,9 @@ func (s *Sheet) addViolation(c *cell) {
 // Violations returns the one warning about the violations in the Finder's cells, if there are any.
 func (f *Finder) Violations() []Warning {
 	s := f.Sheet()
+	for _, c := range f.cells {
+		s.shown[c] = true // so that the warning says which cells it concerns
+	}
 	s.AddViolations()
 	return s.Warnings()
 }

@@ -2,6 +2,7 @@ package winner
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,17 +20,33 @@ func whyUnranked(measure *expression.Tree, a, b, leading Side, gap float64) stri
 		return key + " differs"
 	}
 	if measure.Direction() == 0 {
-		return "not a score"
+		return "this metric is not ranked"
 	}
 	switch why := cmp.Or(undoneWork(measure, a, b, leading, gap), a.whyMisleading(measure), b.whyMisleading(measure)); {
 	case why != "":
 		return why
+	case gap <= leading.unreadStaleness(measure):
+		return hiddenStalls
 	case leading.Provisional: // its lead may not last
 		return "an outage had not ended"
 	case gap <= max(a.healthyWrite(measure), b.healthyWrite(measure)):
 		return "less than one write takes"
 	}
 	return ""
+}
+
+const hiddenStalls = "a closed loop hides stalls"
+
+// unreadStaleness returns how much staleness a closed loop can miss, because a client does not read until its write times out.
+func (s Side) unreadStaleness(measure *expression.Tree) float64 {
+	isStaleness := expression.FactsOf(measure.RisesWith()).Family == column.Staleness
+	if !isStaleness || !settings.HasClosedLoop(s.Settings) || s.Failures.Writes == 0 {
+		return 0
+	}
+	if measure.Unit() != "ms" {
+		return math.Inf(1)
+	}
+	return s.scaled(measure.Statistic(), s.Settings.WaitForReplies())
 }
 
 // whyMisleading says why the measure does not mean what its label says under this side's workload and faults, or returns "".
@@ -50,7 +67,7 @@ func (s Side) whyMisleading(measure *expression.Tree) string {
 	case isOfRequests && hasFault && settings.HasClosedLoop(s.Settings),
 		isLatency && strings.Contains(s.AllWarnings, "coordinated-omission"):
 		// A client that waits for each reply sends few requests into a stall, so statistics over requests reward stalling.
-		return "a closed loop hides stalls"
+		return hiddenStalls
 	case isLatency && statistic == "mean" && s.Failed > 0: // even a few timeouts can outweigh the gap
 		return "a mean omits failed requests"
 	}

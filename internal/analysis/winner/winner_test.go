@@ -92,6 +92,7 @@ func TestEachConditionAloneWithholdsAWin(t *testing.T) {
 		"a leader that lingers":      {"mean(outage_ms)", withFault, nil, Lower},
 		"latency in a closed loop":   {"median(commit_p99_ms)", stalled, nil, Lower},
 		"staleness in a closed loop": {"mean(stale)", stalled, nil, Lower},
+		"blocked readers":            {"mean(t_max_ms)", inClosedLoop, func(s *Side) { s.Failures.Writes = 0.001 }, Lower},
 		"coordinated omission":       {"median(commit_p99_ms)", nil, func(s *Side) { s.AllWarnings = "coordinated-omission" }, Lower},
 		"a mean without failures":    {"mean(write_latency_ms)", nil, func(s *Side) { s.Failed = 1 }, Lower},
 		"a slow but healthy write": {"mean(longest_wait_ms)", func(s *Side) {

@@ -111,6 +111,9 @@ func (c *draft) addHeatmap(t *tally) {
 	if c.Remarks.Undecided != "" {
 		c.addf("Values in parentheses: the trials show no clear difference from %s", c.Remarks.Undecided)
 	}
+	if len(c.Panels) > 0 && c.Panels[0].Unranked != "" {
+		c.addf("Not every difference is a win (%s)", c.Panels[0].Unranked)
+	}
 }
 
 func (c *draft) addVisibility() {
