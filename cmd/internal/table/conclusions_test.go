@@ -170,8 +170,9 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 		"fresh by rejecting reads": {raftAndZab, "observe = '3s'; workload = {clients = 6, rate = 200, reads = 0.8, keys = 1, stay = true}; " +
 			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(writes)", `maximum staleness.*\n.*\n.*zab.*lower`},
 		"fresh by accepting no writes": {"'raft', 'etcd-server'", hungDisk, "mean(stale)", `lower by .*; 100% vs. 0% of writes failed`},
-		"fresh by stalling writes":     {"'raft', 'etcd-server'", hungDisk + "workload.timeout = '9s'", "mean(stale)", `lower by .*stalled writes`},
-		"equal trials":                 {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
+		"fresh by stalling writes": {"'raft', 'etcd-server'", hungDisk + "workload.timeout = '9s'", "mean(stale)",
+			`lower by .*stalled writes`},
+		"equal trials": {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
 	} {
 		if text := printCells(figureOf(c.y), simulate(t, 1, 6, c.systems, c.keys)...); !regexp.MustCompile(c.want).MatchString(text) {
 			t.Errorf("%s: no match for %s in%s", name, c.want, text)

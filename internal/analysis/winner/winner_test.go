@@ -170,7 +170,8 @@ func TestKeysWhoseRoleDependsOnTheOtherSettings(t *testing.T) {
 		}, ""},
 		"a default that is spelled out": {func(a, _ *Side) { a.Settings.Workload.From = "warmup" }, ""},
 		"a disk that fails": {func(a, b *Side) {
-			a.Settings.Faults, b.Settings.Faults = []settings.FaultSpec{{Kind: fault.Disk}}, []settings.FaultSpec{{Kind: fault.Disk, Fail: true}}
+			a.Settings.Faults = []settings.FaultSpec{{Kind: fault.Disk}}
+			b.Settings.Faults = []settings.FaultSpec{{Kind: fault.Disk, Fail: true}}
 		}, "fault.fail"},
 		"a leader in the way of the fault": {func(a, b *Side) {
 			faults := []settings.FaultSpec{{Kind: fault.Crash, Target: first}}

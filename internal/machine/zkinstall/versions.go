@@ -57,7 +57,8 @@ func DescribeBugs(version string) string {
 
 // ExplainLoss returns two sentences on a lost write. They list all possible causes, because the logs do not reveal the bug.
 func ExplainLoss(version string) string {
-	return fmt.Sprintf("ZooKeeper %s lost acknowledged writes. Possible causes include %s.", version, strings.Join(LossBugs(version), ", "))
+	return fmt.Sprintf("ZooKeeper %s lost acknowledged writes. Possible causes include %s.",
+		version, strings.Join(LossBugs(version), ", "))
 }
 
 // Summary returns the line with which a log names the versions in use.
