@@ -21,11 +21,13 @@ const (
 	WaitRestarted                   // Zab: a better vote interrupted finalizeWait in round Epoch
 	Reconfigured                    // the node uses other members from now on; Epoch holds their Configuration
 	PreVoteBegan                    // Raft: the node asked for PreVotes for the term Epoch; RoundBegan follows if a majority agrees
+	TimeoutHeld                     // Raft: the timeout of a TimeoutPolicy ended while the node still refused candidates
 	EventKinds                      // the number of kinds
 )
 
 var eventNames = [EventKinds]string{"RoleChanged", "RoundBegan", "VoteCast", "VoteRefused", "Elected", "PhaseEntered", "Activated",
-	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted", "Reconfigured", "PreVoteBegan"}
+	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted", "Reconfigured", "PreVoteBegan",
+	"TimeoutHeld"}
 
 func (k EventKind) String() string { return eventNames[k] }
 

@@ -43,6 +43,9 @@ type Config struct {
 	// TimeoutPolicy, if not nil, chooses the election timeouts of a voter instead of a uniform draw.
 	TimeoutPolicy TimeoutPolicy
 
+	// RefusalPolicy, if not nil, shortens the time for which PreVote and CheckQuorum make a server refuse candidates.
+	RefusalPolicy RefusalPolicy
+
 	// Heartbeat is the time between two heartbeats of a leader. The paper uses half of
 	// the minimum election timeout (§9.3).
 	Heartbeat protocols.Time

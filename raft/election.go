@@ -32,6 +32,9 @@ func (r *Replica) suspectLeader(now protocols.Time) {
 
 // handleElectionTimeout starts a PreVote round or an election.
 func (r *Replica) handleElectionTimeout(now protocols.Time, out *Output) {
+	if r.isPolicyHeldBack() {
+		out.Emit(protocols.Event{Kind: protocols.TimeoutHeld, Epoch: r.currentTerm})
+	}
 	switch {
 	case !r.mayCampaign(): // a learner forgets its leader and waits for a new one
 		r.leader, r.electionAt = protocols.None, 0
@@ -133,7 +136,7 @@ func (r *Replica) followLeader(now protocols.Time, leader protocols.NodeID, out 
 	}
 	r.setRole(r.passiveRole(), now, out) // a candidate reverts to follower (§5.2)
 	r.leader = leader
-	r.refuseVotesUntil = now + r.cfg.ElectionTimeout.Min
+	r.refuseVotesUntil = now + r.refusalTime(now)
 	r.resetElectionTimer(now)
 }
 

@@ -53,6 +53,7 @@ type Replica struct {
 
 	// Until refuseVotesUntil, the server assumes that its last leader is still running.
 	refuseVotesUntil protocols.Time
+	policyAt         protocols.Time // the deadline that the TimeoutPolicy has asked for
 
 	incoming      protocols.Chunk    // snapshot being received; Length is the number of bytes so far
 	localSnapshot protocols.Snapshot // latest snapshot that the local state machine has saved
@@ -158,7 +159,7 @@ func (r *Replica) Wake(now protocols.Time, out *Output) {
 func (r *Replica) start(now protocols.Time) {
 	r.started = true
 	if r.cfg.CheckQuorum {
-		r.refuseVotesUntil = now + r.cfg.ElectionTimeout.Min
+		r.refuseVotesUntil = now + r.refusalTime(now)
 	}
 	if r.mayCampaign() {
 		r.resetElectionTimer(now)

@@ -22,6 +22,14 @@ func (t Timeout) Draw(rng *rand.Rand) protocols.Time {
 // ElectionTimeout.Min, whatever the policy returns. The leader's lease depends on this wait.
 type TimeoutPolicy func(t Timer) protocols.Time
 
+// A RefusalPolicy chooses for how long a server refuses candidates after it has heard from a leader. With PreVote or
+// CheckQuorum, no election succeeds before a majority's refusals have ended, however short the timeouts are. So a TimeoutPolicy
+// that goes below ElectionTimeout.Min needs a RefusalPolicy that returns its shortest timeout.
+//
+// The result is limited to ElectionTimeout.Min, which is also Raft's own choice. If leases are on, the policy is ignored,
+// because the leader counts on the full time and cannot know of a shorter one.
+type RefusalPolicy func(t Timer) protocols.Time
+
 // A Timer describes the server that resets its election timer.
 type Timer struct {
 	ID     protocols.NodeID
@@ -38,15 +46,33 @@ type Timer struct {
 // longestTimeout is more than a year. Longer timeouts are shortened to it, so that deadlines cannot overflow.
 const longestTimeout protocols.Time = 1 << 55
 
+func (r *Replica) timer(now protocols.Time, t Timeout) Timer {
+	return Timer{ID: r.cfg.ID, Role: r.role, Term: r.currentTerm, Leader: r.leader, Last: r.log.Last(), Now: now, Range: t, Rand: r.rng}
+}
+
+// refusalTime returns for how long the server refuses candidates from now on.
+func (r *Replica) refusalTime(now protocols.Time) protocols.Time {
+	t := r.cfg.ElectionTimeout
+	if r.cfg.RefusalPolicy == nil || r.cfg.hasLeases() {
+		return t.Min
+	}
+	return min(max(r.cfg.RefusalPolicy(r.timer(now, t)), 0), t.Min)
+}
+
+// isPolicyHeldBack reports whether the TimeoutPolicy wants an election that a server in this one's place would refuse.
+func (r *Replica) isPolicyHeldBack() bool {
+	return r.cfg.TimeoutPolicy != nil && r.canVote && (r.cfg.PreVote || r.cfg.CheckQuorum) && r.policyAt < r.refuseVotesUntil
+}
+
 // policyDeadline returns the time at which the timeout of the TimeoutPolicy ends.
 func (r *Replica) policyDeadline(now protocols.Time, t Timeout) protocols.Time {
-	timeout := r.cfg.TimeoutPolicy(Timer{ID: r.cfg.ID, Role: r.role, Term: r.currentTerm, Leader: r.leader, Last: r.log.Last(), Now: now, Range: t, Rand: r.rng})
+	timeout := r.cfg.TimeoutPolicy(r.timer(now, t))
 	if timeout <= 0 {
 		panic(fmt.Sprintf("raft: the TimeoutPolicy returned %d ns; a timeout must be positive", timeout))
 	}
-	deadline := now + min(timeout, longestTimeout)
+	r.policyAt = now + min(timeout, longestTimeout)
 	if r.cfg.hasLeases() {
-		return max(deadline, r.refuseVotesUntil) // a candidate votes for itself, which would break the lease
+		return max(r.policyAt, r.refuseVotesUntil) // a candidate votes for itself, which would break the lease
 	}
-	return deadline
+	return r.policyAt
 }

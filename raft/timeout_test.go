@@ -36,3 +36,33 @@ func TestTimeoutPolicyChoosesTheDeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalPolicyShortensTheRefusalUnlessLeasesNeedIt(t *testing.T) {
+	const heardAt, timeout = 1000 * millisecond, 20 * millisecond
+	refusing := func(d protocols.Time) RefusalPolicy { return func(Timer) protocols.Time { return d } }
+	for name, c := range map[string]struct {
+		policy RefusalPolicy
+		drift  float64
+		want   protocols.Time
+	}{
+		"no policy":   {nil, 0, 150 * millisecond},
+		"shorter":     {refusing(timeout), 0, timeout},
+		"longer":      {refusing(maxTime), 0, 150 * millisecond},
+		"with leases": {refusing(0), 0.01, 150 * millisecond},
+	} {
+		cfg := Default()
+		cfg.ID, cfg.Voters, cfg.CheckQuorum, cfg.ClockDrift = 2, []protocols.NodeID{1, 2, 3}, true, c.drift
+		cfg.TimeoutPolicy, cfg.RefusalPolicy = func(Timer) protocols.Time { return timeout }, c.policy
+		r, out := New(cfg, protocols.Recovered{}, rand.New(rand.NewPCG(1, 2))), &Output{}
+		out.Listen = protocols.Events(protocols.TimeoutHeld)
+		r.Wake(0, out)
+		r.Receive(heardAt, 3, Message{Type: AppendEntries, Term: 7}, out)
+		if !r.heardFromLeader(heardAt+c.want-1) || r.heardFromLeader(heardAt+c.want) {
+			t.Errorf("%s: the server refuses for %d ns, want %d", name, r.refuseVotesUntil-heardAt, c.want)
+		}
+		r.Wake(out.Wake, out)
+		if isHeld := len(out.Events) > 0; isHeld != (c.want > timeout) {
+			t.Errorf("%s: the timeout is reported as held back: %t", name, isHeld)
+		}
+	}
+}

@@ -107,6 +107,8 @@ func (c *Cluster[M]) describeEvent(e *protocols.Event) string {
 		return fmt.Sprintf("is %v, %s %d", e.Role, epoch, e.Epoch)
 	case protocols.PreVoteBegan:
 		return fmt.Sprintf("asks for pre-votes for round %d", e.Epoch)
+	case protocols.TimeoutHeld:
+		return "has timed out while it still refused candidates"
 	case protocols.RoundBegan:
 		return fmt.Sprintf("begins round %d", e.Epoch)
 	case protocols.VoteCast:
