@@ -103,6 +103,8 @@ type Window struct {
 	Stale     Number `csv:"stale" asked:"figure" doc:"fraction of due_reads that were stale; empty if there were none"`
 	TimeMost  Number `csv:"t_max_ms" unit:"ms" asked:"figure" doc:"maximum staleness of these reads"`
 	Terms     Number `csv:"terms" asked:"figure" doc:"increase in the highest term (Zab: epoch) of any running server, from the end of the warm-up to the end of the window"`
+
+	Counters []Counter `csv:"*"` // by how much a registered system's counters have risen in the window
 }
 
 // A Moment is one row of a timeline file. It describes one server in one time window of a trial.

@@ -45,14 +45,25 @@ func describeCounter(name string) Column {
 	return c
 }
 
-// counterColumns returns a column for each counter among the names, without duplicates.
-func counterColumns(row *Trial, names []string) (columns []fileColumn) {
+// counterColumns returns a column for each counter among the names, without duplicates. The row is a *Trial or a *Window.
+func counterColumns(row any, names []string) (columns []fileColumn) {
 	for i, name := range names {
 		if familyOf(name) != nil && !slices.Contains(names[:i], name) {
 			columns = append(columns, fileColumn{name: name, field: row})
 		}
 	}
 	return columns
+}
+
+// countersOf returns the counters of a row, or nil if its type has none.
+func countersOf(row any) *[]Counter {
+	switch row := row.(type) {
+	case *Trial:
+		return &row.Counters
+	case *Window:
+		return &row.Counters
+	}
+	return nil
 }
 
 // counterValue returns the value in a column, or None.

@@ -231,9 +231,9 @@ func (d *decoder[T]) bind(header []string) error {
 			return fmt.Errorf("column %d is not %q: the file has another type of data, or was changed", len(header)-len(rest)+1, c.name)
 		}
 	}
-	if t, ok := any(&d.row).(*Trial); ok {
-		d.counters = &t.Counters
-		for _, c := range counterColumns(t, rest) {
+	d.counters = countersOf(&d.row)
+	if d.counters != nil {
+		for _, c := range counterColumns(&d.row, rest) {
 			if c.name == rest[0] {
 				d.columns, rest = append(d.columns, c), rest[1:]
 			}

@@ -115,14 +115,16 @@ func (f *Folder) WindowsWithLatencies(mode, system string, swept []string) (*Wri
 	return f.WindowsWith(mode, system, swept, true, false)
 }
 
-// WindowsWith is like Windows, but the file can also have the latencies of each window, and its columns such as stale and terms.
-func (f *Folder) WindowsWith(mode, system string, swept []string, latencies, columns bool) (*Writer[Window], error) {
+// WindowsWith is like Windows, but the file can also have the latencies of each window, and its columns such as stale, terms
+// and the given counters.
+func (f *Folder) WindowsWith(mode, system string, swept []string, latencies, columns bool, counters ...string) (*Writer[Window], error) {
 	var requested []string
 	if latencies {
 		requested = append(requested, "read_latencies", "write_latencies", "due_reads_failed", "due_writes_failed")
 	}
 	if columns {
 		requested = append(requested, "length_ms", "due_reads", "due_writes", "due_reads_failed", "due_writes_failed", "stale", "t_max_ms", "terms")
+		requested = append(requested, counters...)
 	}
 	return addWriter[Window](f, windowsPrefix+mode+"-"+system+".csv", mode, system, swept, requested...)
 }

@@ -18,7 +18,7 @@ import (
 type fileColumn struct {
 	name, unit, doc string
 	group           string // group of an optional column; empty if all files have the column
-	field           any    // *string, *Outcome, *int, *uint64, *bool, *Number, *[]Setting, or the *Trial of a counter
+	field           any    // *string, *Outcome, *int, *uint64, *bool, *Number, *[]Setting, or the row of a counter
 }
 
 // mayBeEmpty reports whether the column can have empty values. A new column must allow empty values, or files
@@ -39,7 +39,7 @@ func columnsOf[T any](row *T, requested ...string) []fileColumn {
 	for i, c := range tagsOf(v.Type()) {
 		c.field = v.Field(i).Addr().Interface()
 		if _, ok := c.field.(*[]Counter); ok {
-			columns = append(columns, counterColumns(any(row).(*Trial), requested)...)
+			columns = append(columns, counterColumns(row, requested)...)
 		} else if c.group == "" || slices.Contains(requested, c.name) || slices.Contains(requested, "*") {
 			columns = append(columns, c)
 		}
@@ -97,6 +97,7 @@ func Dictionary() string {
 		"\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
 		"\nColumns of `regions-…` files:\n\n" + dictionary[Region]() +
 		"\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
+		"| `count_NAME` |  | increase of a registered system's counter NAME in the window, over all servers |\n" +
 		"\nColumns of `timeline-…` files:\n\n" + dictionary[Moment]() + "\nColumns of `histograms-…` files:\n\n" + dictionary[Visibility]() +
 		"\nColumns of `summary.csv.gz`:\n\n" + dictionary[Summary]() + "\nColumns of `latencies-…` files:\n\n" + dictionary[Latencies]() +
 		"\nPer-request columns, which figures and verdicts compute from those histograms:\n\n" + dictionary[request]() +
@@ -227,6 +228,8 @@ func (c *fileColumn) append(row []byte) []byte {
 		return c.appendNumber(row, *p)
 	case *Trial:
 		return c.appendNumber(row, p.counter(c.name))
+	case *Window:
+		return c.appendNumber(row, counterValue(p.Counters, c.name))
 	case *[]Setting:
 		for i, s := range *p {
 			if i > 0 {
@@ -279,10 +282,10 @@ func (c *fileColumn) parse(s string) (err error) {
 	case *Number:
 		*p, err = parseNumber(s)
 		return err
-	case *Trial:
+	case *Trial, *Window:
 		x, err := parseNumber(s)
-		if !x.isNone() {
-			p.Counters = append(p.Counters, Counter{c.name, x})
+		if counters := countersOf(p); !x.isNone() {
+			*counters = append(*counters, Counter{c.name, x})
 		}
 		return err
 	}

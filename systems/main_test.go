@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	lossy := primaryBackup
 	lossy.Name, lossy.Params.Async, lossy.Parse = "lossy", true, nil
 	for _, s := range []systems.System{
-		primaryBackup, lossy, declaring,
+		primaryBackup, lossy, declaring, eager,
 		systems.Raft[any]{Name: "same-raft"},
 		systems.Zab[struct{}]{Name: "same-zab"},
 		systems.Raft[fixedParams]{Name: "fixed", Params: fixedParams{Wait: 200 * time.Millisecond, Servers: []protocols.NodeID{2}, MaxUses: 1000}, Configure: configureFixed},

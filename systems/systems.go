@@ -42,11 +42,13 @@
 //     and the warm-up.
 //   - A trial ends with its last measurement, so trials differ in length. Use observe for a fixed length.
 //   - If a trial ends at its limit or with a violation, the sum is a lower bound.
+//   - A figure with the mark rate shows the increase per second in each window of the workload.
 //   - Other systems and live trials have no value.
 //
 // # Limits of a variant
 //
-//   - With leases, a follower waits for at least the minimum election timeout, whatever your timeout policy returns.
+//   - With leases, a follower waits for at least the minimum election timeout, whatever your timeout and refusal
+//     policies return.
 //   - The swarm uses the default parameters. It always requires the cluster to make progress after the faults end. It
 //     does not check the time limits during faults for a systems.Replica, or for a variant with a timeout policy, Wrap,
 //     or settings that differ between servers.

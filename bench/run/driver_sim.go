@@ -127,7 +127,6 @@ type simWorker[M protocols.Message] struct {
 	cluster  *sim.Cluster[M]
 	checks   *check.Invariants
 	replicas recycler[M]
-	counters meter.Counters
 	epochs   []protocols.Registers // Zab's epochs on the disks at the first start; nil if any server may lead first
 }
 
@@ -173,7 +172,7 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 		measured.Outcome = results.Violated
 		violation = &Violation{h.cell, trial, probed, what}
 	}
-	w.counters.Report(measured, what != "" || !h.isDone())
+	h.config.Counters.Report(measured, what != "" || !h.isDone())
 	return measured.Encode(), w.checksum(), violation, nil
 }
 
@@ -218,7 +217,7 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 		clear(w.epochs)
 		w.epochs[h.cell.firstLeader(trial)] = protocols.Registers{1, 1}
 	}
-	clear(w.counters.Sums)
+	clear(h.config.Counters.Sums)
 	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
 	w.guard.reset(&h.base)

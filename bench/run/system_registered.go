@@ -165,7 +165,7 @@ func (r registered) open(ctx context.Context, cell *Cell, emit func(*trace.Event
 	if err != nil {
 		return nil, err
 	}
-	w.(*simWorker[registry.Message]).counters = counters
+	w.(*simWorker[registry.Message]).handler.config.Counters = counters
 	return w, nil
 }
 

@@ -29,5 +29,5 @@ fault = [{at = "uniform(1s, 2s)", kind = "crash", target = "leader"}]`)
 			t.Errorf("the macro of %q is %q, want %v", system, m, want.Median)
 		}
 	}
-	wantInFile(t, "results/small/figures", "election-latency.txt", "Clients write during the elections")
+	wantInFile(t, "results/small/figures", "election-latency.txt", "writes/s to each voter")
 }

@@ -5,6 +5,9 @@ import "regexp"
 // StalenessWindow is the column that outputs use for the staleness of a healthy cluster.
 const StalenessWindow = "stale_time_ms"
 
+// HeldTimeouts is the column that shows whether PreVote or CheckQuorum holds back a variant's timeout policy.
+const HeldTimeouts = "held_timeouts"
+
 var requestLatency = regexp.MustCompile(`\b(read|write)_latency_ms\b`)
 
 // NamesRequests reports whether an expression is about single requests instead of the columns of trials. Over time, a run

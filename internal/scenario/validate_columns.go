@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/registry"
 	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/results"
@@ -67,14 +68,18 @@ func lacking(cell *run.Cell, name string) *column.Need {
 	return results.ColumnOf(name).Lacking(&c)
 }
 
-// defaultColumns returns the optional columns that a cell measures without a request. A built-in scenario has none, because
-// its reference results would lack them.
-func (x *expansion) defaultColumns(cell *run.Cell) []string {
-	const name = column.StalenessWindow
-	if s := &cell.Settings; len(s.Faults) > 0 || slices.Contains(s.Columns, name) || lacking(cell, name) != nil || x.isBuiltIn() {
-		return nil
+// defaultColumns returns the optional columns that a cell measures without a request. The cells of a built-in scenario have
+// none, because its reference results would lack them.
+func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
+	s, own := &cell.Settings, registry.Lookup(cell.System)
+	if len(s.Faults) == 0 && lacking(cell, column.StalenessWindow) == nil && !x.isBuiltIn() {
+		names = append(names, column.StalenessWindow)
 	}
-	return []string{name}
+	// The variant's code can switch on PreVote or CheckQuorum too, so the settings cannot rule this column out.
+	if own != nil && own.Protocol == "raft" {
+		names = append(names, column.HeldTimeouts)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.Columns, name) })
 }
 
 // WhyUnmeasured says what a cell needs to measure an optional column, as in "needs probes; use ...". It returns "" if

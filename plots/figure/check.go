@@ -40,6 +40,7 @@ func (f *Figure) check(s verdict.Scope, splits []string) (problems []Problem) {
 	if !fileName.MatchString(f.Name) {
 		addProblem("name", "%q is not a valid file name; use letters, digits and hyphens", f.Name)
 	}
+	problems = append(problems, f.checkPool(s)...)
 	if f.ShowsMeasuresOverTime() {
 		problems = append(problems, f.checkOverTime(s)...)
 	} else if f.hasOwnData() {

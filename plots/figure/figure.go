@@ -55,6 +55,7 @@ type Figure struct {
 	Names     []string `toml:"names,omitempty" example:"[\"Oregon\", \"Ireland\", \"Tokyo\"]"`
 	Tail      bool     `toml:"tail,omitempty"`
 	Across    string   `toml:"across,omitempty" example:"\"case\""`
+	Pool      []string `toml:"pool,omitempty" example:"[\"zab.sync_limit\"]"`
 	Trial     any      `toml:"trial,omitempty" oneof:"median,worst" example:"\"worst\""` // a whole number or a name
 	Style
 }
@@ -90,6 +91,7 @@ var Docs = map[string]string{
 		"columns: the value that tells the series apart, x, and y",
 	"names":  "names of the servers, in the order of their numbers, if x or by is leader",
 	"tail":   "cdf: true shows the fraction of larger values, on a logarithmic axis",
+	"pool":   "swept keys, or case, whose trials are pooled on purpose, so that different timeouts or loads need no warning",
 	"across": "table: one column for each value of this: system, mode, case or a swept key; default: one column for each measure",
 
 	"trial": "[timeline](../figures.md#timelines): the trial to show, by its number or by its rank in the longest write stall " +

@@ -28,9 +28,13 @@ var (
 	windowColumns    = slices.Concat(perSecondColumns, []string{"stale", "t_max_ms", "terms"})
 )
 
-// isPerSecond reports whether the value of an expression in a window is a number of requests per second.
+// isCounter reports whether a registered system declares a column. In a window, it is an increase per second too.
+func isCounter(name string) bool { return results.ColumnOf(name).Group == "counters" }
+
+// isPerSecond reports whether the value of an expression in a window is a number per second.
 func isPerSecond(text string) bool {
-	tree, isOther := expression.Parse(text), func(name string) bool { return !slices.Contains(perSecondColumns, name) }
+	tree := expression.Parse(text)
+	isOther := func(name string) bool { return !slices.Contains(perSecondColumns, name) && !isCounter(name) }
 	return !slices.ContainsFunc(tree.Columns(), isOther) && !tree.Uses("*", "/", "share", "n")
 }
 
@@ -42,6 +46,11 @@ func inWindow(t results.Trial, w *results.Window) results.Trial {
 	t.Stale, t.TimeMost, t.Terms = w.Stale, w.TimeMost, w.Terms
 	for _, name := range windowColumns { // A window is exact, even if its trial has only a bound.
 		t.States = states.Without(t.States, name)
+	}
+	t.Counters = nil
+	for _, c := range w.Counters {
+		t.Counters = append(t.Counters, results.Counter{Column: c.Column, Value: c.Value / seconds})
+		t.States = states.Without(t.States, c.Column)
 	}
 	return t
 }
@@ -69,7 +78,7 @@ func (f *Figure) checkOverTime(s verdict.Scope) (problems []Problem) {
 	}
 	isOfTrials := func(o verdict.Operand) bool { return !expression.Parse(o.Statistic).Statistic().OfRequests() }
 	lacksWindows := func(o verdict.Operand) bool {
-		isOther := func(name string) bool { return !slices.Contains(windowColumns, name) }
+		isOther := func(name string) bool { return !slices.Contains(windowColumns, name) && !isCounter(name) }
 		return isOfTrials(o) && slices.ContainsFunc(expression.Parse(o.Statistic).Statistic().Of.Names(), isOther)
 	}
 	for i, text := range f.expressions() {
@@ -80,7 +89,7 @@ func (f *Figure) checkOverTime(s verdict.Scope) (problems []Problem) {
 				"remove the system, case or swept value from the expression, and choose cells with the key where"})
 		case len(m.Operands()) == 0 || slices.ContainsFunc(m.Operands(), lacksWindows):
 			problems = append(problems, Problem{f.keyOf(i), "the mark rate can show only " + strings.Join(windowColumns, ", ") +
-				`, write_latency_ms and read_latency_ms; try "mean(writes)" or "quantile(write_latency_ms, 0.95)"`})
+				`, counters, write_latency_ms and read_latency_ms; try "mean(writes)" or "quantile(write_latency_ms, 0.95)"`})
 		case column.NamesRequests(text) && slices.ContainsFunc(m.Operands(), isOfTrials):
 			problems = append(problems, Problem{f.keyOf(i), "mixes request latencies with other columns; draw them as separate measures"})
 		}
@@ -178,6 +187,9 @@ func (s *Source) whyEmpty(c *Curve, cell *results.Cell) string {
 		if why := whyUnmeasuredIn(cell, name); why != "" {
 			return why
 		}
+	}
+	if slices.ContainsFunc(columnsIn(c.Expression), isCounter) {
+		return "the run has no such counts over time"
 	}
 	return "it has no such requests"
 }

@@ -70,6 +70,7 @@ type Series struct {
 	Varied       bool                      `json:",omitempty"` // The system has series with other keys.
 	OnlyMode     bool                      `json:",omitempty"` // Label names the mode and nothing else.
 	Column       int                       `json:",omitempty"` // see Panel.Columns
+	Along        string                    `json:",omitempty"` // the swept key that the series follows, if it is not Panel.Along
 	Disturbed    int                       `json:",omitempty"` // number of trials that other work on the machine disturbed
 }
 
@@ -103,6 +104,7 @@ type Numbers struct {
 	Missing []string // which values are missing, and why
 	Reasons []string // the reasons of Missing that concern the data, as clauses for a caption
 	Pooled  []string // the dimensions that vary, but that the figure does not tell apart
+	Doubts  []string // warnings about them, which complete "the figure"
 	LeftOut []Panel  // one for each point whose trials are all left out, unless Panels has it; its values are NaN
 
 	WithGaps []Panel  // Panels as they are drawn, with an empty point in the row or column of each missing value
@@ -136,6 +138,9 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 		n.LeftOut = append(n.LeftOut, part.LeftOut...)
 		n.Unmarked = append(n.Unmarked, part.Unmarked...)
 		n.Panels, n.Pooled = append(n.Panels, part.Panels...), l.pooled
+		for _, text := range s.poolingWarnings(f, l) {
+			n.Doubts = appendNew(n.Doubts, text)
+		}
 	}
 	if withoutPoints(n.Panels, isEmpty) == nil {
 		n.Panels = nil
@@ -223,6 +228,9 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 			return Numbers{}, err
 		}
 		point.X = xAxis.place(p.x)
+		if p.along != "" {
+			point.X, point.Along = axisOfKey(p.along, []string{p.x}).place(p.x), p.along+"="+p.x
+		}
 		if real := etcdTimeout(p.system, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
 			point.X = xAxis.place(real)
 		}
@@ -248,6 +256,7 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 		id := [5]string{p.panel, p.system, p.mode, p.seriesKey(l), p.across}
 		i, ok := series[id]
 		if !ok {
+			x.Along = l.along[p.system]
 			x.Constant = f.Mark == Line && p.x == "" && !f.measuresX()
 			x.Unforwarded = f.Mark == Line && p.system != "" && ignoresWriters(s.cellOf(x.System, x.Mode), p.series.Cell)
 			i, panel.Series = len(panel.Series), append(panel.Series, x)
@@ -300,7 +309,9 @@ func (m *measurer) leftOutPanel(p placement, series Series, row string, xAxis ax
 func (s *Source) axisOf(key string, placements []placement) axis {
 	values := map[string]bool{}
 	for _, p := range placements {
-		values[p.x] = true
+		if p.along == "" {
+			values[p.x] = true
+		}
 	}
 	delete(values, "")
 	a := axisOfKey(key, slices.Sorted(maps.Keys(values)))

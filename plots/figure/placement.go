@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,8 @@ type layout struct {
 	pooled   []string // dimensions that vary, but are not shown
 	across   string   // the dimension of a table's columns
 	measure  string   // the value of the dimension measureKey
+
+	along map[string]string // for some systems, the swept key that takes the place of x; see followOwnKeys
 
 	cells      []*verdict.Cell // the cells that are shown
 	where      verdict.Filter
@@ -95,7 +98,7 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 	free := func(key string) bool {
 		return slices.Contains(varying, key) && key != l.panel && key != l.x && key != l.across && !slices.Contains(f.By, key)
 	}
-	if candidates := f.candidatesForX(keys); l.x == "" && slices.ContainsFunc(candidates, free) {
+	if candidates := slices.DeleteFunc(slices.Clone(f.candidatesForX(keys)), f.pools); l.x == "" && slices.ContainsFunc(candidates, free) {
 		l.x = candidates[slices.IndexFunc(candidates, free)]
 	}
 	if f.Mark == Heatmap && l.panel == "" && free("system") {
@@ -104,6 +107,8 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 	for _, key := range varying {
 		switch {
 		case !free(key):
+		case f.pools(key) && !l.comparison.compares(key):
+			l.pooled = append(l.pooled, key)
 		case showsAll || key == "system" || key == "mode" || f.hasOwnData() || l.comparison.compares(key):
 			l.by = append(l.by, key)
 		default:
@@ -117,6 +122,11 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 	}
 	if f.measuresX() && s.Words() == forPeople { // The row keys of CSV files must not change.
 		l.separateCategories(func(key string) bool { return slices.Contains(keys, key) && free(key) })
+	}
+	if f.measuresX() && l.x != "" && !l.comparison.spans("system") {
+		l.followOwnKeys(slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
+			return !free(key) || f.pools(key) || s.Words() != forPeople && !slices.Contains(l.pooled, key) // CSV files keep their series
+		}))
 	}
 	l.by = slices.DeleteFunc(l.by, f.ignoresSplit)
 	if f.ignoresSplit(l.panel) {
@@ -195,6 +205,7 @@ func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 // which point.
 type placement struct {
 	panel, x     string
+	along        string // the key of x, if it is not that of the layout
 	across       string
 	by           []string
 	system, mode string // the system is empty if the expression compares several
@@ -213,24 +224,28 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		var expand func(p placement, keys []string)
 		expand = func(p placement, keys []string) {
 			if len(keys) == 0 {
-				id := strings.Join(append([]string{p.system, p.panel, p.x, p.across}, p.by...), "\x00")
+				id := strings.Join(append([]string{p.system, p.panel, p.along, p.x, p.across}, p.by...), "\x00")
 				if _, seen := index[id]; !seen {
 					index[id], all = len(all), append(all, p)
 				}
-				all[index[id]].count(s.cells[c].Trials, s.trials[c.String()], l.pooled != nil)
+				all[index[id]].count(s.cells[c].Trials, s.trials[c.String()], len(l.pooled) > 0)
 				return
 			}
-			values := s.valuesOf(c, keys[0])
+			key := keys[0]
+			if key == l.x {
+				key = cmp.Or(p.along, key)
+			}
+			values := s.valuesOf(c, key)
 			if keys[0] == measureKey {
 				values = []string{l.measure}
 			}
-			if others := l.comparison.swept[keys[0]]; others != nil && values[0] == "" {
+			if others := l.comparison.swept[key]; others != nil && values[0] == "" {
 				values = others
 			}
 			for _, v := range values {
 				q, series := p, *p.series
 				if keys[0] != "system" && keys[0] != measureKey {
-					series.Settings = append(slices.Clone(series.Settings), results.Setting{Key: keys[0], Value: v})
+					series.Settings = append(slices.Clone(series.Settings), results.Setting{Key: key, Value: v})
 				}
 				q.series = &series
 				switch keys[0] {
@@ -240,6 +255,8 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 					q.x = v
 				case l.across:
 					q.across = v
+				case p.along: // its values are the points of one series
+					q.by = append(slices.Clone(p.by), "")
 				default:
 					q.by = append(slices.Clone(p.by), v)
 				}
@@ -250,6 +267,10 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		if l.comparison.spans("system") {
 			p.system = ""
 		}
+		if l.along[c.System] != "" && s.Words() != forPeople { // CSV files keep the row of the pooled trials
+			expand(p, l.keys())
+		}
+		p.along = l.along[c.System]
 		expand(p, l.keys())
 	}
 	return all

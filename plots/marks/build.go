@@ -189,6 +189,9 @@ func withPanels(mark func(b *builder, published []cross) (drawn bool)) func(*bui
 			b.table = b.chart.csv()
 			return true, nil
 		}
+		for _, text := range numbers.Doubts {
+			b.chart.warnf("%s", text)
+		}
 		b.chart.unmarked = numbers.Unmarked
 		b.chart.setPanels(numbers.WithGaps)
 		published, err := b.readCrosses(b.chart, b.f)

@@ -8,6 +8,8 @@ import (
 
 // A Config holds the settings that the meters of a trial need.
 type Config struct {
+	Counters Counters // of a registered system in the simulator
+
 	System
 	Servers, Voters int
 	Columns         []string // the optional columns that the scenario asks for

@@ -56,6 +56,7 @@ type Load struct {
 	ofWrites    messageTally                           // see OnWriteMessage
 	windows     []window                               // the time series, which starts at the end of the warm-up
 	terms       []uint64                               // the highest term at its start, and at the end of each window
+	counts      [][]float64                            // the sums of the counters at the same times
 	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
 	lastEnd     [2]Time                                // when the last read and the last write finished
 	overlaps    int                                    // operations during which one of the other kind finished
@@ -104,7 +105,7 @@ func (m *Load) reset(c *Config) bool {
 	m.faultAt = never
 	m.to, m.acked, m.ackedWrites = 0, 0, 0
 	m.ofWrites = m.ofWrites[:0]
-	m.windows, m.terms = m.windows[:0], m.terms[:0]
+	m.windows, m.terms, m.counts = m.windows[:0], m.terms[:0], m.counts[:0]
 	m.ended = [2]int{}
 	m.lastEnd = [2]Time{}
 	m.overlaps = 0

@@ -25,6 +25,7 @@ func (s *Set) newMeters() []meter {
 		&s.timeline,
 		&s.Changes,
 		&waitMeter{},
+		&heldTimeoutMeter{},
 	}
 }
 

@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -80,10 +81,11 @@ func (m *Load) NextTermSample() Time {
 	return 0
 }
 
-// SampleTerm records the highest term of any running server, if the system has run up to NextTermSample.
+// SampleTerm records the highest term of any running server and the counters, if the system has run up to NextTermSample.
 func (m *Load) SampleTerm(now Time) {
 	if next := m.NextTermSample(); next != 0 && next <= now {
 		m.terms = append(m.terms, maxEpoch(m.trial.Servers, m.view))
+		m.counts = append(m.counts, slices.Clone(m.trial.Counters.Sums))
 	}
 }
 
@@ -110,6 +112,7 @@ func (m *Load) WindowRows(row *results.Trial) (rows []results.Window) {
 		if m.cfg.WindowColumns {
 			r.Length = Milliseconds(min(m.cfg.Window, m.to-at))
 			w.reportColumns(&r)
+			r.Counters = m.countersIn(len(rows))
 			if end := len(rows) + 1; end < len(m.terms) && row.State("terms").Low >= 0 { // a black box shows no terms
 				r.Terms = results.Number(max(m.terms[end], m.terms[0]) - m.terms[0])
 			}
@@ -117,6 +120,17 @@ func (m *Load) WindowRows(row *results.Trial) (rows []results.Window) {
 		rows = append(rows, r)
 	}
 	return rows
+}
+
+// countersIn returns by how much the counters have risen in window i, or nil if the trial has ended before that window did.
+func (m *Load) countersIn(i int) (all []results.Counter) {
+	if i+1 >= len(m.counts) {
+		return nil
+	}
+	for k, column := range m.trial.Counters.Columns {
+		all = append(all, results.Counter{Column: column, Value: results.Number(m.counts[i+1][k] - m.counts[i][k])})
+	}
+	return all
 }
 
 func (w *window) reportColumns(r *results.Window) {

@@ -31,6 +31,7 @@ type cell struct {
 
 	latencies []*results.Latencies
 	stalled   map[string]float64 // results of stalledShare
+	elections *electionMeans     // nil until it is needed
 
 	corrections int              // how many its program had; see correction.number
 	classes     map[*kind]string // has only the warnings that apply; nil until it is needed

@@ -1,18 +1,35 @@
 package warning
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
+	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
-var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leaderServed, earlyCandidate, unmeasuredElection}
+var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leaderServed, earlyCandidate, unmeasuredElection,
+	heldPolicy, probesDecide}
+
+var heldPolicy = &kind{
+	name:    "held-policy",
+	when:    "A variant's [timeouts](../own-system.md#timeouts) ended while PreVote, CheckQuorum or leases made voters refuse candidates.",
+	columns: failover.and(stability),
+	class:   where(func(c *cell) bool { return c.hasRow(hasHeldTimeouts) }),
+	sentence: func(g groups) string {
+		return fmt.Sprintf("The timeout policy of %s was held back in %s, because voters still refused candidates when its timeouts ended",
+			g.names(g[0].class), trials(g.count(hasHeldTimeouts)))
+	},
+	remedy: "Let a RefusalPolicy return the shortest timeout. Leases ignore it, and need a shorter raft.election_timeout instead",
+}
+
+func hasHeldTimeouts(t *results.Trial) bool { return t.State(column.HeldTimeouts).Low > 0 }
 
 // These are the classes of noLeader. Each known cause completes its sentence.
 const (

@@ -118,6 +118,7 @@ var withoutCase = map[string][]string{
 		"replaced-attempts"},
 	"concerns a statistic, and not a setting":          {"between-modes", "without-failures", "sparse-windows"},
 	"asks for a diagnosis, and has no one remedy":      {"violated", "late-servers", "idle-fault", "not-recovered"},
+	"needs a variant, so package systems tests it":     {"held-policy", "probes-change-comparison"},
 	"remains for the greatest age, as it says":         {"startup-staleness"},
 	"is only in JSON, because it is the user's choice": {"broken-lease"},
 }

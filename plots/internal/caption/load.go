@@ -28,7 +28,9 @@ func (c *draft) addLoad() {
 		return family == column.Staleness || family == column.Visibility
 	}
 	showsStaleness := c.Figure.Mark == figure.Visibility || slices.ContainsFunc(c.columns(), isStaleness)
-	if !c.showsLoad() && !showsStaleness {
+	needsOnlyRate := !c.showsLoad() && !showsStaleness
+	hasWorkload := func(cell results.Cell) bool { return settings.Of(cell.Settings).Workload.Clients > 0 }
+	if needsOnlyRate && !(c.showsFailover() && slices.ContainsFunc(c.cells, hasWorkload)) {
 		return
 	}
 	client := "closed-loop client"
@@ -46,7 +48,10 @@ func (c *draft) addLoad() {
 	if c.showsLoad() {
 		parts = append(parts, strings.Replace(c.phrase("workload.value_size", "%s values"), " bytes", "-byte", 1))
 	}
-	c.addList("Workload", slices.Concat(parts, c.clientDelays(), c.requestTimeout()))
+	if !needsOnlyRate {
+		parts = slices.Concat(parts, c.clientDelays(), c.requestTimeout())
+	}
+	c.addList("Workload", parts)
 }
 
 // clientDelays describes the links to the clients, which are part of every latency.

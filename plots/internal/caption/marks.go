@@ -75,9 +75,19 @@ var keyNames = map[string]string{
 
 func (c *draft) addLine(t *tally) {
 	c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: linesOrPoints, arrows: t.arrowsMean()})
-	if key := c.Panels[0].Along; key != "" {
-		c.addf("Each line is traced by varying the %s", cmp.Or(keyNames[key], figure.KeyName(key)))
+	if c.Panels[0].Along == "" {
+		return
 	}
+	name := func(key string) string { return cmp.Or(keyNames[key], figure.KeyName(key)) }
+	parts := labels{name(c.Panels[0].Along)}
+	for _, panel := range c.Panels {
+		for _, s := range panel.Series {
+			if s.Along != "" {
+				parts.add("or the " + name(s.Along) + " for " + s.Label)
+			}
+		}
+	}
+	c.addf("Each line is traced by varying the %s", strings.Join(parts, ", "))
 }
 
 func (c *draft) addCDF(t *tally) {

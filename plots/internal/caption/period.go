@@ -10,7 +10,9 @@ import (
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/column"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -66,7 +68,7 @@ func isOfService(name string) bool {
 	return name == analysis.LongestWait || name == "down_ms" || name == "up"
 }
 
-// addRuns says which of the two runs of a simulated trial the values come from, unless all are from the idle one.
+// addRuns says which of the two runs of a simulated trial the values come from.
 func (c *draft) addRuns() {
 	needsProbes := func(name string) bool { return results.ColumnOf(name).Probes }
 	needsNone := func(name string) bool { return !needsProbes(name) }
@@ -78,7 +80,39 @@ func (c *draft) addRuns() {
 	showsBoth := slices.ContainsFunc(columns, needsProbes) && slices.ContainsFunc(columns, needsNone)
 	c.addIf(showsBoth && slices.ContainsFunc(c.Placed, mixes),
 		"Each simulated trial ran twice: write times come from a run with clients, and the other values from a run without")
-	ranOnceOrIdle := func(p figure.Placed) bool { return !p.Probed || !ranTwice(p) }
-	c.addIf(len(c.Placed) > 0 && slices.ContainsFunc(columns, needsNone) && !slices.ContainsFunc(c.Placed, ranOnceOrIdle),
-		"Clients write during the elections")
+	c.addProbes(ranTwice, slices.ContainsFunc(columns, needsProbes))
+}
+
+// addProbes states the write rate of the probes if the figure shows a failover, because their writes also act as heartbeats.
+func (c *draft) addProbes(ranTwice func(figure.Placed) bool, needsProbes bool) {
+	var rates []float64
+	var idle labels
+	for _, p := range c.Placed {
+		switch interval := settings.Of(p.Cell.Settings).Probe.Interval; {
+		case interval == 0 || !c.showsFailover():
+		case ranTwice(p) && !p.Probed && !needsProbes:
+			idle.add(p.Cell.Title())
+		default:
+			rates = append(rates, 1000/settings.Milliseconds(interval))
+		}
+	}
+	var texts labels
+	for _, rate := range slices.Sorted(slices.Values(rates)) {
+		texts.add(number.Field(rate, 3))
+	}
+	switch {
+	case rates != nil && idle != nil:
+		c.addf("Probes send %s writes/s to each voter, except in %s", describe.Alternatives(texts), warning.JoinWords(idle))
+	case rates != nil:
+		c.addf("Probes send %s writes/s to each voter", describe.Alternatives(texts))
+	case idle != nil:
+		c.add("No client writes")
+	}
+}
+
+func (c *draft) showsFailover() bool {
+	return slices.ContainsFunc(c.columns(), func(name string) bool {
+		family := results.ColumnOf(name).Family
+		return family == column.Election || family == column.Outage || family == column.Resumption || isOfService(name)
+	})
 }
