@@ -81,21 +81,34 @@ func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
 	}
 }
 
-func TestResultsOfTheManualsProgramBelongToOneBuild(t *testing.T) {
+func TestTheAdaptiveExampleRunsAndItsResultsBelongToOneBuild(t *testing.T) {
 	need.Slow(t)
 	clone := clitest.Root
 	page := read(t, filepath.Join(clone, "docs", "own-system.md"))
 	t.Chdir(t.TempDir())
-	writeFile(t, "main.go", string(regexp.MustCompile("(?ms)^```go\n(.*?)^```").FindSubmatch(page)[1]))
+	example := filepath.Join(clone, "examples", "adaptive")
+	for _, name := range []string{"main.go", "adaptive.toml"} {
+		writeFile(t, name, string(read(t, filepath.Join(example, name))))
+	}
 	program := buildOutside(t, "mine", clone)
+	commands := regexp.MustCompile(`(?m)^go run \. ([^#\n]*)`).FindAllStringSubmatch(string(read(t, filepath.Join(example, "README.md"))), -1)
+	runOutside(t, program, commands[0][1]+" --trials 2", 0, "results/adaptive/figures")
+	runOutside(t, program, commands[1][1]+" --trials 1", 0, "2 of 2 live trials passed")
+	runOutside(t, program, commands[2][1]+" -n 20", 0, "adaptive, seeds 1 to 20")
+	for name, want := range map[string]string{"trade-off.txt": "or the minimum election timeout for Raft", "timeout.csv": "mean election timeout"} {
+		if text := string(read(t, "results/adaptive/figures/"+name)); !strings.Contains(text, want) {
+			t.Errorf("%s lacks %q: %s", name, want, text)
+		}
+	}
+
 	run := string(regexp.MustCompile(`(?m)^go run \. (run .*)`).FindSubmatch(page)[1]) + " --trials 2 --case crash"
 	runOutside(t, program, run, 0, "results/failover/figures")
 	runOutside(t, program, run, 0, "already has the results")
-	runOutside(t, program, run+" --shard 1/2 --out one", 0, "mine")
+	runOutside(t, program, run+" --shard 1/2 --out one", 0, "daptive")
 
-	change(t, "main.go", "min(", "max(")
+	change(t, "main.go", "4*a.deviation", "3*a.deviation")
 	buildOutside(t, "mine", clone)
-	runOutside(t, program, run+" --shard 2/2 --out two", 0, "mine")
+	runOutside(t, program, run+" --shard 2/2 --out two", 0, "daptive")
 	runOutside(t, program, "merge one/failover two/failover --out both", 2, "another build")
 	runOutside(t, program, "confirm results/failover", 2, "another build")
 	runOutside(t, program, "verify --all results/failover", 1, "another build")

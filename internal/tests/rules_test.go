@@ -65,7 +65,7 @@ var floors = [][]string{
 	{"internal/study/runner", "plots/paper"},
 	{"internal/study/slurm", "internal/study/nemesis", "internal/study/tune", "cmd/internal/table"},
 	{"experiments", "systems", "cmd/cli"},
-	{"cmd/raftzab", "internal/tools/agreement", "internal/tools/inventory"},
+	{"cmd/raftzab", "examples/adaptive", "internal/tools/agreement", "internal/tools/inventory"},
 }
 
 // allowedImports restricts some packages further. Such a package may import only the listed packages of this

@@ -32,6 +32,7 @@ type priorities struct {
 
 func init() {
 	systems.Register(systems.Raft[priorities]{Name: "priorities", Configure: func(*raft.Config, priorities) {}})
+	systems.Register(systems.Raft[struct{ Factor float64 }]{Name: "adaptive"}) // as in examples/adaptive
 }
 
 var compiledSchema = sync.OnceValues(func() (*jsonschema.Schema, error) {
