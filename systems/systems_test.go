@@ -34,6 +34,9 @@ target = "leader"
 
 // withoutSystem formats trials without the name of their system.
 func withoutSystem(trials []results.Trial) string {
+	for i := range trials {
+		trials[i].HeldTimeouts = results.None // only variants measure it without a request
+	}
 	return strings.ReplaceAll(fmt.Sprint(trials), " "+trials[0].System+" ", " ")
 }
 

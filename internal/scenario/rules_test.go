@@ -184,7 +184,7 @@ func TestTheRulesOfStoredResultsNeedNoValidFigures(t *testing.T) {
 		"workload = {clients = 3, rate = 100, reads = 0.5}\n[[figure]]\nname = 'a'\nmark = 'dots'\ny = 'median(commit_p50_ms)'\n"
 	for _, key := range []string{"by = ['system', 'role']", "published = 'beside-the-scenario.csv'"} {
 		if _, err := Rules("manifest.json", []byte(base+key)); err != nil {
-			t.Errorf("%s: %v", key, err)
+			t.Errorf("%s is rejected: %v", key, err)
 		}
 	}
 }

@@ -19,7 +19,7 @@ var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leade
 
 var heldPolicy = &kind{
 	name:    "held-policy",
-	when:    "A variant's [timeouts](../own-system.md#timeouts) ended while PreVote, CheckQuorum or leases made voters refuse candidates.",
+	when:    "A variant's timeouts ended while PreVote, CheckQuorum or leases made voters refuse candidates.",
 	columns: failover.and(stability),
 	class:   where(func(c *cell) bool { return c.hasRow(hasHeldTimeouts) }),
 	sentence: func(g groups) string {

@@ -14,12 +14,14 @@ import (
 // The probes' writes also act as heartbeats, and a system can depend on them. A simulated trial runs with and without
 // probes, so the two elections show whether a comparison holds for an idle cluster too.
 
-// probeFactor is by how much the probes may change the ratio of two systems.
-const probeFactor = 1.5
+const (
+	probeFactor = 1.5  // by how much the probes may change the ratio of two systems
+	leastLead   = 0.05 // on both sides of a reversal; near the point where two curves cross, any shift reverses smaller ones
+)
 
 var probesDecide = &kind{
 	name:    "probes-change-comparison",
-	when:    "The probes' writes reverse the order of two systems in mean election latency, or change their ratio by more than a factor of 1.5.",
+	when:    "The probes' writes reverse a lead of over 5% in mean election latency, or change the ratio by a factor above 1.5.",
 	columns: named("elect_ms", "detect_ms", "vote_ms").and(outage),
 	class: func(c *cell) string {
 		if !c.trials.RanTwice() {
@@ -77,7 +79,7 @@ func probeEffect(a, b *cell) float64 {
 	probed, probedMargin := logRatio(x.probed, y.probed)
 	idle, idleMargin := logRatio(x.idle, y.idle)
 	change := math.Abs(probed - idle)
-	reverses := probed*idle < 0 && math.Abs(probed) > probedMargin && math.Abs(idle) > idleMargin
+	reverses := probed*idle < 0 && math.Abs(probed) > max(probedMargin, leastLead) && math.Abs(idle) > max(idleMargin, leastLead)
 	if reverses || change > max(math.Log(probeFactor), math.Hypot(probedMargin, idleMargin)) {
 		return change
 	}
