@@ -11,7 +11,7 @@ func TestCaptionsNameTheLoadWhereItMatters(t *testing.T) {
 	cell := results.Cell{Mode: "sim", System: "raft", Settings: []byte(`{"Workload": {"Clients": 8, "Rate": 300}}`)}
 	for y, want := range map[string]string{
 		"throughput_ops_s": load, "mean(stale)": load,
-		"mean(writes_failed)": load, "mean(reads)": load, "mean(rounds)": "\n",
+		"mean(writes_failed)": load, "mean(reads)": load, "mean(rounds)": load, "mean(join_ms)": "\n",
 	} {
 		got := draftOf(y, cell)
 		got.addLoad()
