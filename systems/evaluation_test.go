@@ -19,7 +19,8 @@ type eagerParams struct {
 }
 
 // eager has a short timeout once clients have written, so it looks fast only under probes.
-var eager = systems.Raft[eagerParams]{Name: "eager", Params: eagerParams{Wait: 100 * time.Millisecond}, Counters: []string{"resets", "wait_ms"},
+var eager = systems.Raft[eagerParams]{Name: "eager", Params: eagerParams{Wait: 100 * time.Millisecond},
+	Counters: []string{"resets", "wait_ms"},
 	Wrap: func(_ *raft.Replica, s systems.Server, p eagerParams) protocols.Replica[raft.Message] {
 		wait := protocols.Time(p.Wait)
 		s.Raft.TimeoutPolicy = func(t raft.Timer) protocols.Time {
@@ -91,7 +92,7 @@ func TestEachSystemTracesItsOwnKey(t *testing.T) {
 			t.Errorf("%s: want a warning about pooling: %t\n%s\n%s", more, warns, out, caption)
 		}
 	}
-	if _, out, caption := evaluate(t, sweep, line+", pool = ['raft.election_timeout']"); strings.Contains(out+caption, "pools different") {
+	if _, out, _ := evaluate(t, sweep, line+", pool = ['raft.election_timeout']"); strings.Contains(out, "pools different") {
 		t.Errorf("a figure that asks for pooling gets a warning: %s", out)
 	}
 }

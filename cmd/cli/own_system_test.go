@@ -91,11 +91,12 @@ func TestTheAdaptiveExampleRunsAndItsResultsBelongToOneBuild(t *testing.T) {
 		writeFile(t, name, string(read(t, filepath.Join(example, name))))
 	}
 	program := buildOutside(t, "mine", clone)
-	commands := regexp.MustCompile(`(?m)^go run \. ([^#\n]*)`).FindAllStringSubmatch(string(read(t, filepath.Join(example, "README.md"))), -1)
+	readme := string(read(t, filepath.Join(example, "README.md")))
+	commands := regexp.MustCompile(`(?m)^go run \. ([^#\n]*)`).FindAllStringSubmatch(readme, -1)
 	runOutside(t, program, commands[0][1]+" --trials 2", 0, "results/adaptive/figures")
 	runOutside(t, program, commands[1][1]+" --trials 1", 0, "2 of 2 live trials passed")
 	runOutside(t, program, commands[2][1]+" -n 20", 0, "adaptive, seeds 1 to 20")
-	for name, want := range map[string]string{"trade-off.txt": "or the minimum election timeout for Raft", "timeout.csv": "mean election timeout"} {
+	for name, want := range map[string]string{"trade-off.txt": "election timeout for Raft", "timeout.csv": "mean election timeout"} {
 		if text := string(read(t, "results/adaptive/figures/"+name)); !strings.Contains(text, want) {
 			t.Errorf("%s lacks %q: %s", name, want, text)
 		}

@@ -98,7 +98,8 @@ func (s *Source) layoutOf(f *Figure, group []int) (l layout, err error) {
 	free := func(key string) bool {
 		return slices.Contains(varying, key) && key != l.panel && key != l.x && key != l.across && !slices.Contains(f.By, key)
 	}
-	if candidates := slices.DeleteFunc(slices.Clone(f.candidatesForX(keys)), f.pools); l.x == "" && slices.ContainsFunc(candidates, free) {
+	candidates := slices.DeleteFunc(slices.Clone(f.candidatesForX(keys)), f.pools)
+	if l.x == "" && slices.ContainsFunc(candidates, free) {
 		l.x = candidates[slices.IndexFunc(candidates, free)]
 	}
 	if f.Mark == Heatmap && l.panel == "" && free("system") {

@@ -65,7 +65,7 @@ var decisiveKeys = strings.Fields(`raft.election_timeout raft.candidate_timeout 
 // A registered system's parameters count too, because they often are its timeouts.
 func (s *Source) poolingWarnings(f *Figure, l layout) (texts []string) {
 	for _, pooled := range l.pooled {
-		others := slices.DeleteFunc(append([]string{"system", "mode", "case"}, sweptKeys(s.scope)...), func(key string) bool { return key == pooled })
+		others := slices.DeleteFunc(s.dimensions(), func(key string) bool { return key == pooled })
 		first := map[string]string{} // the decisive values, by those of the other dimensions
 		differs := func(c *verdict.Cell) bool {
 			place, values := "", s.decisiveValues(c)

@@ -23,7 +23,7 @@ var heldPolicy = &kind{
 	columns: failover.and(stability),
 	class:   where(func(c *cell) bool { return c.hasRow(hasHeldTimeouts) }),
 	sentence: func(g groups) string {
-		return fmt.Sprintf("The timeout policy of %s was held back in %s, because voters still refused candidates when its timeouts ended",
+		return fmt.Sprintf("The timeout policy of %s was held back in %s, because voters still refused candidates",
 			g.names(g[0].class), trials(g.count(hasHeldTimeouts)))
 	},
 	remedy: "Let a RefusalPolicy return the shortest timeout. Leases ignore it, and need a shorter raft.election_timeout instead",
