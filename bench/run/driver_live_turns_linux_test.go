@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/safety"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
@@ -81,8 +82,12 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	}
 	totals := make([]total, len(cells)) // sums of both trials, because one trial may get no reply on a busy machine
 	for i, c := range cells {
-		options[i] = Options{Ended: func(trial int, result *TrialResult) {
-			order = append(order, fmt.Sprint(trial, i))
+		recordOrder := func(r *safety.Record) { // ZooKeeper's results reach Ended later
+			if r.Trial >= 0 {
+				order = append(order, fmt.Sprint(r.Trial, i))
+			}
+		}
+		options[i] = Options{Recorded: recordOrder, Ended: func(trial int, result *TrialResult) {
 			for _, r := range result.Rows {
 				if r.System != c.System || r.Trial != trial || r.Outcome != results.OK {
 					t.Errorf("%s: row = %+v, want an ok row of this system for trial %d", c, r, trial)

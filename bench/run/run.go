@@ -42,7 +42,8 @@ type Options struct {
 	Quota *int
 
 	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
-	// the order in which trials end.
+	// the order in which trials end. A trial on ZooKeeper's servers ends only when they begin another one or stop, because
+	// their logs can reveal a loss until then.
 	Ended func(i int, t *TrialResult)
 
 	// Disturbed, if not nil, receives the provisional result of a live trial as soon as its attempt ends. If the run stops before

@@ -36,7 +36,7 @@ func TestTheLogsDecideATrialWhoseRepliesPassed(t *testing.T) {
 		"unreadable logs":              {err: fs.ErrPermission, want: "uncompared", next: "uncompared"},
 	} {
 		reads := 0
-		audit := logAudit{version: "3.9.6", compare: func() (logs, error) {
+		audit := logAudit{compare: func() (logs, error) { // without a version, loss.IgnoreKnownBugs does not apply
 			reads++
 			if c.transient && reads > 1 {
 				return logs{}, nil
