@@ -26,8 +26,8 @@ const (
 )
 
 var eventNames = [EventKinds]string{"RoleChanged", "RoundBegan", "VoteCast", "VoteRefused", "Elected", "PhaseEntered", "Activated",
-	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted", "Reconfigured", "PreVoteBegan",
-	"TimeoutHeld"}
+	"Proposed", "CommitAdvanced", "LogTruncated", "SyncChosen", "Applied", "Restored", "WaitRestarted", "Reconfigured",
+	"PreVoteBegan", "TimeoutHeld"}
 
 func (k EventKind) String() string { return eventNames[k] }
 

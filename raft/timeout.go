@@ -23,8 +23,8 @@ func (t Timeout) Draw(rng *rand.Rand) protocols.Time {
 type TimeoutPolicy func(t Timer) protocols.Time
 
 // A RefusalPolicy chooses for how long a server refuses candidates after it has heard from a leader. With PreVote or
-// CheckQuorum, no election succeeds before a majority's refusals have ended, however short the timeouts are. So a TimeoutPolicy
-// that goes below ElectionTimeout.Min needs a RefusalPolicy that returns its shortest timeout.
+// CheckQuorum, no election succeeds until a majority grants votes again, however short the timeouts are. A TimeoutPolicy
+// that goes below ElectionTimeout.Min therefore needs a RefusalPolicy that returns its shortest timeout.
 //
 // The result is limited to ElectionTimeout.Min, which is also Raft's own choice. If leases are on, the policy is ignored,
 // because the leader counts on the full time and cannot know of a shorter one.
@@ -47,7 +47,8 @@ type Timer struct {
 const longestTimeout protocols.Time = 1 << 55
 
 func (r *Replica) timer(now protocols.Time, t Timeout) Timer {
-	return Timer{ID: r.cfg.ID, Role: r.role, Term: r.currentTerm, Leader: r.leader, Last: r.log.Last(), Now: now, Range: t, Rand: r.rng}
+	return Timer{ID: r.cfg.ID, Role: r.role, Term: r.currentTerm, Leader: r.leader, Last: r.log.Last(),
+		Now: now, Range: t, Rand: r.rng}
 }
 
 // refusalTime returns for how long the server refuses candidates from now on.

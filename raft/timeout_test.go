@@ -51,7 +51,8 @@ func TestRefusalPolicyShortensTheRefusalUnlessLeasesNeedIt(t *testing.T) {
 		"with leases": {refusing(0), 0.01, 150 * millisecond},
 	} {
 		cfg := Default()
-		cfg.ID, cfg.Voters, cfg.CheckQuorum, cfg.ClockDrift = 2, []protocols.NodeID{1, 2, 3}, true, c.drift
+		cfg.ID, cfg.Voters = 2, []protocols.NodeID{1, 2, 3}
+		cfg.CheckQuorum, cfg.ClockDrift = true, c.drift
 		cfg.TimeoutPolicy, cfg.RefusalPolicy = func(Timer) protocols.Time { return timeout }, c.policy
 		r, out := New(cfg, protocols.Recovered{}, rand.New(rand.NewPCG(1, 2))), &Output{}
 		out.Listen = protocols.Events(protocols.TimeoutHeld)

@@ -80,7 +80,8 @@ type passingWorker struct {
 
 func (w *passingWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
 	row := w.cell.newRow(trial, false)
-	row.Safety, row.WritesLost, row.LateMS = results.Passed, 0, w.lateMS
+	row.Safety, row.WritesLost = results.Passed, 0
+	row.LateMS = w.lateMS
 	w.handler.trial, w.lastRecord = trial, &safety.Record{}
 	return row, 0, nil, nil
 }

@@ -72,7 +72,8 @@ func (c *Cell) AddViolations(violations []results.Breach, columns []string) {
 
 // IsViolated reports whether a row or a recorded violation shows that the cell was unsafe, apart from the losses that it studies.
 func (c *Cell) IsViolated() bool {
-	return c.recorded == Violated || slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.Outcome == results.Violated })
+	isViolated := func(t *results.Trial) bool { return t.Outcome == results.Violated }
+	return c.recorded == Violated || slices.ContainsFunc(c.Rows, isViolated)
 }
 
 // ViolationsOf returns the violations that stored results record for a cell. Versions up to 1.5 recorded a loss in

@@ -105,7 +105,8 @@ func (m *Load) reset(c *Config) bool {
 	m.faultAt = never
 	m.to, m.acked, m.ackedWrites = 0, 0, 0
 	m.ofWrites = m.ofWrites[:0]
-	m.windows, m.terms, m.counts = m.windows[:0], m.terms[:0], m.counts[:0]
+	m.windows = m.windows[:0]
+	m.terms, m.counts = m.terms[:0], m.counts[:0]
 	m.ended = [2]int{}
 	m.lastEnd = [2]Time{}
 	m.overlaps = 0

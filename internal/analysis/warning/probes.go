@@ -102,7 +102,8 @@ func mostAffectedPair(cells []*cell) (a, b *cell) {
 				}
 			}
 			if effect > most {
-				a, b, most = x, y, effect
+				a, b = x, y
+				most = effect
 			}
 		}
 	}

@@ -175,7 +175,8 @@ func TestKeysWhoseRoleDependsOnTheOtherSettings(t *testing.T) {
 		}, "fault.fail"},
 		"a leader in the way of the fault": {func(a, b *Side) {
 			faults := []settings.FaultSpec{{Kind: fault.Crash, Target: first}}
-			a.Settings.Faults, b.Settings.Faults, b.Settings.Cluster.Leader = faults, faults, first
+			a.Settings.Faults, b.Settings.Faults = faults, faults
+			b.Settings.Cluster.Leader = first
 		}, "cluster.leader"},
 	} {
 		a, b := sides()
@@ -188,7 +189,8 @@ func TestKeysWhoseRoleDependsOnTheOtherSettings(t *testing.T) {
 
 func TestFailedWritesAreNoEndlessStall(t *testing.T) {
 	row := results.NewTrial()
-	row.Writes, row.WritesFailed, row.States = 98, 2, "commit_p99_ms:failed_requests"
+	row.Writes, row.WritesFailed = 98, 2
+	row.States = "commit_p99_ms:failed_requests"
 	if got := FailuresOf([]*results.Trial{&row}); got != (Failures{Writes: 0.02}) {
 		t.Errorf("got %+v", got)
 	}

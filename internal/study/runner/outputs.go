@@ -79,7 +79,8 @@ func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (
 		return folder.Replaced(system, keys, asked...)
 	}
 	windows := func(mode, system string, keys []string) (*results.Writer[results.Window], error) {
-		return folder.WindowsWith(mode, system, keys, cell.Settings.WindowLatencies, cell.Settings.WindowColumns, scenario.Counters(s)...)
+		return folder.WindowsWith(mode, system, keys, cell.Settings.WindowLatencies, cell.Settings.WindowColumns,
+			scenario.Counters(s)...)
 	}
 	o := &opener{cell: cell, keys: s.SweptKeys}
 	addFile(o, true, trials, func(t *run.TrialResult) *[]results.Trial { return &t.Rows })
