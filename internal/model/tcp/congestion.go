@@ -18,7 +18,7 @@ type congestion struct {
 	threshold int  // the window doubles in each round trip below this size (slow start)
 	credit    int  // acknowledged packets since the window last grew
 	used      int  // largest number of packets that were in flight recently
-	neededAt  Time // when the sender last needed its window
+	activeAt  Time // when the sender last began a round trip or got an acknowledgement
 
 	recovering bool
 	slowStart  bool // whether a timeout has started the recovery
@@ -75,14 +75,15 @@ func (c *congestion) onSample(rtt Time) {
 func (c *congestion) onAcknowledged(now Time, packets, oldest int) {
 	reducing := c.recovering && !c.slowStart
 	c.recovering = c.recovering && oldest < c.recoverEnd
+	c.activeAt = now
 	switch {
 	case reducing && !c.recovering:
 		c.window = c.threshold
 	case reducing:
 	case c.window < c.threshold && c.window < 2*c.used:
-		c.window, c.neededAt = min(c.window+packets, c.threshold, maxWindow), now
+		c.window = min(c.window+packets, c.threshold, maxWindow)
 	case c.window <= c.used:
-		c.credit, c.neededAt = c.credit+packets, now
+		c.credit += packets
 		if c.credit >= c.window {
 			c.credit, c.window = 0, min(c.window+1, maxWindow)
 		}
@@ -133,19 +134,17 @@ func (c *congestion) onTimeout(end int) {
 }
 
 // adaptToUse is called at the start of a round trip in which nothing is in flight. The argument packets is
-// the use of the window by direct messages in the previous round trip. A window that the sender does not
-// need halves with each timeout.
+// the use of the window by direct messages in the previous round trip. The window halves with each timeout
+// that passes in silence. A mere trickle of messages preserves it, because in Linux every acknowledgement postpones the decay.
 func (c *congestion) adaptToUse(now Time, packets int, rtoMin Time) {
 	needed := 2 * max(c.used, packets)
 	c.used = 0
 	if c.window < needed && c.window < c.threshold {
 		c.window = min(needed, c.threshold, maxWindow)
 	}
-	for rto := c.srtt + rtoMin; c.window > initialWindow && now-c.neededAt > rto; c.neededAt += rto {
+	for rto := c.srtt + rtoMin; c.window > initialWindow && now-c.activeAt > rto; c.activeAt += rto {
 		c.threshold = max(c.threshold, c.window*3/4)
 		c.window = max(c.window/2, initialWindow)
 	}
-	if c.window <= max(needed, initialWindow) {
-		c.neededAt = now
-	}
+	c.activeAt = now
 }

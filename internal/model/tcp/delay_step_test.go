@@ -65,3 +65,19 @@ func TestADelayStepAtMostDoublesTheNewDelay(t *testing.T) {
 		t.Errorf("the slowest message took %v", longest)
 	}
 }
+
+// Linux 7.3 kept a window of 233 packets under ZooKeeper's pings, as ss -ti showed.
+func TestOnlySilenceShrinksTheWindow(t *testing.T) {
+	for interval, shrinks := range map[Time]bool{100 * ms: false, 2000 * ms: true} {
+		n := newTestNet(t, network.Quality{Delay: delayOf(3 * ms)}, 1)
+		n.send(1, 200*MSS)
+		n.runUntil(100 * ms)
+		grown := n.stream.window
+		for now := 100 * ms; now < 5000*ms; now += interval {
+			n.send(now, 20)
+		}
+		if grown <= initialWindow || (n.stream.window < grown) != shrinks {
+			t.Errorf("with a message every %v, the window went from %d to %d packets", interval, grown, n.stream.window)
+		}
+	}
+}

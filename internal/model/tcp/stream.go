@@ -114,7 +114,7 @@ func (s *Stream[T]) SendPlain(now Time, size int) (Time, bool) {
 		return 0, false
 	}
 	if now >= s.roundEnd {
-		s.neededAt, s.roundEnd, s.roundBytes = now, now+s.srtt, 0
+		s.activeAt, s.roundEnd, s.roundBytes = now, now+s.srtt, 0
 	}
 	s.roundBytes += size
 	l.directSentAt = now
