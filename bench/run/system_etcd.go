@@ -4,6 +4,7 @@ package run
 
 import (
 	"cmp"
+	"fmt"
 	"math/rand/v2"
 
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -38,13 +39,34 @@ func checkEtcd(mode Mode, s *Settings) []Unsupported {
 	if s.Raft.Forward && s.Network.Channel == settings.Datagram {
 		return []Unsupported{{"raft.forward", `datagrams could repeat a write; remove it, or use channel = "stream" in [network]`}}
 	}
+	if s.Raft.Ticks {
+		return checkTicks(s)
+	}
 	return checkHeartbeat(mode, s)
+}
+
+// checkTicks returns the timeouts that the library cannot count.
+func checkTicks(s *Settings) []Unsupported {
+	for id := 1; id <= s.Cluster.Servers(); id++ {
+		switch t := settings.ElectionTimeout(s, NodeID(id)); {
+		case t.Max != 2*t.Min:
+			return []Unsupported{{"raft.ticks",
+				fmt.Sprintf("the library's timeout ranges from T to 2T; replace %v with %q", t, upToTwice(t.Min))}}
+		case 2*s.Raft.Heartbeat > t.Min:
+			return []Unsupported{{"raft.heartbeat",
+				fmt.Sprintf("the library needs at least two ticks in the minimum election timeout; try \"%v\"", t.Min/2)}}
+		}
+	}
+	return nil
 }
 
 func etcdNotes(s *Settings) []string {
 	notes := []string{noSockets,
 		"it stands on timers of ours (RawNode.Campaign), so that its timeouts are exact and reproducible, and draws a timeout anew only when its term or role changes, as etcd does",
 		"unless the scenario says otherwise, PreVote and CheckQuorum are off, as in our Raft; the product etcd has both on"}
+	if s.Raft.Ticks {
+		notes[1] = etcdTimeoutNote(s)
+	}
 	switch pre, quorum := settings.IsTrue(s.Raft.PreVote), settings.IsTrue(s.Raft.CheckQuorum); {
 	case quorum:
 		notes = append(notes, "with CheckQuorum a leader looks once in a least election timeout, rounded up to heartbeats, whether a majority has spoken since the last look, where ours steps down when a majority has been silent for a greatest election timeout")
@@ -75,9 +97,15 @@ func etcdConfigs(s *Settings, voters, observers []NodeID) func(NodeID) etcdraft.
 
 func etcdConfig(s *Settings) etcdraft.Config {
 	x := &s.Raft
+	timeout := etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()}
+	if x.Ticks {
+		least := etcdRange(s).Min.Time()
+		timeout = etcdraft.Timeout{Min: least, Max: 2 * least}
+	}
 	return etcdraft.Config{
-		ElectionTimeout: etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()},
+		ElectionTimeout: timeout,
 		Heartbeat:       x.Heartbeat.Time(),
+		Ticks:           x.Ticks,
 		PreVote:         settings.IsTrue(x.PreVote), CheckQuorum: settings.IsTrue(x.CheckQuorum), Forward: x.Forward,
 		Window: cmp.Or(x.Window, etcdraft.DefaultWindow),
 	}

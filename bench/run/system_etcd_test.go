@@ -1,9 +1,13 @@
 package run
 
 import (
+	"cmp"
+	"math"
+	"slices"
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/random"
 	"raftzab/results"
 )
 
@@ -39,5 +43,37 @@ func TestEtcdReadsWithReadIndex(t *testing.T) {
 	}
 	if _, stale := measure("readindex", true); stale != 0 {
 		t.Errorf("readindex has stale reads: %v", stale)
+	}
+}
+
+func medianElection(rows []results.Trial) results.Number {
+	slices.SortFunc(rows, func(a, b results.Trial) int { return cmp.Compare(a.ElectMS, b.ElectMS) })
+	return rows[len(rows)/2].ElectMS
+}
+
+// The wanted values are those of the library alone, with three servers whose tickers call Tick every second, in 2,000 elections.
+// With CheckQuorum, a follower can campaign while the other one still holds the lease.
+func TestEtcdWithTicksElectsLikeTheLibrary(t *testing.T) {
+	for _, want := range []struct {
+		ticks           Duration
+		checkQuorum     bool
+		median, percent float64
+	}{{3, false, 2358, 0}, {3, true, 3288, 34}, {10, true, 12115, 10}} {
+		cell := failoverCell("etcd", fault.Crash, 400)
+		s, timeout := &cell.Settings, want.ticks*1000*ms
+		s.Cluster.Voters, s.Network.Delay, s.Probe = 3, random.Always(second/2000), Probe{}
+		s.Raft = Raft{ElectionTimeout: Range{Min: timeout, Max: 2 * timeout}, Heartbeat: 1000 * ms, Ticks: true, CheckQuorum: &want.checkQuorum}
+		s.Warmup, s.Limit = 10*timeout, 30*timeout
+		s.Faults[0].At = random.Distribution{Shape: random.Uniform, A: s.Warmup.Time(), B: s.Warmup.Time() + second}
+		rows, _ := measure(t, cell, 1)
+		percent := 0.0
+		for _, row := range rows {
+			if row.Rounds > 1 {
+				percent += 100 / float64(len(rows))
+			}
+		}
+		if median := float64(medianElection(rows)); math.Abs(median/want.median-1) > 0.1 || math.Abs(percent-want.percent) > 5 {
+			t.Errorf("%+v: the median is %.0f ms, and %.0f%% need several rounds", want, median, percent)
+		}
 	}
 }

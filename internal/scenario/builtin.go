@@ -1,23 +1,15 @@
 package scenario
 
 import (
-	"io/fs"
 	"slices"
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab"
-	"raftzab/internal/scenario/editor"
+	"raftzab/internal/scenario/outline"
 )
 
-// IsBuiltIn reports whether a scenario has the name and the text of a built-in one. So it is also true for an
-// unchanged file in a clone, and for a copy from the command init.
-func IsBuiltIn(s *Scenario) bool { return isBuiltIn(s.Name, s.Text) }
-
-func isBuiltIn(name string, text []byte) bool {
-	builtIn, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
-	return err == nil && string(builtIn) == editor.WithoutDirective(string(text))
-}
+// IsBuiltIn reports whether a scenario is a built-in one, as outline.IsBuiltIn defines it.
+func IsBuiltIn(s *Scenario) bool { return outline.IsBuiltIn(s.Name, string(s.Text)) }
 
 // LoadTitles is like Load, but a built-in scenario gets only its name, path, title and question. Expanding all built-in
 // scenarios would take seconds, and they have no errors to report.
@@ -26,7 +18,7 @@ func LoadTitles(paths []string) ([]*Scenario, error) {
 	for _, path := range paths {
 		f := open(path)
 		files = append(files, f)
-		if !isBuiltIn(f.name, f.text) {
+		if !outline.IsBuiltIn(f.name, string(f.text)) {
 			own = append(own, f)
 			continue
 		}

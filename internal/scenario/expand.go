@@ -64,7 +64,7 @@ type sweepSpec struct {
 func (f *source) expand(sets []assignment, o Options) {
 	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
 	x.hasOneSystem = sync.OnceValue(func() bool { return outline.HasOneSystem(string(f.text)) })
-	x.isBuiltIn = sync.OnceValue(func() bool { return len(o.Set) == 0 && isBuiltIn(f.name, f.text) })
+	x.isBuiltIn = sync.OnceValue(func() bool { return len(o.Set) == 0 && outline.IsBuiltIn(f.name, string(f.text)) })
 	root := f.root.value.(*table)
 	x.base = &node{at: f.root.at, value: newTable()}
 	for i, s := range sets {

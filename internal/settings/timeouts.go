@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 
@@ -79,12 +80,17 @@ func UsualTimeout(s *Settings) Range {
 	return usual
 }
 
-// EtcdTimeout returns the range from which the etcd server really draws its timeout. That server counts in heartbeats: if n
-// whole intervals fit into the configured minimum, it waits for n to 2n - 1 of them.
+// EtcdTimeout returns the range from which etcd/raft really draws its timeout if it counts ticks, as in the etcd server. If n
+// whole heartbeat intervals fit into the configured minimum, it waits for n to 2n - 1 of them.
 func EtcdTimeout(r *Raft) (least, most time.Duration) {
 	heartbeat := time.Duration(r.Heartbeat)
 	least = time.Duration(r.ElectionTimeout.Min).Truncate(heartbeat)
 	return least, 2*least - heartbeat
+}
+
+// CountsTicks reports whether a system has the timeout of EtcdTimeout instead of the configured one.
+func CountsTicks(system string, r *Raft) bool {
+	return r.Ticks || catalog.Of(system).Heartbeat == catalog.HeartbeatTicks
 }
 
 // EtcdReadTimeout is the silence after which an etcd server replaces a connection: rafthttp.DefaultConnReadTimeout.

@@ -142,25 +142,33 @@ func joinNames(names []string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// etcdTimeout returns the range of election timeouts that the etcd server really uses with the given
-// settings. It returns "" for other systems.
+// etcdTimeout returns the range of election timeouts that a system really uses with the given
+// settings. It returns "" unless the system counts ticks.
 func etcdTimeout(system string, text json.RawMessage) string {
-	if catalog.Of(system).Heartbeat != catalog.HeartbeatTicks {
+	if !catalog.RunsEtcdRaft(system) {
 		return ""
 	}
-	least, most := settings.EtcdTimeout(&settings.Of(text).Raft)
+	raft := &settings.Of(text).Raft
+	if !settings.CountsTicks(system, raft) {
+		return ""
+	}
+	least, most := settings.EtcdTimeout(raft)
 	if least == 0 {
 		return ""
 	}
 	return least.String() + "-" + most.String()
 }
 
-// EtcdNote returns the caption note about the effective timeouts of the etcd server. It returns "" if no cell
-// runs that server.
+// EtcdNote returns the caption note about the effective timeouts of etcd. It returns "" if no cell counts ticks.
 func EtcdNote(cells []Placed) string {
 	var all []string
+	subject := "The etcd server"
 	for _, p := range cells {
-		if t := Plain(etcdTimeout(p.Cell.System, p.Cell.Settings)); t != "" && !slices.Contains(all, t) {
+		t := Plain(etcdTimeout(p.Cell.System, p.Cell.Settings))
+		if t != "" && p.Cell.System == "etcd" {
+			subject = "With ticks, etcd/raft"
+		}
+		if t != "" && !slices.Contains(all, t) {
 			all = append(all, t)
 		}
 	}
@@ -170,5 +178,5 @@ func EtcdNote(cells []Placed) string {
 	case len(all) > 3:
 		return "The timeouts of etcd are rounded down to whole heartbeats"
 	}
-	return "The etcd server rounds its timeout to " + strings.Join(all, " or ")
+	return subject + " rounds its timeout to " + strings.Join(all, " or ")
 }

@@ -26,6 +26,7 @@ type Config struct {
 	PreVote         bool
 	CheckQuorum     bool
 	Forward         bool // a follower forwards proposals and reads of mode ReadIndex; it needs streams
+	Ticks           bool // the timers count whole heartbeat intervals, as the library's do; a Server's always do
 	Window          int  // maximum number of MsgApp in flight per server; 0 means DefaultWindow
 
 	// Applied is optional. All servers share this slice, and server i stores its applied index in element i-1. Each server
@@ -76,9 +77,8 @@ const (
 	DefaultWindow = 4096 / 8
 )
 
-// electionTick returns the library's election timeout in ticks. One tick is one heartbeat interval. In this
-// package only a leader counts ticks. The leader checks its quorum once per timeout, and aborts a leadership
-// transfer after one timeout.
+// electionTick returns the library's election timeout in ticks. One tick is one heartbeat interval. The leader
+// checks its quorum once per timeout, and aborts a leadership transfer after one timeout.
 func (c Config) electionTick() int {
 	return max(2, int((c.ElectionTimeout.Min+c.Heartbeat-1)/c.Heartbeat))
 }

@@ -9,10 +9,10 @@
 //
 // # Timers
 //
-// The library counts ticks, and chooses its timeouts from crypto/rand in whole ticks. This package instead
-// draws exact times and calls Campaign itself. It calls Tick only for the leader's heartbeats, so the
-// library's timer never expires on a follower. This package copies two rules from the library's raft.go
-// (v3.7.0):
+// The library counts ticks, and chooses its timeouts from crypto/rand in whole ticks. To be deterministic, this package
+// draws the timeouts and calls Campaign itself. By default they are exact times, as in package raft, and only a leader
+// gets ticks. With Config.Ticks, every server counts heartbeat intervals from its own random phase, as a program that
+// calls Tick does. Both kinds of timer follow two rules from the library's raft.go (v3.7.0):
 //
 //   - The library's function reset restarts the timer with a new random length. The library calls this
 //     function at each change of term or role, except a change to pre-candidate. Such a change occurs when a
@@ -31,8 +31,8 @@
 // timeout, the leader checks whether a majority has answered since the last check.
 //
 // With CheckQuorum, a server must also ignore vote requests for a while after it hears from a leader. The
-// library measures this time in ticks, but a follower gets no ticks in this package. So this package checks
-// the clock instead. If the time has passed, the package marks the request as a leadership transfer, and the
+// library measures this time in ticks, which end at different times on different servers. With exact timers, this package
+// checks the clock instead. If the time has passed, the package marks the request as a leadership transfer, and the
 // library accepts it. A restarted server knows no leader and ignores no request. So reads that rely on a
 // leader lease would not be safe.
 //

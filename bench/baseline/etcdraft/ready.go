@@ -42,10 +42,7 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 		r.permitReads(rd.ReadStates, out)
 		again = r.requestReadIndex(now) || again
 	}
-	out.Wake = r.electionAt
-	if r.role == raft.StateLeader {
-		out.Wake = r.heartbeatAt
-	}
+	out.Wake = r.wakeAt()
 }
 
 // updateState records the library's term and role. If either has changed, updateState draws a new election

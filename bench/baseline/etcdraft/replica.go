@@ -41,7 +41,8 @@ type Replica struct {
 	timerStart  Time // latest time at which the election timer was restarted
 	electionAt  Time // election deadline; zero before the first Wake and for learners
 	heartbeatAt Time // time of a leader's next heartbeat
-	ticks       Time // number of ticks since timerStart; only a Server counts them
+	ticker      ticker
+	ticks       Time // number of ticks since timerStart
 	isVoter     bool
 
 	applied      protocols.Configuration // 0 until a change is applied
@@ -113,6 +114,12 @@ func must(err error) {
 // Wake handles the election and heartbeat deadlines.
 func (r *Replica) Wake(now Time, out *Output) {
 	switch {
+	case r.cfg.Ticks && r.ticker.next == 0:
+		r.ticker = r.newTicker(now)
+	case r.cfg.Ticks:
+		if r.ticker.fires(now) && !r.blockedOnFsync(now) {
+			r.tick(now, out)
+		}
 	case r.electionAt == 0: // first call after the start
 		r.restartTimer(now)
 	case r.role == raft.StateLeader:
@@ -126,6 +133,17 @@ func (r *Replica) Wake(now Time, out *Output) {
 		r.campaign(now, out)
 	}
 	r.handleReady(now, false, out)
+}
+
+// wakeAt returns the next deadline.
+func (r *Replica) wakeAt() Time {
+	switch {
+	case r.cfg.Ticks:
+		return r.ticker.next
+	case r.role == raft.StateLeader:
+		return r.heartbeatAt
+	}
+	return r.electionAt
 }
 
 // campaign does what the library does when its election timer expires.
@@ -148,7 +166,7 @@ func (r *Replica) Receive(now Time, _ NodeID, m Message, out *Output) {
 	r.handleReady(now, m.data, out)
 	if r.isFromLeader(m) {
 		r.restartTimer(now)
-		out.Wake = r.electionAt
+		out.Wake = r.wakeAt()
 	}
 }
 
@@ -165,9 +183,9 @@ var campaignTransfer = []byte("CampaignTransfer")
 // leaseExpired reports whether m is a vote request that arrives after the leader's lease has expired. With
 // CheckQuorum, the library ignores vote requests during the lease. The lease starts with each message from
 // the leader and lasts for the minimum election timeout. The library measures the lease in ticks, but a
-// follower gets no ticks in this package. So leaseExpired checks the clock instead.
+// follower with exact timers gets none. So leaseExpired checks the clock instead.
 func (r *Replica) leaseExpired(now Time, m *pb.Message) bool {
-	if t := m.GetType(); !r.cfg.CheckQuorum || t != pb.MsgVote && t != pb.MsgPreVote {
+	if t := m.GetType(); r.cfg.Ticks || !r.cfg.CheckQuorum || t != pb.MsgVote && t != pb.MsgPreVote {
 		return false
 	}
 	return r.role == raft.StateFollower && now >= r.timerStart+r.cfg.ElectionTimeout.Min

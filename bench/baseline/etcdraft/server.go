@@ -25,7 +25,6 @@ type Server struct {
 	r   *Replica // the library, and the mirror of its state
 	cfg ServerConfig
 
-	tickAt    Time // next tick; 0 until the server has started
 	tickWaits bool // a tick came during an fsync; a time.Ticker keeps only one
 	lookAt    Time // next look at the peers after the start, or 0; see adjustTicks
 	lookUntil Time
@@ -70,8 +69,7 @@ func (s *Server) Wake(now Time, out *Output) {
 	if s.lookAt != 0 && now >= s.lookAt {
 		s.adjustTicks(now, out)
 	}
-	if s.tickAt != 0 && now >= s.tickAt {
-		s.tickAt += (now-s.tickAt)/s.cfg.Heartbeat*s.cfg.Heartbeat + s.cfg.Heartbeat // the ticks of a pause are lost
+	if s.r.ticker.fires(now) {
 		s.tickWaits = true
 	}
 	s.wakeBackend(now)
@@ -85,9 +83,9 @@ const (
 	lookPatience = Time(5_000_000_000)
 )
 
-// start sets the timers. Real processes never start at the same instant, so each ticker gets a random phase.
+// start sets the timers.
 func (s *Server) start(now Time) {
-	s.tickAt = now + 1 + Time(s.r.rng.Int64N(int64(s.cfg.Heartbeat)))
+	s.r.ticker = s.r.newTicker(now)
 	s.lookAt, s.lookUntil = now+lookInterval, now+lookPatience
 	s.disk.commitAt = now + 1 + Time(s.r.rng.Int64N(int64(batchInterval)))
 }
@@ -110,20 +108,8 @@ func (s *Server) adjustTicks(now Time, out *Output) {
 	}
 }
 
-// tick counts one heartbeat interval. The library would draw its timeout from crypto/rand. So it only counts the ticks of
-// a server that does not lead, as its lease needs, and this method decides when that server campaigns.
 func (s *Server) tick(now Time, out *Output) {
-	r := s.r
-	if r.role == raft.StateLeader {
-		r.lib.Tick()
-	} else {
-		r.lib.TickQuiesced()
-		r.ticks++
-		if r.ticks < r.timeout/s.cfg.Heartbeat {
-			return
-		}
-		r.campaign(now, out)
-	}
+	s.r.tick(now, out)
 	s.observe(now, out)
 }
 
@@ -222,7 +208,7 @@ func (s *Server) Status() protocols.Status { return s.r.Status() }
 
 // loop runs after each input. It works until there is nothing to do, or until it must wait for the disk.
 func (s *Server) loop(now Time, out *Output) {
-	if s.tickAt == 0 {
+	if s.r.ticker.next == 0 {
 		if s.disk.isRestarting() {
 			s.startSync(out)
 			out.Wake = 0
@@ -245,7 +231,7 @@ func (s *Server) loop(now Time, out *Output) {
 		s.stepProposals(now, out)
 	}
 	s.startSync(out)
-	out.Wake = s.tickAt
+	out.Wake = s.r.ticker.next
 	for _, at := range [...]Time{s.lookAt, s.disk.wakeAt(), s.reads.wakeAt()} {
 		if at != 0 {
 			out.Wake = min(out.Wake, at)

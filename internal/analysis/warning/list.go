@@ -8,7 +8,7 @@
 //	load.go                requests that fail or pile up
 //	stale_reads.go         servers that stay behind, and leases with wrong clocks
 //	stale_time.go          stale times that are missing or misleading
-//	model.go, costs.go     limits of the simulator
+//	model*.go, costs.go    limits of the simulator
 //	elections*.go          elections that are missing, follow a repair, or do not begin with their fault
 //	trials.go              what happened in the trials, and statistics that can mislead
 //	corrections.go         errors of earlier versions
@@ -71,14 +71,14 @@ var topics = []topic{
 	{"Settings", setupKinds},
 	{"Load", loadKinds},
 	{"Stale reads", staleReadKinds},
-	{"Limits of the simulator", slices.Concat(modelKinds, costKinds)},
+	{"Limits of the simulator", slices.Concat(modelKinds, productModelKinds, costKinds)},
 	{"Elections", electionKinds},
 	{"Trials and statistics", trialKinds},
 }
 
 // list has all warnings, in the order in which outputs print them.
 var list = slices.Concat([]*kind{violated}, correctionKinds(),
-	unequalKinds, setupKinds, loadKinds, staleReadKinds, modelKinds, costKinds, electionKinds, trialKinds)
+	unequalKinds, setupKinds, loadKinds, staleReadKinds, modelKinds, productModelKinds, costKinds, electionKinds, trialKinds)
 
 // where turns a condition into a function for the field class.
 func where(applies func(c *cell) bool) func(*cell) string {

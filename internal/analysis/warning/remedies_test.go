@@ -34,6 +34,8 @@ var remedyCases = []remedyCase{
 	{"unequal-timeouts", both + fault("power-off", "leader") + "zab.tick = '300ms'; ", []string{"raft.election_timeout=1s-2s"}},
 	{"unequal-timeouts", "run = [{mode = 'sim', systems = ['etcd', 'zab'], trials = 2}]; etcd.election_timeout = '1s-2s'; " +
 		equal + fault("power-off", "leader"), []string{"raft.election_timeout=1s-2s"}},
+	{name: "exact-timers", keys: "run = [{mode = 'sim', systems = ['etcd'], trials = 2}]; raft.check_quorum = true; " +
+		fault("crash", "leader")},
 	{name: "unequal-writers", keys: both + writes},
 	{name: "unequal-writers", keys: both + equal + writes + "workload.attach = 'followers'; "},
 	{name: "unequal-writers", keys: both + equal + writes + "workload.find_leader = 'asked'; "},
@@ -111,7 +113,7 @@ var remedyCases = []remedyCase{
 // withoutCase lists the other warnings, by the reason why no change of a setting can be tested.
 var withoutCase = map[string][]string{
 	"states a limit, and sends the reader to live runs or to another comparison": {"unequal-successors", "light-servers",
-		"separate-sessions",
+		"separate-sessions", "paused-reads",
 		"slow-start", "delayed-acks", "message-sizes", "overload", "disk-bandwidth", "snapshot-costs"},
 	"concerns the machine or the files": {"unreadable-setting", "congestion-control", "broken-connections", "disturbed",
 		"dependent-trials",

@@ -26,7 +26,7 @@ var designChoices = strings.Fields(`
 
 	raft.election_timeout raft.heartbeat raft.candidate_timeout raft.disconnect_timeout raft.prevote raft.check_quorum
 	raft.forward raft.clock_drift raft.commit_notice raft.commit_timeout raft.backtrack raft.window raft.max_entries
-	raft.chunk_size raft.trailing
+	raft.chunk_size raft.trailing raft.ticks
 
 	zab.tick zab.init_limit zab.sync_limit zab.finalize_wait zab.finalize_early zab.connected_candidates
 	zab.min_notification_interval zab.max_notification_interval zab.connect_retry zab.observer_election_delay

@@ -2,10 +2,13 @@ package outline
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
 
+	"raftzab"
+	"raftzab/internal/scenario/editor"
 	"raftzab/results"
 )
 
@@ -13,12 +16,27 @@ import (
 type Writing struct {
 	tree  map[string]any
 	flags []string
+
+	name, text string
 }
 
 // WritingOf parses the scenario of a manifest. Nothing in a damaged text counts as written.
 func WritingOf(m *results.Manifest) Writing {
 	tree, _, _ := Parse(m.Text)
-	return Writing{tree, m.Flags}
+	return Writing{tree, m.Flags, m.Scenario, m.Text}
+}
+
+// IsBuiltIn reports whether the user has run a built-in scenario without changing any key.
+func (w Writing) IsBuiltIn() bool {
+	setsKey := func(flag string) bool { return strings.HasPrefix(flag, "--set ") }
+	return IsBuiltIn(w.name, w.text) && !slices.ContainsFunc(w.flags, setsKey)
+}
+
+// IsBuiltIn reports whether a scenario has the name and the text of a built-in one. So it is also true for an
+// unchanged file in a clone, and for a copy from the command init.
+func IsBuiltIn(name, text string) bool {
+	builtIn, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
+	return err == nil && string(builtIn) == editor.WithoutDirective(text)
 }
 
 // Keys holds written values by their dotted names. The keys of a cell's [[run]] start with "run.".
