@@ -55,3 +55,20 @@ func TestFollowersNoticeAClosedConnectionBeforeItsBacklogArrives(t *testing.T) {
 		}
 	}
 }
+
+// Server 4 crashes while it is being elected. Real followers are refused five times, 110 ms apart, and have a leader about 1.2 s
+// after the first crash. Charging the exit of a JVM for each refusal gave 1.45 s.
+func TestTheModelOfZooKeeperIsRefusedAtOnceByADeadServer(t *testing.T) {
+	cell := failoverCell("zookeeper", fault.Crash, 21)
+	s := &cell.Settings
+	s.Cluster.Voters, s.Network.Delay, s.Probe = 5, random.Always((3 * ms).Time()), Probe{}
+	s.Cluster.Leader, s.Zab.SharedCores = fault.Target{Who: fault.Fixed, Node: 5}, new(true)
+	s.Zab.Tick, s.Warmup = 2000*ms, 3000*ms
+	s.Faults[0].At, s.Faults[0].Measure = random.Always((3000 * ms).Time()), true
+	s.Faults = append(s.Faults,
+		FaultSpec{At: random.Always((3280 * ms).Time()), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: 4}})
+	rows, _ := measure(t, cell, 1)
+	if got := medianElection(rows); !(got > 1100 && got < 1330) {
+		t.Errorf("the median election latency is %.0f ms, want about 1250", got)
+	}
+}

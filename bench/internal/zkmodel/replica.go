@@ -57,6 +57,7 @@ type peer struct {
 	waiting [connections]int  // number of tasks
 	last    [connections]Time // time of the latest task
 	broken  int               // number of broken streams that Zab does not know of yet
+	runs    bool              // the peer has sent a message since its last stream broke
 }
 
 // New returns a server with the recovered content of its disk. The argument roundTrip is the mean round trip
@@ -96,6 +97,7 @@ func (r *Replica) Wake(now Time, out *Output) {
 
 // Receive answers the handshake at once, as the kernel does. It passes other messages to Zab after their cost.
 func (r *Replica) Receive(now Time, from NodeID, m Message, out *Output) {
+	r.peers[from].runs = true
 	switch m.Type {
 	case syn:
 		m.Type = zab.Refused
@@ -146,7 +148,12 @@ func (r *Replica) isServingLearner() bool {
 // down. The report follows all earlier messages of the peer, and precedes all later ones.
 func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	p := &r.peers[peer]
-	at := max(now+r.draw(exitTime)+r.shutdownFor(peer), slices.Max(p.last[:]))
+	var exit Time
+	if p.runs { // a process exits only once, and then its kernel refuses each connection at once
+		exit = r.draw(exitTime)
+	}
+	at := max(now+exit+r.shutdownFor(peer), slices.Max(p.last[:]))
+	p.runs = false
 	p.broken++
 	p.last[learnerConnection] = at
 	r.schedule(now, task{at: at, kind: disconnect, peer: peer}, out)
