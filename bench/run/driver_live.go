@@ -217,6 +217,9 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 
 // prepare waits until the servers are ready for a trial, have its first leader, and have settled.
 func (w *liveWorker) prepare(trial int) error {
+	if err := w.renewConnections(); err != nil {
+		return err
+	}
 	if err := w.waitVerified(); err != nil {
 		return err
 	}

@@ -389,10 +389,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		inc := s.current
 		var err error
 		switch {
-		case f.Kind == fault.Restart && !inc.killed:
-			err = errors.New("it runs")
-		case f.Kind != fault.Restart && inc.killed:
-			err = errors.New("it is down")
+		case (f.Kind == fault.Restart) != inc.killed: // as in the other drivers, such a fault has no effect
 		case f.Kind == fault.Crash:
 			err = inc.kill()
 		case f.Kind == fault.Stop:

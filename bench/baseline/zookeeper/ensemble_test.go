@@ -134,8 +134,8 @@ func TestFailoverKeepsAcknowledgedWrites(t *testing.T) {
 	if response, err := e.Ask(old, "srvr"); err == nil {
 		t.Errorf("the dead server says %q", response)
 	}
-	if err := e.Inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{old}}); err == nil {
-		t.Error("a dead server is killed again")
+	if err := e.Inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{old}}); err != nil {
+		t.Errorf("the crash of a dead server should have no effect: %v", err)
 	}
 	if err := e.Inject(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{old}}); err != nil {
 		t.Fatal(err)

@@ -308,4 +308,14 @@ var corrections = []correction{
 	// The errors of version 1.6.
 	{number: 13, name: "late-loss", columns: named("writes_lost"), applies: lostAtStop,
 		was: "lost writes were not counted if they appeared only when the servers stopped"},
+	{number: 14, name: "shrinking-window", columns: allColumns, applies: mayNeedWindowAgain,
+		was: "simulated TCP shrank the congestion window of a connection that was still in use"},
+	{number: 14, name: "inherited-window", columns: allColumns, applies: mayInheritWindow,
+		was: "a live trial with a delay step could inherit the previous trial's congestion window"},
+	{number: 14, name: "zookeeper-refusals", columns: failover.and(stability, recovery),
+		was: "the ZooKeeper model took too long to give up on a leader that had crashed during its election",
+		applies: func(c *cell) bool {
+			crashes := func(f settings.FaultSpec) bool { return isKind(f, fault.Crash, fault.Stop) }
+			return c.isSimulated() && c.System == "zookeeper" && (c.countFaults(crashes) > 1 || c.hasFault(fault.Chaotic))
+		}},
 }

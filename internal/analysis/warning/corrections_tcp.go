@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/random"
 	"raftzab/internal/model/tcp"
 	"raftzab/internal/settings"
+	"raftzab/results"
 )
 
 // mayDelayAcks reports whether a simulated round trip can jump: through a fault, a queue, or jitter beyond rto_min.
@@ -43,4 +44,20 @@ func mayCloseWithBacklog(c *cell) bool {
 	heldByCut := c.writeRate() * float64(c.Workload.ValueSize) * settings.LongestFault(c.Settings, cutsLinks).Seconds()
 	hasBacklog := c.limitsBandwidth() || c.Workload.ValueSize > largeValue || heldByCut > tcp.KeptAtClose
 	return c.simulatesTCP() && c.System != "hashicorp" && closes && hasBacklog
+}
+
+func stepsDelay(f settings.FaultSpec) bool { return f.Kind == fault.Link && f.Delay != nil }
+
+// mayNeedWindowAgain reports whether a simulated connection can have several bursts beyond its initial window.
+func mayNeedWindowAgain(c *cell) bool {
+	hasLargeValues := tcp.SlowStart(c.Workload.ValueSize, 1) > 0
+	return c.simulatesTCP() && (hasLargeValues || c.countFaults(stepsDelay) > 1)
+}
+
+// mayInheritWindow reports whether a delay step can have met the connections of an earlier trial. A JVM's first trial follows an
+// unmeasured one.
+func mayInheritWindow(c *cell) bool {
+	sharesStart := func(t *results.Trial) bool { return t.Boot < results.Number(t.Trial) }
+	hasJVMs := c.System == "zookeeper" || c.System == "mixed"
+	return c.Switch && c.countFaults(stepsDelay) > 0 && (hasJVMs || c.hasRow(sharesStart))
 }

@@ -18,6 +18,11 @@ func TestTCPCorrectionsMarkOnlyWhatTheyCanChange(t *testing.T) {
 		{"delay-step", "live", "raft", step, false},
 		{"delay-step", "sim", "raft", crash, false},
 		{"delay-step", "sim", "raft", step + `, "Network": {"Channel": "datagram"}`, false},
+		{"shrinking-window", "sim", "raft", large, true},
+		{"shrinking-window", "sim", "raft", step, false},
+		{"inherited-window", "live", "zookeeper", step, true},
+		{"inherited-window", "live", "raft", step, false},
+		{"inherited-window", "live", "zookeeper", crash, false},
 		{"closed-backlog", "sim", "raft", crash + "," + large, true},
 		{"closed-backlog", "sim", "raft", crash, false},
 		{"closed-backlog", "sim", "zab", step + "," + large, false},
@@ -25,7 +30,7 @@ func TestTCPCorrectionsMarkOnlyWhatTheyCanChange(t *testing.T) {
 	} {
 		d := &results.Data{Run: results.Run{Corrections: release15}}
 		text := `{"Cluster": {"Voters": 3}, ` + c.keys + "}"
-		d.Manifest.Cells = []results.Cell{{Mode: c.mode, System: c.system, Settings: []byte(text)}}
+		d.Manifest.Cells = []results.Cell{{Mode: c.mode, System: c.system, Switch: c.mode == "live", Settings: []byte(text)}}
 		if got := In(d).Outdated(IDOf(&d.Manifest.Cells[0])); slices.Contains(got, c.name) != c.want {
 			t.Errorf("%+v has the corrections %v", c, got)
 		}
