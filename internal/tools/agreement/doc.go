@@ -46,6 +46,7 @@
 //
 // The cells named slow- compare the maximum staleness while one follower's link or disk is slow, and the longest write stall
 // when the leader fails and all links or disks are slow. Each has 100 simulated trials, and 10 live trials on new servers.
+// The cells named unsteady- compare the same two quantities, with as many trials, under faults that repeat or follow each other.
 //
 // # Busy servers
 //

@@ -52,6 +52,9 @@ type cell struct {
 
 	background string // like fault, for a second fault that begins at the end of the warm-up
 
+	second string        // like fault, for a fault that follows it; a cell with a background has none
+	gap    time.Duration // mean time between the two
+
 	load *load // only for fitSet and loadSet, whose cells have no quantity, network or fault
 }
 
@@ -223,6 +226,9 @@ func (c *cell) scenario() []byte {
 	if c.background != "" {
 		keys += fmt.Sprintf(`, "fault[1].at" = %q`, liveWarmup+firstElection)
 	}
+	if c.second != "" {
+		keys += fmt.Sprintf(`, "fault[1].at" = %q`, c.faultTime(liveWarmup+firstElection+c.gap))
+	}
 	if c.system == "raft" || c.system == "zab" { // the costs are those of our servers
 		keys += ", " + ourMachine.costs()
 	}
@@ -247,6 +253,9 @@ func (c *cell) liveScenario() []byte {
 	}
 	if c.background != "" {
 		fault += fmt.Sprintf("\n[[fault]]\nat     = %q\n%s", liveWarmup, c.background)
+	}
+	if c.second != "" {
+		fault += fmt.Sprintf("\n[[fault]]\nat     = %q\n%s", c.faultTime(liveWarmup+c.gap), c.second)
 	}
 	spread := c.delay * time.Duration(c.jitter) / 100
 	text := fmt.Sprintf(`# Drawn by make agreement.

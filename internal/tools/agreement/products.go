@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"raftzab/internal/analysis"
@@ -33,7 +34,9 @@ var halfFailures = []halfFailure{
 	}},
 }
 
-func drawProductCells() []*cell { return append(drawHalfFailureCells(), drawSlowCells()...) }
+func drawProductCells() []*cell {
+	return slices.Concat(drawHalfFailureCells(), drawSlowCells(), drawUnsteadyCells())
+}
 
 // drawHalfFailureCells returns one cell for each product, fault and target. The clients and the times are random.
 func drawHalfFailureCells() (cells []*cell) {

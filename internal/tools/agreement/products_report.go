@@ -105,14 +105,22 @@ func productReport(dir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	halfFailures, err := measuredCells(dir, drawHalfFailureCells())
-	if err != nil {
-		return nil, err
+	page := []byte("# Products under partial failures, simulated and live\n\n`raftzab manual agreement` explains the method.\n")
+	for _, section := range []struct {
+		heading string
+		cells   []*cell
+	}{
+		{"Leader changes and writes", drawHalfFailureCells()},
+		{"Staleness and elections with slow links and disks", drawSlowCells()},
+		{"Pauses, delay steps, flapping links and second faults", drawUnsteadyCells()},
+	} {
+		cells, err := measuredCells(dir, section.cells)
+		if err != nil {
+			return nil, err
+		}
+		page = fmt.Appendf(page, "\n## %s\n\n%s", section.heading, productTables(cells, predictions))
 	}
-	slow, err := measuredCells(dir, drawSlowCells())
-	const page = "# Products under partial failures, simulated and live\n\n`raftzab manual agreement` explains the method.\n\n" +
-		"## Leader changes and writes\n\n%s\n## Staleness and elections with slow links and disks\n\n%s"
-	return fmt.Appendf(nil, page, productTables(halfFailures, predictions), productTables(slow, predictions)), err
+	return page, nil
 }
 
 // productTables returns the totals of some cells, and a row for each.
