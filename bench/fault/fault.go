@@ -13,8 +13,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A Fault is one failure or repair with known targets. Partition, Isolate and Cut affect only the links
-// between nodes, not the links to clients.
+// A Fault is one failure or repair with known targets. The kinds with the trait OnLinks affect only the
+// links between nodes, not the links to clients.
 //
 // The groups of a partition may overlap, which gives a partial partition. Two nodes can communicate if some
 // group contains both. A node in two groups can therefore reach nodes that cannot reach each other.

@@ -101,7 +101,7 @@ func (o *operator) onReply(now Time, r bench.Reply) {
 		h.meters.Changes.OnCommit(now)
 	case r.Outcome == bench.Refused && protocols.Admission(r.Value).IsFinal():
 		o.steps = nil
-		h.meters.Changes.OnRefusal(catalog.RefusalReason(protocols.Admission(r.Value), r.Version))
+		h.meters.Changes.OnRefusal(now, catalog.RefusalReason(protocols.Admission(r.Value), r.Version))
 	default:
 		o.retryAt = now + operatorPause
 	}

@@ -13,3 +13,9 @@ var requestLatency = regexp.MustCompile(`\b(read|write)_latency_ms\b`)
 // NamesRequests reports whether an expression is about single requests instead of the columns of trials. Over time, a run
 // records either kind only if a figure has such an expression.
 func NamesRequests(expression string) bool { return requestLatency.MatchString(expression) }
+
+// Changing is the column with the time that membership changes took, without the pauses between them.
+const Changing = "changing_ms"
+
+// UnreadServers is the column that lists the servers whose stale data no client would have seen.
+const UnreadServers = "unread_servers"

@@ -42,6 +42,9 @@ type Scenario struct {
 	// when an old run is repeated, whose files must keep their bytes.
 	Unmeasured []string
 
+	// Named lists the columns of the key columns. The settings of a cell also have those that its faults and clients imply.
+	Named []string
+
 	WithoutRegions   bool   // an old run is repeated that had no regions file
 	WithoutLatencies bool   // the same for the latencies file
 	AllPartitions    string // swept key that has all partitions as its values, or ""

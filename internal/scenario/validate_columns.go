@@ -75,6 +75,11 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 	if len(s.Faults) == 0 && lacking(cell, column.StalenessWindow) == nil && !x.isBuiltIn() {
 		names = append(names, column.StalenessWindow)
 	}
+	for _, name := range []string{column.Changing, column.UnreadServers} {
+		if lacking(cell, name) == nil && !x.isBuiltIn() {
+			names = append(names, name)
+		}
+	}
 	// The variant's code can switch on PreVote or CheckQuorum too, so the settings cannot rule this column out.
 	if own != nil && own.Protocol == "raft" {
 		names = append(names, column.HeldTimeouts)
@@ -119,6 +124,9 @@ type columnRequest struct {
 // noteRequests records which of the requested columns a cell can measure.
 func (x *expansion) noteRequests(cell *run.Cell, names []string, at origin) {
 	for _, name := range names {
+		if s := x.f.scenario; !slices.Contains(s.Named, name) {
+			s.Named = append(s.Named, name)
+		}
 		r := columnRequest{name, at, string(cell.Mode) + " " + cell.System, lacking(cell, name)}
 		if !slices.Contains(x.requests, r) {
 			x.requests = append(x.requests, r)

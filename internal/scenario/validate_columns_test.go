@@ -58,7 +58,7 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 		probes  = "probe.interval = '50ms'\n"
 		clients = "observe = '1500ms'\nworkload = {clients = 2, rate = 100, keys = 1, "
 	)
-	byChance := []string{"timer_refusal_ms"} // a trial without a refused vote has no value
+	byChance := []string{"timer_refusal_ms", "unread_servers"} // a trial need not have a refused vote, or such a server
 	for _, keys := range []string{"", "cluster.leader = 'node:2'\n", crash, isolate + probes, crash + "raft.prevote = true\n",
 		clients + "reads = 0}\n", clients + "reads = 1}\n", clients + "reads = 0.5, attach = 'leader'}\n",
 		crash + probes + clients + "reads = 0.5}\n", "cluster.spare = 1\n" + clients + "reads = 0.5}\n",

@@ -72,3 +72,10 @@ func IsRepair(f FaultSpec) bool { return f.Kind.Has(fault.Repairs) || f.Kind == 
 func MeasuresFirstElection(s *Settings) bool {
 	return len(s.Faults) == 0 && s.Observe == 0 || !s.Cluster.StartsWithMajority()
 }
+
+// HasLinkFault reports whether a fault can hit the links between servers. No such fault affects the links of clients.
+func HasLinkFault(s *Settings) bool {
+	return slices.ContainsFunc(s.Faults, func(f FaultSpec) bool {
+		return f.Kind.Has(fault.OnLinks) || f.Kind == fault.Flapping || f.Kind == fault.Chaotic
+	})
+}

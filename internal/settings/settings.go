@@ -222,7 +222,7 @@ type FaultSpec struct {
 	CaughtUp  bool                 `toml:"caught_up" json:",omitzero" doc:"for add and stop: the fault waits until all members are running and have all committed entries; later faults are delayed by the same amount. For rolling-restart: each stop waits for the running members in this way."`
 	Role      string               `toml:"role" json:",omitzero" oneof:"voter,observer" doc:"for add: \"observer\" adds a server without a vote, or demotes a voter; default: voter"`
 	Measure   bool                 `toml:"measure" json:",omitzero" doc:"failover and recovery are measured from this fault, and from no other. Default: the first fault that deposes a leader; see [Rules of faults](faults.md)."`
-	Kind      fault.Kind           `toml:"kind" required:"true" doc:"type of the fault. raftzab faults KIND describes each [kind](faults.md#kinds-and-targets)."`
+	Kind      fault.Kind           `toml:"kind" required:"true" doc:"type of the fault. raftzab faults KIND describes each [kind](faults.md#kinds-and-targets). Link faults, such as isolate, never cut off clients."`
 	Target    fault.Target         `toml:"target" doc:"the [server or servers](faults.md#kinds-and-targets), chosen when the fault occurs: for example leader, follower, random, node:3 or [1, 2]. For transfer: the new leader. For cut, link and reset: the same as from. For partition: 1 in groups is then the target, and 2, 3, ... are the other voters in random order. For stall: default: all servers."`
 	For       Duration             `toml:"for" least:"1us" example:"\"5s\"" doc:"time after which the fault is healed; required for chaos, flap and stall, where it sets the duration; default: never"`
 	Every     *random.Distribution `toml:"every" json:",omitzero" example:"\"uniform(200ms, 900ms)\"" doc:"for chaos: time between two faults, at least 1ms; default: uniform(200ms, 900ms)"`
@@ -233,7 +233,7 @@ type FaultSpec struct {
 	Groups    [][]protocols.NodeID `toml:"groups" example:"[[1, 2], [3, 4, 5]]" doc:"for partition: groups of servers that can reach each other. A server in several groups can reach all of them, although the groups cannot reach each other. In [sweep], \"all\" stands for [all partial partitions](faults.md#all-partitions)."`
 	OneWay    bool                 `toml:"one_way" json:",omitzero" doc:"for partition: each link between the groups fails in only one direction, chosen at random in each trial"`
 	Spread    Duration             `toml:"spread" json:",omitzero" example:"\"200ms\"" doc:"for partition: each link fails at its own random instant within this time. While clients write, the servers then have unequal logs. Default: all links fail at once."`
-	From      fault.Target         `toml:"from" doc:"for cut, heal, link and flap: senders, or all; for reset: one end of the connections. A link fault without from, target and to changes all links."`
+	From      fault.Target         `toml:"from" doc:"for cut, heal, link and flap: senders, or all; for reset: one end of the connections. A link fault without from, target and to changes all links between servers."`
 	To        fault.Target         `toml:"to" doc:"for cut, heal, link and flap: receivers; for reset: the other end; default: all other servers"`
 	Both      bool                 `toml:"both" json:",omitzero" doc:"for cut, heal, link and flap: applies in both directions"`
 	Delay     *random.Distribution `toml:"delay" doc:"for link: one-way delay; default: unchanged"`

@@ -404,7 +404,7 @@ class Stage {
     for (const name of ["crash", "off", "pause"]) {
       Object.assign(button(name, () => stop(name)), { title: t(`${name}seen`), disabled: !up });
     }
-    button("isolate", () => act(["isolate", id]));
+    button("isolate", () => act(["isolate", id])).title = t("isolateseen");
     const select = (name, options) => {
       const s = make("select", { name, "aria-label": t(name) }, this.tools);
       for (const [value, text] of options) make("option", { value }, s, text);
@@ -421,7 +421,8 @@ class Stage {
     button("mute", () => act(["mute", `${id}-${to.value}`]));
     button("slow", () => act(["slow", `${id}-${to.value}`, 50]));
     for (const name of ["linkto", "cut", "mute", "slow"]) this.tools.querySelector(`[name=${name}]`).disabled = this.count < 2;
-    make("p", { class: "hint touch" }, this.tools, ["crash", "off", "pause"].map((name) => `${t(name)}: ${t(`${name}seen`)}`).join(" "));
+    make("p", { class: "hint touch" }, this.tools,
+      ["crash", "off", "pause", "isolate"].map((name) => `${t(name)}: ${t(`${name}seen`)}`).join(" "));
   }
 
   scale() { return innerWidth < 1100 ? 1.2 : 2; } // pixels a millisecond, the same for all systems

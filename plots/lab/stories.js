@@ -142,7 +142,7 @@ const stories = [
         until: either((s) => s.nodes.every((n) => !n || applied(n, BOB))),
       },
       {
-        text: ["The leader is cut off, and a client writes \"tom\" to it. The leader proposes this entry in term 1 or epoch 1. Its messages are stuck in the network.",
+        text: ["The leader is cut off from the other servers, and a client writes \"tom\" to it. The leader proposes this entry in term 1 or epoch 1. Its messages are stuck in the network.",
           "领导者被隔离，客户端向它写入 “tom”。它在任期 1 或纪元 1 中提议这个条目。它的消息被阻塞在网络中。"],
         act: either((s) => [["isolate", leaderOf(s)], ["write", leaderOf(s), TOM]]),
         until: either((s) => s.nodes.some((n) => n && holds(n, TOM))),

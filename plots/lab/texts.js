@@ -56,6 +56,8 @@ const texts = {
   crashseen: ["the other servers see their connections close at once.", "其他服务器立即看到连接关闭。"],
   offseen: ["the other servers hear nothing more.", "其他服务器不再收到任何消息。"],
   pauseseen: ["the other servers hear nothing, until this server continues with its old knowledge.", "其他服务器收不到消息，直到这台服务器带着旧的状态继续运行。"],
+  isolateseen: ["the other servers hear nothing, but clients still reach this server.",
+    "其他服务器收不到消息，但客户端仍能访问这台服务器。"],
   isolate: ["Isolate", "隔离"],
   write: ["Write", "写入"],
   read: ["Read", "读取"],

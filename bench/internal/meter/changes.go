@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/column"
 	"raftzab/results"
 )
 
@@ -12,6 +13,9 @@ import (
 type Changes struct {
 	baseMeter
 	firstAt, committedAt Time
+	timesSteps           bool // whether the trial has the column changing_ms
+	pendingSince         Time // start of the current step
+	pendingFor           Time // sum over the steps that have a result
 	refused              int
 	reasons              []string // of the refusals, without repetitions
 }
@@ -20,18 +24,31 @@ type Changes struct {
 var ChangeColumns = []string{"change_ms", "changes_refused", "members"}
 
 func (m *Changes) reset(c *Config) bool {
-	*m = Changes{}
-	return c.ChangesMembers || c.hasColumn(ChangeColumns...)
+	*m = Changes{timesSteps: c.hasColumn(column.Changing)}
+	return c.ChangesMembers || c.hasColumn(ChangeColumns...) || m.timesSteps
 }
 
 // OnBegin records that a change has begun.
-func (m *Changes) OnBegin(now Time) { m.firstAt = cmp.Or(m.firstAt, now) }
+func (m *Changes) OnBegin(now Time) {
+	m.firstAt = cmp.Or(m.firstAt, now)
+	m.pendingSince = now
+}
 
 // OnCommit records that the commit of a change was acknowledged.
-func (m *Changes) OnCommit(now Time) { m.committedAt = now }
+func (m *Changes) OnCommit(now Time) {
+	m.committedAt = now
+	m.endStep(now)
+}
+
+// endStep also starts the next step, because adding a voter can take two commits.
+func (m *Changes) endStep(now Time) {
+	m.pendingFor += now - m.pendingSince
+	m.pendingSince = now
+}
 
 // OnRefusal records that a change was finally refused.
-func (m *Changes) OnRefusal(reason string) {
+func (m *Changes) OnRefusal(now Time, reason string) {
+	m.endStep(now)
 	m.refused++
 	if !slices.Contains(m.reasons, reason) {
 		m.reasons = append(m.reasons, reason)
@@ -52,5 +69,21 @@ func (m *Changes) report(row *Row) {
 	}
 	if !m.isDone(false) { // if the remaining changes are refused, the time ends with the last commit
 		atLeast(row, "change_ms", Milliseconds(cmp.Or(m.committedAt, m.now)-cmp.Or(m.firstAt, m.now)))
+	}
+	if m.timesSteps {
+		m.reportPending(row)
+	}
+}
+
+// reportPending fills changing_ms, which has a value in the same trials as change_ms.
+func (m *Changes) reportPending(row *Row) {
+	total := m.pendingFor
+	if m.faults.IsChanging() {
+		total += m.now - m.pendingSince
+	} else if m.committedAt != 0 {
+		row.ChangingMS = Milliseconds(total)
+	}
+	if !m.isDone(false) {
+		atLeast(row, column.Changing, Milliseconds(total))
 	}
 }

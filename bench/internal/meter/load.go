@@ -62,6 +62,7 @@ type Load struct {
 	overlaps    int                                    // operations during which one of the other kind finished
 	resume      resumeMeter
 	behind      staleServerMeter
+	unread      unreadMeter
 }
 
 // These constants index the arrays that have one element per kind of operation.
@@ -121,6 +122,7 @@ func (m *Load) reset(c *Config) bool {
 	m.stale.Reset()
 	m.staleTime.reset()
 	m.behind.reset(c)
+	m.unread.reset(c)
 	m.ownWrite.reset()
 	m.regions.reset()
 	if m.visible != nil {
@@ -210,6 +212,7 @@ func (m *Load) Record(o *workload.Operation) {
 	if kind == reading {
 		m.readsByRole[o.Role].add(o)
 		m.regions.add(o)
+		m.unread.record(o, m.cluster)
 	}
 }
 
@@ -242,6 +245,7 @@ type messageCounter interface {
 // onFault records a fault in the time series.
 func (m *Load) onFault(now Time, f *faultReport) {
 	m.faultAt = min(m.faultAt, now)
+	m.unread.onFault(f, m.cluster)
 	if w := m.windowAt(now); w != nil {
 		w.faults = append(w.faults, f.Kind)
 	}
@@ -271,6 +275,7 @@ func (m *Load) report(row *Row) {
 	}
 	reportReads(row, &m.byKind[reading], &all)
 	m.reportStaleTimes(row)
+	m.unread.report(row)
 	m.ownWrite.report(row)
 	if m.visible != nil {
 		m.reportFollowerLags(row)

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/expression"
+	"raftzab/internal/column"
 	"raftzab/internal/scenario"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -95,12 +97,26 @@ func (m measure) inUnit(e number.Estimate) number.Estimate {
 func requestedColumns(s *scenario.Scenario) (names []string) {
 	for i := range s.Cells {
 		for _, name := range s.Cells[i].Settings.Columns {
-			if !slices.Contains(names, name) {
-				names = append(names, name)
+			for _, shown := range columnsFor(name, s, &s.Cells[i]) {
+				if !slices.Contains(names, shown) {
+					names = append(names, shown)
+				}
 			}
 		}
 	}
 	return append(names, scenario.Counters(s)...)
+}
+
+// columnsFor returns what the table shows for a column of a cell. Every membership change implies change_ms, which can consist
+// mostly of the scenario's own pauses, so it gives way unless the user has named it.
+func columnsFor(name string, s *scenario.Scenario, c *run.Cell) []string {
+	switch {
+	case name != "change_ms" || scenario.WhyUnmeasured(c, column.Changing) != "":
+		return []string{name}
+	case slices.Contains(s.Named, name):
+		return []string{column.Changing, name}
+	}
+	return []string{column.Changing}
 }
 
 // requestedMeasures returns a measure for each of the requestedColumns.

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"raftzab/internal/scenario"
 )
 
 // headingsOf returns the lines of a table that name a measure or explain it.
@@ -50,5 +52,26 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		if !regexp.MustCompile(c.want).MatchString(got) || c.unwanted != "" && regexp.MustCompile(c.unwanted).MatchString(got) {
 			t.Errorf("%s: want %q without %q, got\n%s", name, c.want, c.unwanted, got)
 		}
+	}
+}
+
+func TestTheTableLeavesOutThePauseBetweenChanges(t *testing.T) {
+	const changes = "network.delay = '5ms'; cluster.leader = 'node:1'; " +
+		"fault = [{at = '2s', kind = 'remove', target = 'node:2'}, {at = '5s', kind = 'add', target = 'node:2'}]; "
+	got := printCells("", simulate(t, 1, 1, "'raft'", changes)...)
+	if !regexp.MustCompile(`reconfiguring \(ms\)\D+1 +40\n`).MatchString(got) || strings.Contains(got, "first to last") {
+		t.Errorf("want only the two changes of 20 ms each, got\n%s", got)
+	}
+}
+
+func TestANamedChangeTimeStaysInTheTable(t *testing.T) {
+	const text = "run = [{mode = 'sim', systems = ['raft'], trials = 1}]\ncluster.voters = 3\ncolumns = ['change_ms']\n" +
+		"fault = [{at = '2s', kind = 'remove', target = 'follower'}]"
+	s, err := scenario.LoadText("test.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Join(requestedColumns(s), " "); !strings.HasPrefix(got, "changing_ms change_ms ") {
+		t.Errorf("the table shows %s, want both times", got)
 	}
 }

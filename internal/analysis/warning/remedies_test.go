@@ -78,6 +78,10 @@ var remedyCases = []remedyCase{
 	{name: "short-observe", keys: raft + "observe = '500ms'; workload.clients = 3; clients.delay = '200ms'; "},
 	{"growing-backlog", raft + "observe = '1s'; workload = {clients = 3, rate = 300, value_size = 1000, timeout = '10s'}; " +
 		"network.bandwidth = 1.5e6; clients.delay = '1ms'; raft.election_timeout = '3s-4s'; ", []string{"workload.rate=50"}},
+	{name: "unread-servers", keys: zab + manyReads + fault("crash", "follower", "for = '500ms'")},
+	{name: "unread-servers", keys: raft + "observe = '3s'; workload = {clients = 1, rate = 200, reads = 0.5}; " +
+		"cluster.leader = 'node:1'; " + fault("disk", "node:3", "fsync = '100ms'")},
+	{"scheduled-wait", raft + "cluster.voters = 5; " + twoRestarts, []string{"for = '3s' => for = '3s', measure = true"}},
 	{"growing-staleness", raft + reads + "columns = ['stale_time_ms']; " + fault("isolate", "follower"),
 		[]string{"'follower' => 'follower', for = '100ms'"}},
 	{"brief-follower-reads", raft + reads + "columns = ['stale_time_ms']; workload.attach = 'leader'; " + fault("transfer",
@@ -113,7 +117,7 @@ var remedyCases = []remedyCase{
 // withoutCase lists the other warnings, by the reason why no change of a setting can be tested.
 var withoutCase = map[string][]string{
 	"states a limit, and sends the reader to live runs or to another comparison": {"unequal-successors", "light-servers",
-		"separate-sessions", "paused-reads",
+		"separate-sessions", "connected-clients", "paused-reads",
 		"slow-start", "delayed-acks", "message-sizes", "overload", "disk-bandwidth", "snapshot-costs"},
 	"concerns the machine or the files": {"unreadable-setting", "congestion-control", "broken-connections", "disturbed",
 		"dependent-trials",

@@ -14,7 +14,7 @@ import (
 )
 
 var setupKinds = []*kind{closedLoop, clientTimeout, abandonedRequests, separateSessions, fixedTime, initLimit,
-	unreadableSetting, congestionControl, brokenConnections}
+	connectedClients, scheduledWait, unreadableSetting, congestionControl, brokenConnections}
 
 var closedLoop = &kind{
 	name:    "coordinated-omission",
@@ -146,7 +146,7 @@ func (c *cell) messageInterval(probed bool) time.Duration {
 var initLimit = &kind{
 	name:    "init-limit",
 	when:    "Judging by the data size and the links, a Zab server needs longer than initLimit to synchronize. In stored results, a server must also have joined late.",
-	columns: recovery.and(named("change_ms", "outside", "settled", "snapshots_installed")),
+	columns: recovery.and(named("change_ms", "changing_ms", "outside", "settled", "snapshots_installed")),
 	key:     "zab.init_limit",
 	class: where(func(c *cell) bool {
 		if !c.Uses("zab.init_limit") || c.initLimit() == 0 {

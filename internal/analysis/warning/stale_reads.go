@@ -1,16 +1,79 @@
 package warning
 
 import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
 	"raftzab/internal/analysis"
 	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
-var staleReadKinds = []*kind{growingStaleness, startupStaleness, briefFollowerReads, noStaleTime, brokenLease}
+var staleReadKinds = []*kind{unreadServers, growingStaleness, startupStaleness, briefFollowerReads, noStaleTime, brokenLease}
 
 // readAges has the columns that say how far the stale reads were behind.
 var readAges = named("stale_time_ms", "k_max", "k_p99", "t_max_ms", "t_p99_ms")
+
+var unreadServers = &kind{
+	name:    "unread-servers",
+	when:    "A server that a fault had affected could answer local reads, but its clients had left, or it never had any.",
+	columns: staleness,
+	class:   where(func(c *cell) bool { return c.hasRow(hasUnreadServer) }),
+	sentence: func(g groups) string {
+		return "In " + trials(g.count(hasUnreadServer)) + ", a server had no readers after a fault affected it, " +
+			"so the numbers may miss the stalest data"
+	},
+	remedy: "Set workload.stay = true, or add a new server as the only observer and read there",
+	remedyFor: func(g groups) string {
+		var remedies []string
+		for _, c := range g.all() {
+			for _, t := range c.trials.Rows {
+				for _, id := range strings.Fields(t.UnreadServers) {
+					remedies = Union(remedies, []string{c.howToReadAt(id)})
+				}
+			}
+		}
+		slices.Sort(remedies)
+		return strings.Join(remedies, ". ")
+	},
+}
+
+func hasUnreadServer(t *results.Trial) bool { return t.UnreadServers != "" }
+
+// howToReadAt names all changes that keep a reader at a server, because workload.stay alone conflicts with other keys.
+func (c *cell) howToReadAt(server string) string {
+	members := c.Cluster.Voters + c.Cluster.Observers
+	if id, _ := strconv.Atoi(server); id > members { // workload.stay divides the clients among the initial members
+		return `To read at an added server, add it with role = "observer" as the only observer, ` +
+			`and set readers.attach = "observers"`
+	}
+	var keys, conflicts []string
+	if !c.Workload.Stay {
+		keys = append(keys, "workload.stay = true")
+	}
+	if c.Workload.Clients < members {
+		keys = append(keys, fmt.Sprintf("workload.clients = %d", members))
+	}
+	if c.Clients.IsStock() {
+		keys = append(keys, `clients.library = "own"`)
+	}
+	for _, key := range []string{"workload.attach", "readers.attach", "writers.attach"} {
+		if c.wrote(key) && c.written[key] != "any" {
+			conflicts = append(conflicts, key)
+		}
+	}
+	if keys == nil { // the server's clients are busy writing, or read too rarely
+		return "Raise workload.clients or workload.reads"
+	}
+	remedy := "Set " + JoinWords(keys)
+	if conflicts != nil {
+		remedy += ", and remove " + JoinWords(conflicts)
+	}
+	return remedy + "; writers then stay too, so use that run only for staleness"
+}
 
 var growingStaleness = &kind{
 	name:    "growing-staleness",

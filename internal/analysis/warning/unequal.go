@@ -292,7 +292,7 @@ var probes = &kind{
 var backlog = &kind{
 	name:    "unequal-backlog",
 	when:    "In Zab every server accepts probe writes, so the log grows faster than in Raft while a server is down.",
-	columns: named("join_ms", "snapshots_installed", "change_ms"),
+	columns: named("join_ms", "snapshots_installed", "change_ms", "changing_ms"),
 	key:     "probe.interval",
 	remedy:  "Use a longer probe.interval, or add a workload that writes much more than the probes",
 	remedyFor: func(g groups) string {
@@ -317,7 +317,7 @@ var backlog = &kind{
 		return notForwarded
 	},
 	affects: func(c *cell, column string) bool {
-		return column != "change_ms" || c.hasFault(fault.Add)
+		return column != "change_ms" && column != "changing_ms" || c.hasFault(fault.Add)
 	},
 	sentence: func(g groups) string {
 		return fmt.Sprintf("A recovering server has more entries to fetch in %s, where every server accepts the measurement writes, "+
@@ -374,7 +374,7 @@ var isolatedLeader = &kind{
 var spares = &kind{
 	name:    "unequal-spares",
 	when:    "A running Zab spare already has the log when it is added.",
-	columns: staleness.and(visibility, named("join_ms", "change_ms")),
+	columns: staleness.and(visibility, named("join_ms", "change_ms", "changing_ms")),
 	key:     "cluster.spare",
 	remedy:  "List the server in cluster.absent, and add a fault of kind start",
 	peers:   otherSystems,

@@ -1,6 +1,7 @@
 package caption
 
 import (
+	"strings"
 	"testing"
 
 	"raftzab/results"
@@ -27,6 +28,25 @@ func TestCaptionsNameTheClientsOfProducts(t *testing.T) {
 		got.addClients()
 		if got.String() != c.want {
 			t.Errorf("the caption of %s is %q, want %q", c.y, got.String(), c.want)
+		}
+	}
+}
+
+func TestCaptionsOfClientMetricsSayWhomALinkFaultCutsOff(t *testing.T) {
+	for _, c := range []struct {
+		kind, y string
+		want    bool
+	}{
+		{"isolate", "mean(longest_wait_ms)", true},
+		{"flap", "max(t_max_ms)", true},
+		{"isolate", "mean(rounds)", false},
+		{"power-off", "mean(longest_wait_ms)", false},
+	} {
+		faults := []byte(`{"Faults": [{"Kind": "` + c.kind + `"}]}`)
+		got := draftOf(c.y, results.Cell{Mode: "sim", System: "raft", Settings: faults})
+		got.addFault()
+		if strings.Contains(got.String(), "clients' connections") != c.want {
+			t.Errorf("the caption of %s under %s is %q", c.y, c.kind, got.String())
 		}
 	}
 }

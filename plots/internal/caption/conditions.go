@@ -98,6 +98,9 @@ func (c *draft) addFault() {
 	c.addIf(!isSaid && !isInTitle, text)
 	c.addIf(strings.Contains(text, "are cut") && slices.ContainsFunc(c.cells, cutsOneWay),
 		"A one-way cut also blocks TCP acknowledgements, which soon stalls the other direction")
+	hasLinkFault := func(cell results.Cell) bool { return settings.HasLinkFault(settings.Of(cell.Settings)) }
+	showsClients := c.showsOnAnyAxis(dependsOnClients) || slices.ContainsFunc(c.columns(), isOfRequests)
+	c.addIf(showsClients && slices.ContainsFunc(c.cells, hasLinkFault), "Link faults do not affect clients' connections")
 }
 
 // cutsOneWay reports whether a cell cuts one direction of a stream.

@@ -19,7 +19,7 @@ func (s *Setup) Notes() (all []Note) {
 		all = append(all, notesOf(key, users, false)...)
 		all = append(all, notesOf(key, s.cellsWith(key), true)...)
 	}
-	for _, row := range append(s.design(), s.rowsOf("faults", s.exactFaults)...) {
+	for _, row := range slices.Concat(s.design(), s.rowsOf("faults", s.exactFaults), s.linkFaultRows()) {
 		all = append(all, Note{"design", row.What, row.Is})
 	}
 	return all

@@ -48,7 +48,16 @@ func (s *Setup) Rows() []Row {
 		}),
 		s.rowsOf("per server", func(c *cell) string { return inWords(c, "node", 0, section.node) }),
 		s.rowsOf("requests", func(c *cell) string { return inWords(c, "request", 0, section.request) }),
-		s.rowsOf("faults", s.exactFaults))
+		s.rowsOf("faults", s.exactFaults),
+		s.linkFaultRows())
+}
+
+// linkFaultRows says whom the faults cut off, because "isolated" alone suggests that clients lose the server too.
+func (s *Setup) linkFaultRows() []Row {
+	if !slices.ContainsFunc(s.cells, func(c *cell) bool { return settings.HasLinkFault(c.settings) }) {
+		return nil
+	}
+	return []Row{{"link faults", "affect only the links between servers; clients still reach every running server"}}
 }
 
 // design says which combinations ran, and how often.
