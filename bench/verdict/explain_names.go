@@ -18,13 +18,14 @@ import (
 const (
 	ofOtherSystems = " is reported only by other systems; use another column, or another system"
 
-	needsWorkload = `needs clients; use workload = {clients = 10, reads = 0.5} and observe = "10s" before the first section`
+	setObserve    = "set observe before the first section, long enough for any faults and the recovery"
+	needsWorkload = "needs clients; use workload = {clients = 10, reads = 0.5}, and " + setObserve
 	needsReads    = "needs clients that read; use clients = 10 and reads = 0.5 in [workload]"
 )
 
 // groupRemedies says how a scenario gets each group of optional columns.
 var groupRemedies = map[string]string{
-	"observe":  `needs a trial of fixed length; use observe = "10s" before the first section`,
+	"observe":  "needs a trial of fixed length; " + setObserve,
 	"probes":   `needs a fault and probes; use interval = "10ms" in [probe], or rerun if the results are from an earlier version`,
 	"workload": needsWorkload,
 	"phase":    `needs the setup of the Raft paper; use phase = "heartbeat" in the leader's fault`,

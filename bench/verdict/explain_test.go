@@ -39,7 +39,7 @@ func TestAnErrorSaysWhatToWrite(t *testing.T) {
 		{errorOf("mean(raft.messages_request_vote)", plain), `use columns = ["messages_by_type"]`},
 		{errorOfRule("mean(zab.connect_retries) > 1", plain), `use columns = ["connect_retries"]`},
 		{errorOfRule("mean(raft.connect_retries) > 1", plain), "is reported only by other systems"},
-		{errorOf("mean(up)", plain), `use observe = "10s"`},
+		{errorOf("mean(up)", plain), "set observe"},
 		{errorOf("median(write_latency_ms)", plain), "use workload = {"},
 		{errorOf("mean(by_role.stale)", plain), "reads = 0.5 in [workload]"},
 		{errorOf("mean(monotonic_violations)", plain), "reads = 0.5 in [workload]"},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 )
 
@@ -21,6 +22,24 @@ func (f *source) warnOfBareEtcd() {
 		slices.ContainsFunc([]string{"raft.prevote", "raft.check_quorum", "etcd.prevote", "etcd.check_quorum"}, isWritten) {
 		return
 	}
-	f.r.warn(origin{file: f.path},
-		`etcd is the bare etcd/raft library, without the server's options; for those, use "etcd-server"`)
+	remedy := `use "etcd-server"`
+	needsLibrary := func(c run.Cell) bool { return isLibrary(c) && !suitsEtcdServer(c.Settings) }
+	if slices.ContainsFunc(s.Cells, needsLibrary) {
+		remedy = "set prevote = true and check_quorum = true in [etcd]" // the server's error would send the user back here
+	}
+	f.r.warn(origin{file: f.path}, "etcd is the bare etcd/raft library, without the server's options; for those, "+remedy)
+}
+
+// suitsEtcdServer reports whether the model of the server has all that some settings of the library use, apart from the
+// timeouts, for which its errors name a valid value.
+func suitsEtcdServer(s run.Settings) bool {
+	server, defaults := lookupSystem("etcd-server"), catalog.Of("etcd-server").Defaults
+	s.Raft.ElectionTimeout = run.Range{Min: run.Duration(defaults.ElectionMin), Max: run.Duration(defaults.ElectionMax)}
+	s.Raft.Heartbeat, s.Raft.CheckQuorum = run.Duration(defaults.Heartbeat), nil
+	var unset run.Settings
+	if lookupSystem("etcd").Complete(&unset); s.Raft.Window == unset.Raft.Window { // a default of the library is no choice
+		s.Raft.Window = 0
+	}
+	lacksFault := func(f run.FaultSpec) bool { return !server.Supports(run.World{Mode: run.Sim}, f.Kind) }
+	return s.Cluster.Spare == 0 && !slices.ContainsFunc(s.Faults, lacksFault) && len(server.Check(run.Sim, &s)) == 0
 }

@@ -11,3 +11,13 @@ func TestTheLibraryWithDefaultOptionsGetsAWarningThatNamesTheServer(t *testing.T
 		{library + "; raft.§", "check_quorum = true", "heartbeat = '50ms'", server},
 	})
 }
+
+func TestTheServerIsNamedOnlyIfItAcceptsTheScenario(t *testing.T) {
+	const keys = "set prevote = true and check_quorum = true in [etcd]"
+	library := runOf("sim", "etcd")
+	checkRemarks(t, []border{
+		{library + "; cluster.observers = §", "0", "1", keys},
+		{library + "; raft.§", "election_timeout = '100ms-150ms'", "window = 8", keys},
+		{library + "; " + faultsOf("at = '2s', target = 'leader', kind = '§'"), "crash", "remove", keys},
+	})
+}

@@ -337,7 +337,7 @@ columns = ["votes_unheard", "votes_unheard"]
 name = "a"
 columns = ["level"]
 `,
-		`x.toml:12: case[0].columns: level needs observe to be longer than 1s; use observe = "10s", or remove the column`},
+		`x.toml:12: case[0].columns: level needs observe to be longer than 1s; let it cover the recovery, or remove the column`},
 	{`an overlap with a leader that is dead`, `[[fault]]
 at = "2s"
 kind = "crash"

@@ -6,7 +6,7 @@ at = "2s"
 to = "leader"
 write = 1
 `,
-		`x.toml:10: request: individual requests need a fixed-length trial; try adding observe = "5s"`},
+		`x.toml:10: request: individual requests need a fixed-length trial; try adding observe = "10s"`},
 	{`a request that does nothing`, `[[request]]
 at = "2s"
 to = "leader"

@@ -191,6 +191,11 @@ func (v *validator) checkObserve() {
 	}
 }
 
+// observeKeys returns the keys with which a cell that lacks observe would see its faults and requests to the end.
+func (v *validator) observeKeys() string {
+	return settings.ObserveKeys(settings.TimeToObserve(v.s, v.protocol, 0), v.s)
+}
+
 // mayBeFirst reports whether fault i can occur before all other faults.
 func mayBeFirst(faults []run.FaultSpec, i int) bool {
 	return !slices.ContainsFunc(faults, func(p run.FaultSpec) bool {

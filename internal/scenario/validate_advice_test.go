@@ -46,6 +46,9 @@ func TestAdviceOnATimeoutBeginsWhereTheTimeoutIsTooShort(t *testing.T) {
 		{lossy + "raft.heartbeat = '§'", "70ms", "71ms", lost},
 		{lossy + "network.rto_min = '§'", "65ms", "66ms", lost},
 		{"link = [{from = [1], to = [2], loss = §}]", "0", "0.01", lost},
+		{"cluster.observers = 1; link = [{from = [1], to = [§], loss = 0.01}]", "6", "2", lost},
+		{faultsOf("at = '2s', kind = 'link', from = '§', delay = '200ms'"), "follower", "leader", trip},
+		{"link = [{from = [1], to = [2], delay = 'uniform(10ms, §)'}]", "80ms", "90ms", late},
 		{runOf("live", "etcd-server") + "; raft.election_timeout = '1s-2s'; raft.heartbeat = '§'", "100ms", "90ms", "counts time in heartbeats"},
 	})
 }
@@ -126,4 +129,19 @@ func TestAFaultFromAllServersNeedsReceivers(t *testing.T) {
 		{link, "from = [1, 2]", "from = [1, 2, 3]", "selects no link"},
 		{link, "from = [1, 2, 3], to = [1, 2, 3]", "from = [3, 2, 1]", "selects no link"},
 	})
+}
+
+func TestAnErrorProposesValuesThatCoverTheFaults(t *testing.T) {
+	const clients = "workload.clients = 1; "
+	for keys, want := range map[string]string{
+		clients + faultsOf("at = '5s', kind = 'pause', target = 'leader', for = '40s'"): `observe = "90s" and limit = "96s"`,
+		faultsOf("at = '5s', kind = 'rolling-restart', down = '9s'"):                    `observe = "110s" and limit = "115s"`,
+		"request = [{at = '20s', to = 'leader', write = 1}]":                            `observe = "40s"`,
+		clients + "observe = '2s'; workload.reads = 1; workload.read_mode = 'lease'; " +
+			"node = [{id = [1], clock_drift = -0.05}]": "clock_drift = 0.05",
+	} {
+		if _, err := loadKeys(t, keys); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s\nerror = %v, want %q in it", keys, err, want)
+		}
+	}
 }

@@ -163,6 +163,9 @@ func (v *validator) checkMeasured(plan []scheduledFault) {
 
 // canEndLeadership reports whether a fault can hit the leader, or take away its majority.
 func (v *validator) canEndLeadership(p *run.FaultSpec) bool {
+	if v.s.SparesVoters(*p) {
+		return false
+	}
 	switch p.Kind {
 	case fault.Heal, fault.Restart, fault.Resume, fault.Start:
 		return false
@@ -171,8 +174,6 @@ func (v *validator) canEndLeadership(p *run.FaultSpec) bool {
 	case fault.Partition, fault.Clock:
 		return !v.isObserver(p.Target)
 	}
-	sparesLeader := func(t fault.Target) bool {
-		return t.Who == fault.Follower && v.s.Cluster.Voters > 2 || t.Who == fault.Observer || t.Who == fault.Fixed && v.isObserver(t)
-	}
+	sparesLeader := func(t fault.Target) bool { return t.Who == fault.Follower && v.s.Cluster.Voters > 2 }
 	return !sparesLeader(p.Target) && !sparesLeader(p.From) && !sparesLeader(p.To) || p.From.Who == fault.Leader || p.To.Who == fault.Leader
 }

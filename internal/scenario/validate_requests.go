@@ -13,7 +13,7 @@ func (v *validator) checkRequests() {
 		return
 	}
 	if s.Observe == 0 && v.d.isValid("observe") {
-		v.fail("request", "individual requests need a fixed-length trial; try adding observe = \"5s\"")
+		v.fail("request", "individual requests need a fixed-length trial; try adding %s", v.observeKeys())
 	}
 	writerOf := map[int]int{}
 	for i := range s.Requests {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftzab/bench/random"
-	"raftzab/bench/run"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
@@ -43,8 +42,9 @@ func (v *validator) checkTimeouts(facts *catalog.System) {
 		text := fmt.Sprintf("%s can time out after %v, but ", system, timeout) + fmt.Sprintf(format, args...)
 		v.r.advise(v.originOf(key), text)
 	}
-	lossy := s.Network.Loss > 0 || slices.ContainsFunc(s.Links, func(l run.Link) bool { return l.Loss != nil && *l.Loss > 0 })
-	rtt, jitter := settings.QuorumRoundTrip(s), delaySpread(&s.Network.Delay)
+	worst := &settings.AtWorst(settings.AmongVoters(s)).Network
+	lossy, jitter := worst.Loss > 0, max(delaySpread(&s.Network.Delay), delaySpread(&worst.Delay))
+	rtt, _ := settings.SlowestQuorum(s)
 	rto := time.Duration(cmp.Or(s.Network.RTOMin, 200*millisecond))
 	repair := rtt + min(heartbeat, rto) // the next heartbeat or a timeout reveals a loss
 	switch {

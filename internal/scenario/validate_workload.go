@@ -28,7 +28,7 @@ func (v *validator) checkWorkload() {
 		return
 	}
 	if s.Observe == 0 && v.d.isValid("observe") {
-		v.fail("workload.clients", "need observe, which sets how long they run; use observe = \"10s\" above the first [section]")
+		v.fail("workload.clients", "need observe, which sets how long they run; use %s above the first [section]", v.observeKeys())
 	}
 	if w.Rate < 0 || math.IsInf(w.Rate, 0) || w.Rate > maxRate {
 		v.fail("workload.rate", "%g is not a valid rate; use operations per second, up to %g, or remove it for a closed loop", w.Rate, maxRate)

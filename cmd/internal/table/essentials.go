@@ -83,7 +83,8 @@ func electsUnprobed(c runner.Cell) bool {
 func staysUntested(c runner.Cell) bool {
 	x := &c.Spec.Settings
 	hasClients := x.Probe.Interval > 0 || x.Workload.Clients > 0 || len(x.Requests) > 0
-	return !hasClients && slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeaderStayed == 1 })
+	hitsVoters := len(settings.AmongVoters(x).Faults) > 0
+	return !hasClients && hitsVoters && slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeaderStayed == 1 })
 }
 
 // hasRareOutage reports whether the median hides a trial with a much longer wait.

@@ -16,6 +16,7 @@ type cell struct {
 	*results.Cell
 	*settings.Settings
 	data     *results.Data
+	scenario *Finder        // has all cells of the results, whichever an output shows
 	trials   *analysis.Cell // has no rows before the run, or if the data files are missing
 	replaced []results.Trial
 	origin   results.Origin
@@ -110,7 +111,15 @@ func (c *cell) timeout() (low, high time.Duration) {
 }
 
 // losesPackets reports whether a link between servers loses packets at some time.
-func (c *cell) losesPackets() bool {
-	isLossy := func(l settings.Link) bool { return l.Loss != nil && *l.Loss > 0 }
-	return c.Network.Loss > 0 || slices.ContainsFunc(c.Links, isLossy) || c.countFaults(addsLoss) > 0
+func (c *cell) losesPackets() bool { return settings.AtWorst(c.Settings).Network.Loss > 0 }
+
+// hasVoterFault reports whether a matching fault hits a server that can vote. No other fault can cause an election.
+func (c *cell) hasVoterFault(match func(settings.FaultSpec) bool) bool {
+	return slices.ContainsFunc(settings.AmongVoters(c.Settings).Faults, match)
+}
+
+// slowestRoundTrip returns the round trip from the leader to a majority when the links are at their slowest.
+func (c *cell) slowestRoundTrip() time.Duration {
+	roundTrip, _ := settings.SlowestQuorum(c.Settings)
+	return roundTrip
 }

@@ -53,6 +53,6 @@ func DependsOnWriters(m *results.Cell, column string) bool {
 func DependsOnBackoff(m *results.Cell, column string) bool {
 	const heavyLoss = 0.1 // several retransmissions in a row are then lost now and then
 	c := &cell{Cell: m, Settings: settings.Of(m.Settings)}
-	waitsLong := c.longestCut() > boundedRTO || c.hasFault(fault.Chaotic) || c.Network.Loss >= heavyLoss
+	waitsLong := c.longestCut() > boundedRTO || c.hasFault(fault.Chaotic) || settings.AtWorst(c.Settings).Network.Loss >= heavyLoss
 	return waitsLong && c.simulatesTCP() && c.rtoMax() != sysctl.DefaultRTO && backoff.columns.has(column)
 }

@@ -35,7 +35,8 @@ var overload = &kind{
 	}),
 	sentence: says("The simulated servers are near saturation, " +
 		"so real servers may be several times faster or slower, and leader stability may differ"),
-	remedy: confirmLive,
+	remedy:    confirmLive,
+	remedyFor: groups.confirmation,
 }
 
 // largestComparedValue is the size in bytes up to which busy servers were compared with real ones.
@@ -50,8 +51,9 @@ var hugeValues = &kind{
 		isHuge := c.writes() && c.Workload.ValueSize > largestComparedValue
 		return isHuge && c.CPU.Kilobyte > 0 && (c.Workload.Rate == 0 || c.writesQuickly())
 	}),
-	sentence: says("Disk bandwidth is not modelled, so real servers may be much slower with large values"),
-	remedy:   confirmLive,
+	sentence:  says("Disk bandwidth is not modelled, so real servers may be much slower with large values"),
+	remedy:    confirmLive,
+	remedyFor: groups.confirmation,
 }
 
 var freeSnapshots = &kind{
@@ -63,9 +65,10 @@ var freeSnapshots = &kind{
 		expectsCosts := c.hasCosts() || c.sweeps("snapshot_entries") && len(c.Faults) == 0
 		return c.isSimulated() && c.writes() && c.Cluster.SnapshotEntries > 0 && expectsCosts
 	}),
-	affects:  exceptFixedRate,
-	sentence: says("The CPU cost of snapshots is not modelled, so they may slow real servers much more"),
-	remedy:   confirmLive,
+	affects:   exceptFixedRate,
+	sentence:  says("The CPU cost of snapshots is not modelled, so they may slow real servers much more"),
+	remedy:    confirmLive,
+	remedyFor: groups.confirmation,
 }
 
 // leaderUtilization returns the share of the leader's processor time that a fixed rate needs, even with the largest batches.

@@ -8,7 +8,8 @@ import (
 )
 
 func TestSamplesComeFromTheManifestOrAreNamedAsUnknown(t *testing.T) {
-	const settings = `{"Clients": {"Delay": "samples(delays.csv)"}, "Workload": {"Clients": 1, "Timeout": "1s"}}`
+	const settings = `{"Cluster": {"Voters": 3}, "Clients": {"Delay": "samples(delays.csv)"},
+		"Workload": {"Clients": 1, "Timeout": "1s"}}`
 	for file, want := range map[string]string{
 		"delays.csv": "[short-request-timeout]",
 		"other.csv":  "(clients.delay: the manifest has no readable copy of delays.csv)",

@@ -84,7 +84,7 @@ func (c *cell) whyNoLeader() string {
 		return shortLimit
 	case c.campaignsInLockstep():
 		return narrowRange
-	case c.hasCosts() || c.CPU.Quota > 0 || c.Network.Bandwidth > 0:
+	case c.hasCosts() || c.CPU.Quota > 0 || c.limitsBandwidth():
 		return busyCores
 	}
 	return otherCause
@@ -96,7 +96,7 @@ func (c *cell) voteTime() time.Duration {
 	if c.System == "hashicorp" { // six for the candidate, and then six for the voter
 		fsyncs = 12
 	}
-	return settings.QuorumRoundTrip(c.Settings) + fsyncs*mean(&c.Disk.Fsync)
+	return c.slowestRoundTrip() + fsyncs*mean(&c.Disk.Fsync)
 }
 
 // votesTooSlowly reports whether a candidate can give up before its votes arrive. Each new round then fails in the same way.
@@ -152,19 +152,53 @@ var unobservedWait = &kind{
 		return c.Observe == 0 && !settings.OnlyKillsLeader(c.Settings) && (!c.hasRows() || c.hasRow(isBound))
 	}),
 	sentence: says("Trials end before the faults take full effect, so the longest write stall is a lower bound"),
-	remedy:   `Set observe = "10s", or any time long enough to cover the faults and the recovery`,
+	remedy:   "Set observe to a time that covers the faults and the recovery",
+	remedyFor: func(g groups) string {
+		return g.setObserve((*cell).timeToObserve) + ", to cover the faults and the recovery"
+	},
+}
+
+// setObserve returns the remedy of a longer observation. The key applies to the whole scenario, so the value suits the cells
+// without the warning too, and shortens no trial.
+func (g groups) setObserve(needed func(*cell) time.Duration) string {
+	var observe time.Duration
+	var all []*settings.Settings
+	for _, c := range g.first().scenario.cells {
+		if c.Mode != "conversation" {
+			observe, all = max(observe, needed(c), time.Duration(c.Observe)), append(all, c.Settings)
+		}
+	}
+	return "Set " + settings.ObserveKeys(observe, all...)
+}
+
+func (c *cell) timeToObserve() time.Duration {
+	var outageMS float64
+	for _, t := range c.trials.Rows {
+		for _, column := range []string{"elect_ms", analysis.LongestWait} {
+			if x := analysis.RangeOf(t, column); !x.IsAbsent() && x.Low > outageMS {
+				outageMS = x.Low
+			}
+		}
+	}
+	return settings.TimeToObserve(c.Settings, c.Protocol(), time.Duration(outageMS)*time.Millisecond)
 }
 
 var shortTrial = &kind{
 	name:    "short-trial",
-	when:    "The leader survived, but the trial ended before a partition or pause could show its effect.",
+	when:    "The leader survived, but the trial ended before a partition or pause of a voter could show its effect.",
 	columns: failover.and(named("leader_stayed", "leader_changes")),
 	class: where(func(c *cell) bool {
 		hasOtherWarning := c.Observe == 0 && c.trials.HasWaits() // unobservedWait
-		return !hasOtherWarning && c.hasRow(hasStayed) && slices.ContainsFunc(c.Faults, c.mayDeposeAfterEnd)
+		return !hasOtherWarning && c.hasRow(hasStayed) && c.hasVoterFault(c.mayDeposeAfterEnd)
 	}),
 	sentence: says("Trials in which the leader survived ended too soon after the fault to rule out a later election"),
 	remedy:   "Use a larger value for limit or observe",
+	remedyFor: func(g groups) string {
+		if slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Observe == 0 }) {
+			return ""
+		}
+		return g.setObserve((*cell).timeToObserve)
+	},
 }
 
 func hasStayed(t *results.Trial) bool { return t.LeaderStayed == 1 }

@@ -33,7 +33,7 @@ func WithTrials(d *results.Data, trials []*analysis.Cell) *Finder {
 	samples, writing := samplesIn(d.Manifest.Tables), writingOf(&d.Manifest)
 	for i := range d.Manifest.Cells {
 		m := &d.Manifest.Cells[i]
-		c := &cell{Cell: m, data: d, writing: writing, stalled: map[string]float64{},
+		c := &cell{Cell: m, data: d, scenario: f, writing: writing, stalled: map[string]float64{},
 			trials: &analysis.Cell{ID: IDOf(m)}, corrections: correctionsWithoutRun(d)}
 		c.decodeSettings(samples)
 		f.add(c)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
 	"raftzab/internal/machine/sysctl"
 	"raftzab/internal/settings"
@@ -51,12 +50,7 @@ var brokenConnections = &kind{
 	remedy:   obtainSettings,
 }
 
-func (c *cell) limitsBandwidth() bool {
-	isSet := func(bandwidth *float64) bool { return bandwidth != nil && *bandwidth > 0 }
-	ofLink := func(l settings.Link) bool { return isSet(l.Bandwidth) }
-	ofFault := func(f settings.FaultSpec) bool { return f.Kind == fault.Link && isSet(f.Bandwidth) }
-	return c.Network.Bandwidth > 0 || slices.ContainsFunc(c.Links, ofLink) || c.countFaults(ofFault) > 0
-}
+func (c *cell) limitsBandwidth() bool { return settings.AtWorst(c.Settings).Network.Bandwidth > 0 }
 
 // rtoMax returns the longest wait for a retransmission after a cut.
 func (c *cell) rtoMax() time.Duration {

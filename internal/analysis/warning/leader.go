@@ -39,7 +39,7 @@ var successor = &kind{
 	peers:   otherSystems,
 	class: func(c *cell) string {
 		switch {
-		case !c.placesLeader() || !slices.ContainsFunc(c.Faults, mayHitLeader) || !settings.PlacesDiffer(c.Settings):
+		case !c.placesLeader() || !c.hasVoterFault(mayHitLeader) || !settings.PlacesDiffer(c.Settings):
 			return ""
 		case c.hasRows() && !c.hasRow(func(t *results.Trial) bool { return !hasStayed(t) }):
 			return ""

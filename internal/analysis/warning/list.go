@@ -14,8 +14,8 @@
 //	corrections.go         errors of earlier versions
 //	conditions.go          conditions = "equal" as a remedy
 //
-// Package internal/settings has the rules that the drivers use too, such as a server's timeout. The files cell.go,
-// faults.go and written.go add what only warnings ask.
+// Package internal/settings has the rules that others use too, such as a server's timeout and the slowest links. The files
+// cell.go, faults.go and written.go add what only warnings ask.
 //
 // A [Finder] says which warnings a column of a cell has. A [Sheet] collects those of one output.
 package warning

@@ -1,13 +1,16 @@
 package warning
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"raftzab/internal/settings"
+	"raftzab/protocols"
 	"raftzab/results"
 )
 
@@ -32,17 +35,19 @@ var shortTimeout = &kind{
 	}),
 	sentence:  says("The request timeout expires before a reply can arrive"),
 	remedy:    raiseTimeout,
-	remedyFor: raiseDeadline,
+	remedyFor: longerTimeout,
 }
 
 // A request can also wait for a connection and a redirect, so a timeout just above the latency is not enough.
 const raiseTimeout = "Raise workload.timeout to five times the latency"
 
-func raiseDeadline(g groups) string {
+// longerTimeout does not use the measured latency, which leaves out the requests that took longer than the timeout.
+func longerTimeout(g groups) string {
 	if g.first().Clients.IsStock() {
 		return "Raise clients.deadline"
 	}
-	return ""
+	ms := g.most(func(c *cell) float64 { return float64(max(time.Duration(c.Workload.Timeout), c.idleLatency())) / 1e6 })
+	return fmt.Sprint("Raise workload.timeout to ", time.Duration(math.Ceil(5*ms))*time.Millisecond)
 }
 
 var failedRequests = &kind{
@@ -62,12 +67,12 @@ var failedRequests = &kind{
 	},
 	remedy: raiseTimeout + ", or lower the load. If the leader changed, raise the election timeout",
 	remedyFor: func(g groups) string {
-		forClients := cmp.Or(raiseDeadline(g), raiseTimeout+", or lower the load")
+		forClients := longerTimeout(g) + ", or lower the load"
 		unstable := slices.DeleteFunc(g.all(), (*cell).keptLeader)
 		if len(unstable) == 0 {
 			return forClients
 		}
-		forServers := "The leader changed, so raise " + JoinWords(distinct(unstable, (*cell).timeoutKey))
+		forServers := "The leader changed, so " + JoinWords(distinct(unstable, (*cell).howToKeepLeader))
 		if len(unstable) == len(g.all()) {
 			return forServers + ", or lower the load"
 		}
@@ -81,6 +86,25 @@ func (c *cell) expectsRefusals() bool { return c.Workload.Stay && !c.Forwards() 
 // keptLeader reports whether no trial has replaced its first leader. After a short warm-up, the first election can count as a change.
 func (c *cell) keptLeader() bool {
 	return !c.hasRow(func(t *results.Trial) bool { return float64(t.LeaderChanges) > orZero(t.WarmupShort) })
+}
+
+// howToKeepLeader prefers a variant's own parameters if they vary, because its code may ignore the configured timeout.
+func (c *cell) howToKeepLeader() string {
+	isOwn := func(s results.Setting) bool { return s.Value != "" && strings.HasPrefix(s.Key, c.System+".") }
+	differs := func(o *cell) bool { return o.System == c.System && !bytes.Equal(o.Params, c.Params) }
+	switch {
+	case len(c.Params) > 0 && slices.ContainsFunc(c.scenario.cells, differs):
+		var keys []string
+		for _, s := range c.Swept {
+			if isOwn(s) {
+				keys = append(keys, s.Key)
+			}
+		}
+		return "try other values for " + cmp.Or(JoinWords(keys), "the parameters in ["+c.System+"]")
+	case c.Own != nil && c.Own.Program != "":
+		return "raise " + c.timeoutKey() + " (or any timeout that the code of " + c.Title() + " chooses)"
+	}
+	return "raise " + c.timeoutKey()
 }
 
 // timeoutKey names the setting that decides when the servers replace a silent leader.
@@ -104,7 +128,8 @@ var shortObserve = &kind{
 	sentence: says("The measurement period is too short relative to the latency to show steady-state throughput"),
 	remedy:   fmt.Sprintf("Raise observe to %d times the latency", enoughLatencies),
 	remedyFor: func(g groups) string {
-		return fmt.Sprintf(`Set observe = "%.0fs"`, math.Ceil(enoughLatencies*g.most((*cell).latencySeconds)))
+		needed := time.Duration(enoughLatencies * g.most((*cell).latencySeconds) * float64(time.Second))
+		return g.setObserve(func(*cell) time.Duration { return needed })
 	},
 }
 
@@ -172,9 +197,18 @@ func (c *cell) isInLockstep() bool {
 
 // networkExplainsLatency reports whether requests take long against the measured time, and spend most of it outside queues.
 func (c *cell) networkExplainsLatency() bool {
-	idle := c.clientRoundTrip() + settings.QuorumRoundTrip(c.Settings) + mean(&c.Disk.Fsync)
 	latency := c.latencySeconds()
-	return latency <= 2*idle.Seconds() && enoughLatencies*latency > c.measuredTime().Seconds()
+	return latency <= 2*c.idleLatency().Seconds() && enoughLatencies*latency > c.measuredTime().Seconds()
+}
+
+// idleLatency returns how long a request takes without any queue, when the links and the disks are at their slowest.
+func (c *cell) idleLatency() time.Duration {
+	roundTrip, fsync := settings.SlowestQuorum(c.Settings)
+	idle := c.clientRoundTrip() + roundTrip + fsync
+	if c.Forwards() && c.writersPlace() != "leader" { // a follower forwards the write, and waits for the commit
+		idle += roundTrip
+	}
+	return idle
 }
 
 // latencySeconds returns the usual latency of a request, from the medians of the trials.
@@ -189,20 +223,47 @@ func (c *cell) measuredTime() time.Duration {
 	return settings.MeasuredBeforeFault(c.Settings) + time.Duration(c.Observe)
 }
 
-// clientRoundTrip returns the mean round trip of the writers or of the readers, whichever is longer. It leaves out delays that
-// depend on the server.
+// clientRoundTrip returns the mean round trip of the writers or of the readers, whichever is longer.
 func (c *cell) clientRoundTrip() (longest time.Duration) {
-	delay := c.Clients.Delay
-	if len(c.Links) == 0 {
-		delay = cmp.Or(delay, &c.Network.Delay)
+	if c.writes() {
+		longest = c.writersRoundTrip()
 	}
-	if c.writes() && c.Writers.Region == "" {
-		longest = 2 * mean(cmp.Or(c.Writers.Delay, delay))
-	}
-	if c.Workload.Reads > 0 && c.Readers.Region == "" {
-		longest = max(longest, 2*mean(cmp.Or(c.Readers.Delay, delay)))
+	if c.Workload.Reads > 0 {
+		longest = max(longest, c.roundTripOf(c.Readers, c.readersPlace()))
 	}
 	return longest
+}
+
+func (c *cell) writersRoundTrip() time.Duration {
+	if !c.Forwards() {
+		return c.roundTripOf(c.Writers, "leader")
+	}
+	return c.roundTripOf(c.Writers, c.writersPlace())
+}
+
+// roundTripOf returns the mean round trip from some clients to the most distant server that they attach to.
+func (c *cell) roundTripOf(side settings.Side, place string) time.Duration {
+	if c.Cluster.Servers() < 1 { // the manifest is damaged
+		return 0
+	}
+	var trips []protocols.Time
+	for id, trip := range c.RoundTrips(side) {
+		isVoter := id <= c.Cluster.Voters
+		switch {
+		case id == 0, id > c.Cluster.Voters+c.Cluster.Observers:
+		case place == "leader" && !slices.Contains(c.FirstLeaders(), protocols.NodeID(id)):
+		case strings.Contains(place, "follower") && !isVoter, strings.Contains(place, "observer") && isVoter:
+		default:
+			trips = append(trips, trip)
+		}
+	}
+	switch {
+	case len(trips) == 0:
+		return 0
+	case strings.HasPrefix(place, "nearest"):
+		return time.Duration(slices.Min(trips))
+	}
+	return time.Duration(slices.Max(trips))
 }
 
 // loadRows returns the trials that have measured a workload.

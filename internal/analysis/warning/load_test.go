@@ -115,6 +115,17 @@ func TestFailuresAfterAChangeOfLeaderAdviseTheElectionTimeout(t *testing.T) {
 	}
 }
 
+func TestFailuresOfAVariantAdviseTheParameterThatVaries(t *testing.T) {
+	d := &results.Data{}
+	for _, k := range []string{"1", "2"} {
+		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: "sim", System: "mine",
+			Swept: []results.Setting{{Key: "mine.k", Value: k}}, Settings: []byte(`{"Params": {"K": ` + k + `}}`)})
+	}
+	if got, want := In(d).cells[0].howToKeepLeader(), "try other values for mine.k"; got != want {
+		t.Errorf("the advice is %q, want %q", got, want)
+	}
+}
+
 func TestRareStallsOfAClosedLoopWarn(t *testing.T) {
 	for _, x := range []struct {
 		histogram, column string

@@ -22,14 +22,52 @@ const (
 )
 
 var noCosts = &kind{
-	name:     "no-cpu-costs",
-	when:     "A round trip and an fsync take less than 2 ms, and no CPU costs are set.",
-	columns:  writeLatency.and(throughput),
-	key:      "network.delay",
-	class:    where(func(c *cell) bool { return !c.hasCosts() && c.writesQuickly() }),
-	affects:  exceptFixedRate,
-	sentence: says("CPU time is not modelled, so real writes may take several times as long on a network this fast"),
-	remedy:   `Set CPU costs in [cpu], or confirm the result with mode = "live"`,
+	name:    "no-cpu-costs",
+	when:    "A round trip and an fsync take less than 2 ms for a typical write, and no CPU costs are set.",
+	columns: writeLatency.and(throughput),
+	key:     "network.delay",
+	class:   where(func(c *cell) bool { return !c.hasCosts() && c.writesQuickly() }),
+	affects: exceptFixedRate,
+	sentence: func(g groups) string {
+		if slices.ContainsFunc(g.all(), func(c *cell) bool { return len(settings.AmongVoters(c.Settings).Faults) > 0 }) {
+			return "CPU time is not modelled, so writes that no fault delays may take several times as long on real servers"
+		}
+		return "CPU time is not modelled, so real writes may take several times as long on a network this fast"
+	},
+	remedy: `Set CPU costs in [cpu], or confirm the result with mode = "live"`,
+	remedyFor: func(g groups) string {
+		switch {
+		case slices.ContainsFunc(g.all(), (*cell).rejectsCosts):
+			return g.confirmation()
+		case slices.ContainsFunc(g.all(), (*cell).lacksLiveMode):
+			return "Set CPU costs in [cpu]"
+		}
+		return ""
+	},
+}
+
+// A remedy that a system rejects would only send the user back to the scenario that raised the warning.
+
+func (c *cell) lacksLiveMode() bool {
+	return catalog.BuiltIn(c.System) && catalog.Of(c.System).Live == nil
+}
+
+func (c *cell) rejectsCosts() bool {
+	sim := catalog.Of(c.System).Sim
+	return sim != nil && sim.Goroutines
+}
+
+// confirmation returns confirmLive for the systems that can follow it.
+func (g groups) confirmation() string {
+	lacking := slices.DeleteFunc(g.all(), func(c *cell) bool { return !c.lacksLiveMode() })
+	names := JoinWords(distinct(lacking, (*cell).Title))
+	switch len(lacking) {
+	case 0:
+		return confirmLive
+	case len(g.all()):
+		return "Confirm the result on your own servers, because " + names + " has no live mode"
+	}
+	return confirmLive + ", except for " + names + ", which has no live mode"
 }
 
 var valueCosts = &kind{
@@ -70,12 +108,13 @@ var slowStart = &kind{
 			return false
 		}
 		timeout, _ := c.timeout()
-		rtt := settings.QuorumRoundTrip(c.Settings)
+		rtt := c.slowestRoundTrip()
 		wait := slowStartTime(c.Workload.ValueSize, rtt)
 		return wait > 0 && wait+rtt > timeout/2
 	}),
-	sentence: says("Sending a value in TCP slow start takes over half the timeout, so real failovers may take far longer"),
-	remedy:   confirmLive,
+	sentence:  says("Sending a value in TCP slow start takes over half the timeout, so real failovers may take far longer"),
+	remedy:    confirmLive,
+	remedyFor: groups.confirmation,
 }
 
 // shortRecoveryMS is the time up to which one retransmission timeout can double a recovery.
@@ -91,8 +130,9 @@ var delayedAcks = &kind{
 		sample := c.trials.Sample(column)
 		return sample.N() == 0 || sample.Median().Value() < shortRecoveryMS
 	},
-	sentence: says("Delayed TCP acknowledgements are not modelled, so a short recovery may take twice as long on real servers"),
-	remedy:   confirmLive,
+	sentence:  says("Delayed TCP acknowledgements are not modelled, so a short recovery may take twice as long on real servers"),
+	remedy:    confirmLive,
+	remedyFor: groups.confirmation,
 }
 
 var retransmission = &kind{
@@ -133,9 +173,18 @@ func (c *cell) simulatesTCP() bool {
 	return c.isSimulated() && c.Cluster.Voters > 1 && c.Network.Channel != settings.Datagram
 }
 
-// writesQuickly reports whether the simulated network and disk hardly delay a write.
+// writesQuickly reports whether the simulated network and disk hardly delay a typical write.
 func (c *cell) writesQuickly() bool {
-	return c.simulatesTCP() && c.writes() && settings.QuorumRoundTrip(c.Settings)+mean(&c.Disk.Fsync) < shortRoundTrip
+	if !c.simulatesTCP() || !c.writes() || c.writersRoundTrip() >= shortRoundTrip {
+		return false
+	}
+	if c.hasRows() && len(c.Faults) > 0 { // only the trials tell whether the faults delay most writes
+		const quickMS = float64(3 * shortRoundTrip / time.Millisecond) // to a follower, to the leader, and to a majority
+		isHealthyQuick := settings.QuorumRoundTrip(c.Settings)+mean(&c.Disk.Fsync) < shortRoundTrip
+		return isHealthyQuick && c.hasRow(func(t *results.Trial) bool { return float64(t.CommitP50) < quickMS })
+	}
+	roundTrip, fsync := settings.SlowestQuorum(c.Settings)
+	return roundTrip+fsync < shortRoundTrip
 }
 
 func slowStartTime(size int, rtt time.Duration) time.Duration {

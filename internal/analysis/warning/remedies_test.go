@@ -76,6 +76,7 @@ var remedyCases = []remedyCase{
 		[]string{"workload.timeout=6s"}},
 	{"failed-requests", raft + writes + "workload.timeout = '15ms'; ", []string{"workload.timeout=100ms"}},
 	{name: "short-observe", keys: raft + "observe = '500ms'; workload.clients = 3; clients.delay = '200ms'; "},
+	{name: "short-observe", keys: raft + "observe = '2s'; workload = {clients = 3, timeout = '9s'}; clients.delay = '800ms'; "},
 	{"growing-backlog", raft + "observe = '1s'; workload = {clients = 3, rate = 300, value_size = 1000, timeout = '10s'}; " +
 		"network.bandwidth = 1.5e6; clients.delay = '1ms'; raft.election_timeout = '3s-4s'; ", []string{"workload.rate=50"}},
 	{name: "unread-servers", keys: zab + manyReads + fault("crash", "follower", "for = '500ms'")},
@@ -99,6 +100,8 @@ var remedyCases = []remedyCase{
 	{"no-leader", raft + fault("crash", "leader") + "network.delay = '200ms'; limit = '30s'; ",
 		[]string{"raft.election_timeout=4s-8s"}},
 	{name: "unobserved-wait", keys: raft + probes + fault("pause", "leader", "for = '1s'")},
+	{name: "unobserved-wait", keys: raft + "probe.interval = '1s'; " + fault("pause", "leader", "for = '40s'")},
+	{name: "short-trial", keys: raft + "observe = '2s'; " + fault("isolate", "follower", "for = '3s'") + equal + probes},
 	{"short-trial", raft + "limit = '34s'; raft.election_timeout = '10s-20s'; " +
 		"fault = [{at = '25s', kind = 'isolate', target = 'leader', for = '8s'}]; ", []string{"limit=120s"}},
 	{name: "tcp-backoff", keys: raft + "columns = ['follow_ms']; " + fault("isolate", "leader", "for = '8s'")},

@@ -78,7 +78,7 @@ var fixedTime = &kind{
 	when: "A simulated leader always fails at about the same point in its heartbeat interval, and the resulting bias can " +
 		"exceed the sampling error.",
 	columns: named("detect_ms", "elect_ms", "paper_ms", "down_ms").and(outage, resume),
-	keyFor:  func(c *cell) string { return fmt.Sprintf("fault[%d].at", slices.IndexFunc(c.Faults, mayDepose)) },
+	keyFor:  func(c *cell) string { return fmt.Sprintf("fault[%d].at", c.firstDeposing()) },
 	class:   where(func(c *cell) bool { return c.dependsOnFaultTime(false) }),
 	affects: func(c *cell, column string) bool {
 		return !results.ColumnOf(column).Probes || c.dependsOnFaultTime(true)
@@ -86,18 +86,32 @@ var fixedTime = &kind{
 	sentence: says("The fault is injected at a fixed time, so failover time depends on its offset within the heartbeat interval"),
 	remedy:   `Use a range, such as at = "uniform(2s, 3s)"`,
 	remedyFor: func(g groups) string { // the range must cover the longest interval between heartbeats
-		c := g.first()
-		i := slices.IndexFunc(c.Faults, mayDepose)
-		from := time.Duration(c.Faults[i].At.Least())
 		seconds := math.Ceil(g.most(func(c *cell) float64 { return c.messageInterval(false).Seconds() }))
-		return fmt.Sprintf(`Set fault[%d].at = "uniform(%v, %v)"`, i, from, from+time.Duration(seconds)*time.Second)
+		width := time.Duration(seconds) * time.Second
+		keys := distinct(g.all(), func(c *cell) string {
+			from := time.Duration(c.Faults[c.firstDeposing()].At.Least())
+			return fmt.Sprintf(`fault[%d].at = "uniform(%v, %v)"`, c.firstDeposing(), from, from+width)
+		})
+		remedy := "Set " + keys[0]
+		if len(keys) > 1 {
+			remedy = fmt.Sprintf("Give the fault a range of %v in each case, such as %s", width, keys[0])
+		}
+		if slices.ContainsFunc(g.all(), func(c *cell) bool { return len(c.Faults) > 1 }) {
+			remedy += "; this also shifts it relative to the other faults"
+		}
+		return remedy
 	},
+}
+
+// firstDeposing returns the index of the first fault that can end a leadership, or -1.
+func (c *cell) firstDeposing() int {
+	return slices.IndexFunc(c.Faults, func(f settings.FaultSpec) bool { return mayDepose(f) && !c.SparesVoters(f) })
 }
 
 // dependsOnFaultTime reports whether another time of the fault would give a clearly different failover time.
 func (c *cell) dependsOnFaultTime(probed bool) bool {
 	const relevant = 0.02 // share of the timeout
-	i := slices.IndexFunc(c.Faults, mayDepose)
+	i := c.firstDeposing()
 	if !c.isSimulated() || i < 0 {
 		return false
 	}
@@ -143,6 +157,8 @@ func (c *cell) messageInterval(probed bool) time.Duration {
 	return interval
 }
 
+const raiseInitLimit = "Raise zab.init_limit"
+
 var initLimit = &kind{
 	name:    "init-limit",
 	when:    "Judging by the data size and the links, a Zab server needs longer than initLimit to synchronize. In stored results, a server must also have joined late.",
@@ -152,7 +168,7 @@ var initLimit = &kind{
 		if !c.Uses("zab.init_limit") || c.initLimit() == 0 {
 			return false
 		}
-		needed := settings.SynchronizationTime(c.Settings, c.writeRate())
+		needed := settings.SynchronizationTime(settings.AtWorst(c.Settings), c.writeRate())
 		if !c.hasRows() {
 			return needed > c.initLimit()
 		}
@@ -163,7 +179,14 @@ var initLimit = &kind{
 		return fmt.Sprintf("Zab's initLimit aborts synchronization within %g s, "+
 			"which may be too short for a server to join", limit.Seconds())
 	},
-	remedy:    "Raise zab.init_limit",
+	remedy: raiseInitLimit,
+	remedyFor: func(g groups) string { // conditions = "equal" sizes the limit for healthy links
+		changesLinks := func(c *cell) bool { return c.hasFault(fault.Link) }
+		if slices.ContainsFunc(g.all(), changesLinks) {
+			return raiseInitLimit
+		}
+		return ""
+	},
 	condition: "zab.init_limit",
 	needless:  func(c, _ *cell, _ string) bool { return c.Timeouts == "defaults" || c.wrote("zab.init_limit") },
 }

@@ -139,7 +139,7 @@ func (s *Sheet) AddPlanned(used []string) {
 		isUsed[wholeOf(column)] = true
 	}
 	for _, c := range s.finder.cells {
-		keepsLeader := c.Observe > 0 && !c.mayLoseLeader()
+		keepsLeader := c.Observe > 0 && !c.hasVoterFault(mayDepose)
 		isUnused := func(column string) bool {
 			isShown := isUsed[column] || slices.Contains(c.Columns, column)
 			if messageSizes.columns.has(column) || column == analysis.LongestWait {

@@ -70,7 +70,7 @@ var timeouts = &kind{
 	},
 	affects: func(c *cell, column string) bool {
 		if len(c.Faults) == 0 && c.Observe > 0 {
-			return c.Network.Loss > 0 && stability.has(column)
+			return settings.AtWorst(settings.AmongVoters(c.Settings)).Network.Loss > 0 && stability.has(column)
 		}
 		return len(c.Faults) == 0 || slices.ContainsFunc(c.Faults, mayHitLeader)
 	},
@@ -280,7 +280,10 @@ var probes = &kind{
 		}
 		return notForwarded
 	},
-	affects: func(c *cell, _ string) bool { return len(c.Faults)-c.countFaults(isRepair) > 1 || c.mayLoseLeader() },
+	affects: func(c *cell, _ string) bool {
+		faults := slices.DeleteFunc(settings.AmongVoters(c.Settings).Faults, isRepair)
+		return len(faults) > 1 || slices.ContainsFunc(faults, mayDepose)
+	},
 	sentence: func(g groups) string {
 		return fmt.Sprintf("Outages are sampled with periodic writes, which only the leader accepts in %s, "+
 			"so they can be overestimated by up to %s relative to %s",
@@ -356,10 +359,10 @@ var isolatedLeader = &kind{
 	class: func(c *cell) string {
 		cuts := func(f settings.FaultSpec) bool {
 			mayCut := cutsLinks(f) || isKind(f, fault.Flapping, fault.Chaotic)
-			return mayCut && f.Target.Who != fault.Follower && f.Target.Who != fault.Observer
+			return mayCut && f.Target.Who != fault.Follower
 		}
 		switch {
-		case !slices.ContainsFunc(c.Faults, cuts) || c.Own != nil:
+		case !c.hasVoterFault(cuts) || c.Own != nil:
 			return ""
 		case c.Protocol() == "raft" && c.Raft.CheckQuorum != nil && !*c.Raft.CheckQuorum:
 			return "remains leader"

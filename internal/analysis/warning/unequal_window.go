@@ -52,7 +52,7 @@ func (c *cell) window() int {
 
 // fillsWindow estimates by Little's law whether one message for each write would fill the window.
 func (c *cell) fillsWindow() bool {
-	wait := settings.QuorumRoundTrip(c.Settings) + mean(&c.Disk.Fsync)*3/2 // half of the previous fsync remains
+	wait := c.slowestRoundTrip() + mean(&c.Disk.Fsync)*3/2 // half of the previous fsync remains
 	if c.window() == 0 || c.Cluster.Voters < 2 || wait < shortRoundTrip {
 		return false
 	}
@@ -63,14 +63,20 @@ func (c *cell) fillsWindow() bool {
 	return writes > float64(c.window())
 }
 
-// starvesFollower reports whether a fault delays a follower's acknowledgements until its window is full. The follower then
-// receives no new entries, but still serves reads.
+// starvesFollower reports whether a link or a fault delays a follower's acknowledgements until its window is full. The follower
+// then receives no new entries, but still serves reads.
 func (c *cell) starvesFollower() bool {
 	if c.window() == 0 || c.Workload.ReadMode != "local" || c.readersPlace() == "leader" {
 		return false
 	}
+	if c.writesIn(2*settings.LongestDelay(c.Settings)) > float64(c.window()) {
+		return true
+	}
 	return slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool {
 		wait := mean(f.Delay)
+		if f.Both {
+			wait *= 2
+		}
 		if c.System == "raft" { // a follower of etcd/raft waits for its disk whatever the window is
 			wait = max(wait, mean(f.Fsync)*3/2)
 		}
