@@ -25,7 +25,7 @@ func (f *source) warnOfBareEtcd() {
 	remedy := `use "etcd-server"`
 	needsLibrary := func(c run.Cell) bool { return isLibrary(c) && !suitsEtcdServer(c.Settings) }
 	if slices.ContainsFunc(s.Cells, needsLibrary) {
-		remedy = "set prevote = true and check_quorum = true in [etcd]" // the server's error would send the user back here
+		remedy = "set prevote, check_quorum and ticks to true in [etcd]" // the server's error would send the user back here
 	}
 	f.r.warn(origin{file: f.path}, "etcd is the bare etcd/raft library, without the server's options; for those, "+remedy)
 }
@@ -37,7 +37,8 @@ func suitsEtcdServer(s run.Settings) bool {
 	s.Raft.ElectionTimeout = run.Range{Min: run.Duration(defaults.ElectionMin), Max: run.Duration(defaults.ElectionMax)}
 	s.Raft.Heartbeat, s.Raft.CheckQuorum = run.Duration(defaults.Heartbeat), nil
 	var unset run.Settings
-	if lookupSystem("etcd").Complete(&unset); s.Raft.Window == unset.Raft.Window { // a default of the library is no choice
+	lookupSystem("etcd").Complete(&unset)
+	if s.Raft.Window == unset.Raft.Window { // a default of the library is no choice
 		s.Raft.Window = 0
 	}
 	lacksFault := func(f run.FaultSpec) bool { return !server.Supports(run.World{Mode: run.Sim}, f.Kind) }

@@ -13,7 +13,7 @@ func TestTheLibraryWithDefaultOptionsGetsAWarningThatNamesTheServer(t *testing.T
 }
 
 func TestTheServerIsNamedOnlyIfItAcceptsTheScenario(t *testing.T) {
-	const keys = "set prevote = true and check_quorum = true in [etcd]"
+	const keys = "set prevote, check_quorum and ticks to true in [etcd]"
 	library := runOf("sim", "etcd")
 	checkRemarks(t, []border{
 		{library + "; cluster.observers = §", "0", "1", keys},
