@@ -26,13 +26,13 @@ var (
 )
 
 // Clean returns a text as its program wrote it, as far as that can be told. Lines end with LF.
-func Clean(text string) string { return withoutTimestamps(undecorated(text)) }
+func Clean(text string) string { return withoutTimestamps(new(file).undecorated(text)) }
 
 // undecorated is like Clean, but keeps the timestamps. In a table or a log they are data.
-func undecorated(text string) string {
+func (f *file) undecorated(text string) string {
 	lines := strings.Split(terminalCode.ReplaceAllString(plainText.Replace(text), ""), "\n")
 	for range 4 { // prefixes can be nested
-		if !removeQuotes(lines) && !removeSourceName(lines) && !removeLineNumbers(lines) {
+		if !removeQuotes(lines) && (f.beginsWithData(lines) || !removeSourceName(lines) && !removeLineNumbers(lines)) {
 			break
 		}
 	}
@@ -42,6 +42,12 @@ func undecorated(text string) string {
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// beginsWithData reports whether the lines begin with addresses or percentiles, which can pass for a line number, a timestamp or
+// the index of pandas. Stored results keep the reading with which their trials ran.
+func (f *file) beginsWithData(lines []string) bool {
+	return slices.ContainsFunc(lines[:min(len(lines), 10)], beginsWithAddress) || !f.stored && beginWithPercentiles(lines)
 }
 
 func isBlank(line string) bool { return strings.TrimSpace(line) == "" }
@@ -108,16 +114,16 @@ func withoutTimestamps(text string) string {
 }
 
 // clean returns the file with the given name and content, ready for a parser.
-func clean(name, content string) (*file, error) {
+func clean(name, content string, stored bool) (*file, error) {
 	content, err := decode(name, content)
 	if err != nil {
 		return nil, err
 	}
-	f := &file{name: name}
+	f := &file{name: name, stored: stored}
 	if max(strings.Count(content, "\n"), strings.Count(content, "\r")-strings.Count(content, "\r\r\n")) > MaxLines {
 		return nil, f.errorf(0, "has more than %d lines; keep only a part of it, or use a histogram", MaxLines)
 	}
-	f.stamped = undecorated(content)
+	f.stamped = f.undecorated(content)
 	f.text = withoutTimestamps(f.stamped)
 	if isBlank(f.stamped) {
 		return nil, f.errorf(0, "is empty; put one time on each line")

@@ -38,8 +38,10 @@ func ReadFile(path string) (string, error) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", fmt.Errorf("%s: %w; check its name", path, fs.ErrNotExist)
-	case err != nil:
+	case errors.Is(err, fs.ErrPermission):
 		return "", fmt.Errorf("the file %s cannot be read (%w); check its permissions", path, err)
+	case err != nil:
+		return "", fmt.Errorf("the file %s cannot be read: %w", path, err)
 	case len(data) > MaxSize:
 		return "", fmt.Errorf("the file %s is larger than %d MiB; keep only a part of it, or use a histogram", path, MaxSize>>20)
 	}

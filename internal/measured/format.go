@@ -1,6 +1,7 @@
 package measured
 
 import (
+	"errors"
 	"strings"
 )
 
@@ -43,14 +44,21 @@ func (f *file) recognize() format {
 }
 
 // readTable reads a column of times. If that fails and the text does not resemble a table, its format is unknown.
-func readTable(f *file, names []string, _ Purpose) (reading, error) {
+func readTable(f *file, names []string, _ Purpose) (x reading, err error) {
 	t, err := f.parseTable()
-	if err != nil {
-		return reading{}, err
+	if err == nil {
+		x, err = t.readColumn(names)
+		if errors.As(err, new(summaryError)) {
+			return x, err
+		}
+		if x.format != "percentiles" && t.listsProperties() || (err != nil || x.spans == nil) && !t.resemblesTable() {
+			x.format, err = "", f.errorf(0, "has an unknown format; %s", knownFormats)
+		}
 	}
-	x, err := t.readColumn(names)
-	if t.listsProperties() || (err != nil || x.spans == nil) && !t.resemblesTable() {
-		return x, f.errorf(0, "has an unknown format; %s", knownFormats)
+	if err != nil && x.format != "percentiles" && !f.stored {
+		if line, text := f.summaryLine(); line > 0 {
+			return x, f.rejectSummary(line, text)
+		}
 	}
 	return x, err
 }

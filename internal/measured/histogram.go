@@ -96,7 +96,7 @@ func (s *sheet) weigher() func(row) (float64, error) {
 	number := func(r row) string {
 		text := strings.ToLower(r.at(s.weightColumn))
 		if kind == percentiles {
-			text = cmp.Or(map[string]string{"min": "0", "median": "50", "max": "100"}[text], strings.TrimSuffix(strings.TrimPrefix(text, "p"), "th"))
+			text = rankOf(text)
 		}
 		return strings.TrimSpace(strings.TrimSuffix(text, "%"))
 	}
@@ -114,6 +114,9 @@ func (s *sheet) weigher() func(row) (float64, error) {
 			}
 		}
 		x, ok := parseNumber(text, cmp.Or(mark, '.'))
+		if !ok && kind == percentiles {
+			return 0, s.errorf(r.line, "%.60q is not a percentile; use a label such as p99, or remove the row", r.at(s.weightColumn))
+		}
 		if !ok || !isCount(x) {
 			return 0, s.errorf(r.line, "%.60q does not say how often the time occurred; use a number of 0 or more", r.at(s.weightColumn))
 		}
@@ -142,7 +145,6 @@ func (s *sheet) toSpans(entries []entry, x *reading) ([]span, error) {
 	case kind == noWeight && strings.HasPrefix(name, "le_"):
 		return nil, s.errorf(s.header.line, "%s has the bounds of a histogram, but no column has its counts; add a column count", name)
 	case kind == percentiles:
-		x.format = "percentiles"
 		return s.fromPercentiles(points)
 	case kind != noWeight:
 		x.format = "histogram"
@@ -207,11 +209,17 @@ func saysCumulative(title string) bool {
 
 // fromPercentiles returns the spans of a table whose weights are percentiles, or quantiles from 0 to 1.
 func (s *sheet) fromPercentiles(points []point) ([]span, error) {
-	highest := slices.MaxFunc(points, func(a, b point) int { return cmp.Compare(a.value, b.value) })
-	for i := range points {
-		if highest.value > 1 {
+	isNamed := map[int]bool{} // by line; a label such as max can stand among quantiles
+	for _, r := range s.body {
+		isNamed[r.line] = namedRanks[strings.ToLower(r.at(s.weightColumn))] != ""
+	}
+	inPercent := slices.ContainsFunc(points, func(p point) bool { return p.value > 1 && !isNamed[p.line] }) ||
+		slices.ContainsFunc(points, func(p point) bool { return p.value > 1 }) &&
+			!slices.ContainsFunc(points, func(p point) bool { return p.value >= 0.5 && p.value < 1 })
+	for i, p := range points {
+		if inPercent || isNamed[p.line] {
 			points[i].value /= 100
 		}
 	}
-	return s.fromQuantiles(points, 1, 0)
+	return s.fromQuantiles(points, 1, s.mean)
 }

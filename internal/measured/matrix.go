@@ -82,7 +82,8 @@ func (p *matrixParser) isHeader(r row) bool {
 		return hasWanted && p.header.cells == nil
 	case r.header:
 		return true
-	case slices.ContainsFunc(values, startsLikeTime): // the names of regions can be numbers
+	case slices.ContainsFunc(values, func(s string) bool { return startsLikeTime(s) && (isNumber(s) || !p.wanted(s)) }):
+		// The names of regions can be numbers.
 		return !p.wanted(r.cells[0]) && slices.ContainsFunc(values, func(s string) bool { return p.wanted(s) && startsLikeTime(s) })
 	}
 	return hasWanted || !p.wanted(r.cells[0]) && slices.ContainsFunc(values, func(s string) bool { return !isMissing(s) || !isSource && strings.EqualFold(s, "x") })
@@ -149,7 +150,7 @@ func (p *matrixParser) addRow(r row) error {
 // startsLikeTime reports whether a cell is a time, perhaps with a remark or a mistake.
 func startsLikeTime(s string) bool {
 	s = cellRemark.ReplaceAllString(s, "")
-	return isValue(s) || damagedNumber.MatchString(s)
+	return (isValue(s) || damagedNumber.MatchString(s)) && !isAddress(s)
 }
 
 // hasWiderRow reports whether a row of the matrix below the i-th row has more cells than that row.

@@ -18,6 +18,8 @@
 //   - Counts that never fall are cumulative under the header le, or with a +Inf row. Otherwise three such rows get a
 //     warning, and more rows are refused.
 //   - Several columns without a header are refused, and so is a row longer than its header.
+//   - A column of labels such as p50, or of numbers such as 50, 90 and 99, makes a table a summary. It is refused unless that
+//     column is named percentile or quantile.
 //   - Between regions, 0, -, N/A and an empty cell mean no data, so the other direction is used.
 //   - The names us-east-2, Ohio and "US East (Ohio)" all find the region "US East (Ohio) us-east-2". Several matches
 //     are refused.
@@ -100,11 +102,10 @@ func Read(r Reference, text string, p Purpose) (*Samples, error) {
 }
 
 func readSamples(r Reference, text string, p Purpose, stored bool) (*Samples, error) {
-	f, err := clean(r.File, text)
+	f, err := clean(r.File, text, stored)
 	if err != nil {
 		return nil, err
 	}
-	f.stored = stored
 	x, err := f.recognize().parse(f, r.Names, p)
 	if err != nil {
 		return nil, err

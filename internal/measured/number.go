@@ -30,7 +30,8 @@ func splitUnit(s string) (number string, unit time.Duration) {
 func isNumber(s string) bool {
 	number, _ := splitUnit(s)
 	_, ok := parseNumber(number, '.')
-	return ok
+	first, _, _ := strings.Cut(s, " ")
+	return ok && !isAddress(first) // 192.168.100.101 has the form of grouped digits
 }
 
 // isMissing reports whether a cell says that there is no value.

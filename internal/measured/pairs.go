@@ -19,7 +19,8 @@ var (
 // table is not such a list.
 func (t *table) parsePairs(wanted func(string) bool) ([]link, error) {
 	isName := func(s string) bool {
-		return (!isMissing(s) || wanted(s)) && !startsLikeTime(s) && wordPattern.MatchString(s) && !clockTime.MatchString(s)
+		return isAddress(s) || wanted(s) && !isNumber(s) ||
+			!isMissing(s) && !startsLikeTime(s) && wordPattern.MatchString(s) && !clockTime.MatchString(s)
 	}
 	hasTime := func(r row) bool { return !r.comment && slices.ContainsFunc(r.cells, startsLikeTime) }
 	first := slices.IndexFunc(t.rows, func(r row) bool { return hasTime(r) && len(r.cells) > 2 && !r.header })

@@ -35,7 +35,9 @@ func isPing(text string) bool {
 		timed := pingTime.MatchString(line) || otherUnit.MatchString(line) && pingReplySign.MatchString(line)
 		if timed && (pingReplySign.MatchString(line) || addressIn(line) != "") || strings.Contains(line, "icmp_seq=") ||
 			unixCounts.MatchString(line) || unixTimes.MatchString(line) || windowsCounts.MatchString(line) && (timed || strings.Contains(line, "%")) {
-			return true
+			if pingReplySign.MatchString(line) || !percentileName.MatchString(line) { // not "med=2ms p(95)=6ms" of a load generator
+				return true
+			}
 		}
 	}
 	return false

@@ -43,7 +43,7 @@ type link struct {
 // ReadRoundTrips returns the times between the given regions. The text of the file is a matrix, several
 // matrices, or a list of pairs.
 func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
-	f, err := clean(name, text)
+	f, err := clean(name, text, false)
 	if err != nil {
 		return nil, err
 	}
@@ -257,12 +257,28 @@ var (
 	regionCode  = newPattern(`^(.*\p{Lu}.*?) ?\b([a-z][a-z\d-]+)$|^([a-z]+-[a-z\d-]+) (.*\p{Lu}.*)$`)
 )
 
-// squeeze removes the case, the spaces and the punctuation from a name.
-func squeeze(name string) string { return punctuation.ReplaceAllString(strings.ToLower(name), "") }
+// squeeze removes the case, the spaces and the punctuation from a name. An address keeps its punctuation, and so do adjacent
+// numbers, because 10.0.1.11 is not 10.0.11.1, and db-1-1 is not db-11.
+func squeeze(name string) (squeezed string) {
+	const digits = "0123456789"
+	if host, port := splitAddress(name); host != "" {
+		return host + " " + port
+	}
+	for _, part := range punctuation.Split(strings.ToLower(name), -1) {
+		if strings.IndexAny(part, digits) == 0 && strings.TrimRight(squeezed, digits) != squeezed {
+			squeezed += "-"
+		}
+		squeezed += part
+	}
+	return squeezed
+}
 
 // partsOf returns the parts of a long name. "US East (Ohio) us-east-2" has the parts "US East", "Ohio",
 // "us-east-2" and "US East (Ohio)".
 func partsOf(name string) []string {
+	if host, _ := splitAddress(name); host != "" {
+		return []string{host}
+	}
 	parts := nameDivider.Split(name, -1)
 	if m := regionCode.FindStringSubmatch(name); m != nil {
 		parts = append(parts, m[1:]...)

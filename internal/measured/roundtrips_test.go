@@ -67,6 +67,10 @@ var roundTripExamples = []struct{ name, text, regions, want, warning string }{
 	{name: "a word in a list", text: "from,to,ms\neu,us,fast\nus,eu,80\n", regions: "us,eu", want: `line 2: "fast" is not a time`},
 	{name: "two lists", text: "from,to,ms\nus,eu,80\nfrom,to,s\neu,asia,0.2\n", want: "line 3: a list with other columns begins here"},
 	{name: "missing pair", text: "from,to,ms\nus,eu,80\nus,asia,160\n", want: "has no time between asia and eu"},
+	{name: "another address", text: "from,to,ms\n10.0.1.11,10.0.0.2,80\n", regions: "10.0.11.1,10.0.0.2",
+		want: `has no region "10.0.11.1"`},
+	{name: "hosts of endpoints", text: "from,to,ms\n[2001:DB8:0::1]:2380,192.0.2.1:2380,80\n",
+		regions: "2001:db8::1,192.0.2.1,192.0.2.1", want: "80ms 80ms 0s"},
 	{name: "ping", text: linuxPing, want: `is the output of ping, which has no regions; use delay = "samples(x)"`},
 }
 
@@ -118,4 +122,36 @@ func FuzzRoundTrips(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestAddressesAreNames(t *testing.T) {
+	layouts := []string{
+		"from to rtt_ms\nA A 0\nA B 80\nA C 160\nB C 240\n", "from,to,rtt_ms\nA,B,80\nA,C,160\nB,C,240\n",
+		"A B 80ms\nA C 160ms\nB C 240ms\n", "A,B,80\nA,C,160\nB,C,240\n", "pair;rtt_ms\nA -> B;80\nA -> C;160\nB -> C;240\n",
+		"ms,A,B,C\nA,,80,160\nB,,,240\n", ",A,B,C\nA,0,80,160\nB,80,0,240\nC,160,240,0\n", "A\tB\tC\nA\t-\t80\t160\nB\t80\t-\t240\n",
+		"A B C\nA - 80 160\nB 80 - 240\n", "| ms | A | B | C |\n|--|--|--|--|\n| A | | 80 | 160 |\n| B | | | 240 |\n",
+	}
+	for _, list := range []string{
+		"192.0.2.1,192.0.2.2,192.0.2.3", "192.168.100.101,192.168.100.102,192.168.100.103", "10.0.1.11,10.0.11.1,10.0.111.1",
+		"192.0.2.1:2379,192.0.2.1:2479,192.0.2.1:2579", "2001:db8::1,2001:db8::1:2,2001:db8:1::2", "::1,fe80::1%eth0,fd00:10:20::30",
+		"[2001:db8::1]:2379,[2001:db8::2]:2379,[::1]:2379", "[2001:db8::1],[2001:db8::2],[::1]", "db1:2379,db2:2379,db3:2379",
+		"db1.example:2379,db2.example:2379,3.example:2379", "http://192.0.2.1:2379,http://192.0.2.2:2379,https://db3:2379",
+		"10-0-0-1,10-0-0-2,10-0-0-3.default.pod", "db-1-1,db-11,db-2", "1a,1b,01-db", "db-2026-01-05,db-2026-01-06,db-2026-01-07",
+	} {
+		names := regionsIn(list)
+		for _, layout := range layouts {
+			text := strings.NewReplacer("A", names[0], "B", names[1], "C", names[2]).Replace(layout)
+			r, err := ReadRoundTrips("x", text, names)
+			if err != nil {
+				t.Errorf("%q: %v", text, err)
+				continue
+			}
+			a, _ := r.Between(names[1], names[0])
+			b, _ := r.Between(names[0], names[2])
+			c, _ := r.Between(names[1], names[2])
+			if got := fmt.Sprint(a, b, c); got != allPairs {
+				t.Errorf("%q: got %s", text, got)
+			}
+		}
+	}
 }

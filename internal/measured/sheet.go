@@ -14,6 +14,7 @@ type sheet struct {
 	header  row // has no cells if the table lacks a header
 	body    []row
 	meaning meaning
+	mean    time.Duration // that a table of percentiles states, or 0
 
 	// These fields are indexes of columns, or -1.
 	timeColumn, lowColumn, weightColumn, unitColumn int
@@ -46,10 +47,14 @@ func (t *table) readColumn(names []string) (reading, error) {
 	if err := s.findColumns(names); err != nil {
 		return reading{}, err
 	}
-	if err := s.findMeaning(given); err != nil {
-		return reading{}, err
+	x := reading{format: "table", name: s.header.at(s.timeColumn)}
+	if s.weightKind() == percentiles {
+		x.format = "percentiles"
 	}
-	x := reading{format: "table", name: s.header.at(s.timeColumn), roundTrip: s.meaning.path == roundTrip}
+	if err := s.findMeaning(given); err != nil {
+		return x, err
+	}
+	x.roundTrip = s.meaning.path == roundTrip
 	entries, err := s.parseEntries(&x)
 	if err != nil {
 		return x, err
@@ -90,6 +95,10 @@ type entry struct {
 
 // parseEntries parses the body. It records the unit and the missing values in x.
 func (s *sheet) parseEntries(x *reading) ([]entry, error) {
+	var mean row
+	if s.weightKind() == percentiles {
+		mean = s.removeStatistics()
+	}
 	cells := make([]cell, 0, len(s.body))
 	for _, r := range s.body {
 		cells = append(cells, cell{r.at(s.timeColumn), r.line})
@@ -97,6 +106,9 @@ func (s *sheet) parseEntries(x *reading) ([]entry, error) {
 	mark, err := s.findDecimalMark(cells)
 	if err != nil {
 		return nil, err
+	}
+	if s.unitColumn < 0 {
+		s.mean, _, _ = parseTime(mean.at(s.timeColumn), s.meaning.unit, mark) // the percentiles suffice without it
 	}
 	weigh := s.weigher()
 	entries := make([]entry, 0, len(s.body))

@@ -97,6 +97,9 @@ func (s *sheet) findColumns(names []string) error {
 			return cmp.Compare(weightKindOf(s.header.cells[a]), weightKindOf(s.header.cells[b]))
 		})
 	}
+	if err := s.checkSummary(); err != nil {
+		return err
+	}
 	return s.reportUnused(filter(free, func(i int) bool { return i != s.timeColumn && i != s.weightColumn && i != s.lowColumn }), len(names) > 0)
 }
 

@@ -165,7 +165,7 @@ func (s *sheet) selectRows() error {
 		}
 	}
 	if totals.n > len(body) {
-		return s.errorf(totals.line, "%.60q is a statistic, not a measurement; give the individual times, or the columns percentile and delay_ms", totals.text)
+		return summaryError{s.errorf(totals.line, "%.60q is a statistic, not a measurement; %s", totals.text, summaryRemedy)}
 	}
 	if totals.n > 0 {
 		s.warn("has statistics, which are not used: %v", totals)

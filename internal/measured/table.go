@@ -61,13 +61,16 @@ func (f *file) parseTable() (*table, error) {
 		return nil, f.errorf(0, "is JSON, but not from fio, so its format is unknown; %s", knownFormats)
 	}
 	t, lines := &table{file: f}, strings.Split(f.stamped, "\n")
-	if allLines(lines, hasTimestamp) { // otherwise a header names their column
+	hasLabels := f.beginsWithData(lines)
+	if allLines(lines, hasTimestamp) && !hasLabels { // otherwise a header names their column
 		lines = strings.Split(f.text, "\n")
 	}
 	if i := slices.IndexFunc(lines, func(s string) bool { return len(s) > MaxLineSize }); i >= 0 {
 		return nil, f.errorf(i+1, "is longer than %d bytes; put one time on each line", MaxLineSize)
 	}
-	f.fromPandas(lines)
+	if !hasLabels {
+		f.fromPandas(lines)
+	}
 	t.rows = make([]row, 0, len(lines))
 	if m := namedSep.FindStringSubmatch(strings.Trim(lines[0], " ")); m != nil && m[1] != `"` { // Excel can name the separator
 		t.separator, lines[0] = []rune(m[1])[0], ""
@@ -214,6 +217,7 @@ func findSeparator(lines []string) rune {
 	}
 	name, unit, hasComma := strings.Cut(header, ",")
 	hasComma = hasComma && !(strings.HasPrefix(unit, " ") && unitNames[strings.TrimSpace(unit)] != 0 && timeWords.in(name)) // "Delay, ms"
+	hasComma = hasComma || slices.ContainsFunc(strings.Split(body[0], ",")[1:], isAddress)
 	if hasComma || 2*len(filter(body, func(s string) bool { return strings.Contains(decimalComma.ReplaceAllString(s, "$1"), ",") })) >= len(body) {
 		return ','
 	}
