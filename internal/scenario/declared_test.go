@@ -75,6 +75,26 @@ func TestMistakesInADeclarationHaveTheirLine(t *testing.T) {
 	}
 }
 
+func TestAScenarioMayStateTheFixedTimeoutsOfAProgram(t *testing.T) {
+	text := []byte(strings.Replace(declaring, `["mine", "raft"]`, `["mine"]`, 1))
+	for _, set := range [][]string{
+		{"raft.election_timeout=1s-2s"},
+		{"system[0].client=zookeeper", "zab.tick=1s", "zab.sync_limit=3"},
+	} {
+		s, err := LoadText("my.toml", text, Options{Set: set})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if warnings := s.Warnings(); len(warnings) > 0 {
+			t.Errorf("%v: %v", set, warnings)
+		}
+	}
+	sweep := append(text, "[sweep]\n'raft.election_timeout' = ['1s-2s', '2s-4s']\n"...)
+	if s, err := LoadText("my.toml", sweep, Options{}); err == nil && len(s.Warnings()) == 0 {
+		t.Error("a sweep of timeouts that do not reach the program is accepted silently")
+	}
+}
+
 func TestADeclaredSystemBelongsToItsScenario(t *testing.T) {
 	var cells []*run.Cell
 	for _, client := range []string{"maelstrom", "zookeeper"} {

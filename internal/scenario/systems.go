@@ -110,6 +110,8 @@ func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting, fro
 		case why == "":
 		case (n.product || varies) && !fromManifest:
 			unsupported = append(unsupported, run.Unsupported{Key: key, Reason: why + "; remove it, or remove " + s.Name + " from systems"})
+		case v.s.Declared != nil && !varies && slices.Contains([]string{"raft.election_timeout", "zab.tick", "zab.sync_limit"}, key):
+			// These keys tell the harness how long to wait for a program with fixed timeouts.
 		default:
 			v.warnIgnored(key, "has no effect on "+s.Name+": "+why)
 		}
