@@ -18,6 +18,7 @@ import (
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/live/wire"
+	"raftzab/internal/machine/limit"
 	"raftzab/protocols"
 )
 
@@ -56,7 +57,13 @@ type route struct {
 // redialerFor returns the redialer of a route, and creates it on first use.
 func (e *Ensemble) redialerFor(r route) *redialer {
 	if e.redialers[r] == nil {
-		e.redialers[r] = &redialer{dial: func() (net.Conn, error) { return r.from.Dial(r.to, e.cfg.Port, e.cfg.Dial) }}
+		e.redialers[r] = &redialer{dial: func() (net.Conn, error) {
+			conn, err := r.from.Dial(r.to, e.cfg.Port, e.cfg.Dial)
+			if limit.IsOutOfFiles(err) { // the refused requests would count against the servers
+				e.in.putImmediate(event{kind: eventError, err: err})
+			}
+			return conn, err
+		}}
 	}
 	return e.redialers[r]
 }

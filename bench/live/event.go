@@ -21,7 +21,7 @@ const (
 	eventDescribed                  // a node reports its configuration
 	eventExited                     // a process has been reaped
 	eventReply                      // a request has a reply
-	eventError                      // a connection's reader has found a protocol error
+	eventError                      // a connection has a protocol error, or gets no file descriptor
 )
 
 // An event is an input to the ensemble from a node process or a client connection.

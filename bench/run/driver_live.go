@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"raftzab/bench"
@@ -83,10 +84,13 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 	w.warm = map[*Cell]bool{}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, w.close())
+			err = errors.Join(w.withRemedy(err), w.close())
 		}
 	}()
 	defer panics.Recover(&err)
+	if err := cell.checkOpenFiles(); err != nil {
+		return fmt.Errorf("the stock clients cannot all connect: %w", err)
+	}
 	w.handler.configure(cell, meter.System{Protocol: w.protocol})
 	w.handler.safety = cell.newSafetyMeter()
 	w.enter(admission.Preparing)
@@ -100,7 +104,7 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 	}
 	w.network = watchedNetwork{network, &w.processes}
 	if err := w.startServers(start); err != nil {
-		return errors.Join(w.relayFailure(), err)
+		return cmp.Or(w.relayFailure(), err)
 	}
 	if w.relay != nil {
 		if err := w.relay.CheckBypass(); err != nil {
@@ -208,7 +212,7 @@ func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksu
 	if err == nil {
 		row, err = w.runOnce(trial, probed)
 	}
-	return row, 0, w.takeViolation(&row, trial), cmp.Or(w.relayFailure(), err)
+	return row, 0, w.takeViolation(&row, trial), w.withRemedy(cmp.Or(w.relayFailure(), err))
 }
 
 func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
@@ -261,7 +265,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	h.record = &safety.Record{Trial: trial, Begin: h.base}
 	defer func() { w.reportRecord(err) }()
-	if err := h.run(w.ctx); err != nil {
+	if err := cmp.Or(h.run(w.ctx), w.relayFailure()); err != nil {
 		if w.measuresOutOfMemory(err) {
 			row = w.outOfMemoryRow()
 			new(stopWatching()).report(&row)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"raftzab/bench/internal/adapter"
+	"raftzab/internal/machine/limit"
 	"raftzab/internal/safety"
 )
 
@@ -28,6 +29,9 @@ func (w *liveWorker) reportRecord(err error) {
 	r := h.record
 	h.record, w.lastRecord = nil, r
 	if receive == nil || w.ctx.Err() != nil {
+		return
+	}
+	if limit.IsOutOfFiles(err) && r.Violation == nil { // the trial is no evidence against the servers
 		return
 	}
 	r.End = w.servers.Now()

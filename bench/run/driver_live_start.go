@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"slices"
 
 	"raftzab/bench/fault"
@@ -38,10 +39,13 @@ func (w *liveWorker) awaitServers() error {
 	w.waiter.Begin(Time(clock.Monotonic()))
 	err := w.servers.Ready(w.ctx, readyTimeout)
 	w.handler.late = w.waiter.Late
-	return err
+	return cmp.Or(w.relayFailure(), err)
 }
 
 // mayBegin implements live.Config.MayBegin. In a search for bugs, a server that does not join is a finding.
 func (w *liveWorker) mayBegin(servers fault.View, timedOut bool) bool {
+	if w.relayFailure() != nil { // waiting is pointless, and awaitServers returns the failure
+		return true
+	}
 	return !w.cell.unmeasured && w.waiter.MayBegin(Time(clock.Monotonic()), servers, timedOut)
 }

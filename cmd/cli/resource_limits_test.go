@@ -23,12 +23,50 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB
 	full.Env = run.Env
 	said, err := full.CombinedOutput()
-	if err == nil || strings.Count(string(said), "file too large") != 1 || !strings.Contains(string(said), "run the same command again") {
+	if err == nil || strings.Count(string(said), "file too large") != 1 || !strings.Contains(string(said), "(ulimit -f), then run") {
 		t.Fatalf("%v; the output should have one message:\n%.2000s", err, said)
 	}
 	said, err = run.CombinedOutput()
 	if err != nil || !strings.Contains(string(said), "continuing an interrupted run") {
 		t.Fatalf("%v; the second run should continue the first:\n%.2000s", err, said)
+	}
+}
+
+// Without the relay, only the clients notice the failure.
+func TestRunningOutOfDescriptorsFailsWithTheLimitThatTheRunNeeds(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "many.toml")
+	for _, network := range []string{"relay", "loopback"} {
+		run, want := "loopback = true", "raise ulimit -n from 128 to 974, or reduce workload.clients from 150 to 9"
+		args := []string{"run", file, "--out", t.TempDir()}
+		if network == "relay" {
+			run, want, args = "boots = 1", "raise ulimit -n from 128 to 2810", append(args, "--network", "relay")
+		}
+		writeFile(t, file, "observe = '1s'\nrun = [{mode = 'live', systems = ['raft'], trials = 1, "+run+"}]\n"+
+			"cluster = {voters = 3}\nworkload = {clients = 150, reads = 0.5}\n")
+		p := newProcess(t, args...)
+		limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -n 128; exec "$@"`, "sh"}, p.Args...)...)
+		limited.Env = p.Env
+		said, _ := limited.CombinedOutput()
+		if limited.ProcessState.ExitCode() != exit.Environment || !strings.Contains(string(said), want) {
+			t.Errorf("%s: %v, want %q:\n%.2000s", network, limited.ProcessState, want, said)
+		}
+	}
+}
+
+func TestResultsWithoutATrialAreNotCalledComplete(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "broken.toml")
+	writeFile(t, file, "run = [{mode = 'live', systems = ['broken'], trials = 1}]\ncluster = {voters = 3}\n"+
+		"fault = [{at = '2s', kind = 'crash', target = 'leader'}]\n"+
+		"system = [{name = 'broken', client = 'etcd', command = ['false']}]\nprobe = {interval = '50ms'}\n")
+	var said []byte
+	for range 2 {
+		said, _ = newProcess(t, "run", file, "--allow-commands", "--out", dir).CombinedOutput()
+	}
+	if !strings.Contains(string(said), "stay in place: this run adds no trials") {
+		t.Errorf("the second run says:\n%.2000s", said)
 	}
 }
 

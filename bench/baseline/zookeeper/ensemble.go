@@ -115,7 +115,11 @@ func (e *Ensemble) boot(s *server) (err error) {
 // newDialer returns a dialer that connects from a client machine to a server.
 func (e *Ensemble) newDialer(from lan.Dialer, to protocols.NodeID) dialer {
 	return func(timeout time.Duration) (net.Conn, error) {
-		return from.Dial(to, clientPort, cmp.Or(e.cfg.Dial, timeout))
+		conn, err := from.Dial(to, clientPort, cmp.Or(e.cfg.Dial, timeout))
+		if limit.IsOutOfFiles(err) { // the refused requests would count against the servers
+			e.in.put(inboxEvent{err: err})
+		}
+		return conn, err
 	}
 }
 

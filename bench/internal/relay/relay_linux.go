@@ -2,7 +2,6 @@ package relay
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -250,10 +249,7 @@ func (r *Relay) Break(pairs map[[2]NodeID]bool) {
 func (r *Relay) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch {
-	case errors.Is(r.err, unix.EMFILE):
-		return fmt.Errorf("the relay failed: %w; raise ulimit -n, or use fewer clients", r.err)
-	case r.err != nil:
+	if r.err != nil {
 		return fmt.Errorf("the relay failed: %w", r.err)
 	}
 	return nil

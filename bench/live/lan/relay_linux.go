@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -122,7 +123,11 @@ func (n *relayNetwork) dialerOf(session uint32) Dialer { return siteDialer(n, &n
 
 func (n *relayNetwork) dial(from, to NodeID, port int, timeout time.Duration) (net.Conn, error) {
 	at := netip.AddrPortFrom(n.Address(to), uint16(port))
-	return socks.Dial(context.Background(), net.Dialer{Timeout: timeout, KeepAlive: -1}, n.Proxy(from), at)
+	conn, err := socks.Dial(context.Background(), net.Dialer{Timeout: timeout, KeepAlive: -1}, n.Proxy(from), at)
+	if err != nil { // a failure of the relay looks like a refusal or a timeout
+		return nil, cmp.Or(n.relay.Err(), err)
+	}
+	return conn, nil
 }
 
 // Inside connects from the relay's address, which CheckBypass accepts.

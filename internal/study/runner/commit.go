@@ -29,7 +29,9 @@ func (sr *scenarioRun) commit(dest *store.Run) error {
 	}
 	written, drawErr := sr.draw(dest.Staged())
 	if drawErr != nil {
-		drawErr = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", sr.s.Name, drawErr)
+		drawErr = exit.Errorf(exit.Environment,
+			"%s: cannot draw the figures: %w\nthe trials are kept: %s, then run the same command again",
+			sr.s.Name, drawErr, limit.FileRemedy(drawErr))
 	}
 	if err := errors.Join(sr.keepConfirmation(dest), sr.folder.Close()); err != nil {
 		return errors.Join(drawErr, writeFailure(err))
@@ -77,7 +79,8 @@ func (sr *scenarioRun) isMentioned(name string) bool {
 
 // writeFailure wraps an error from writing results with advice on how to continue.
 func writeFailure(err error) error {
-	return exit.Errorf(exit.Environment, "%w\nthe run has stopped, and finished trials are kept: free up disk space or correct the error, then run the same command again", err)
+	return exit.Errorf(exit.Environment,
+		"%w\nthe run has stopped, and finished trials are kept: %s, then run the same command again", err, limit.FileRemedy(err))
 }
 
 // refreshOutputs brings the figures and texts of finished results up to date with their scenario.

@@ -87,6 +87,12 @@ func (o *storedResults) rowsOf(key string) int {
 	return o.cellRuns[key].Rows
 }
 
+// mayLackTrials reports whether the run of some results has ended with an error, or has skipped all cells. Neither marks it as
+// interrupted.
+func (o *storedResults) mayLackTrials() bool {
+	return o != nil && (len(o.Run.Warnings) > 0 || len(o.Run.Cells) == 0)
+}
+
 // sameSettings reports whether a cell has the same settings as the stored cell, even if the scenario texts
 // differ. If a key did not exist when the results were stored, the key must have its default value.
 func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {

@@ -40,7 +40,7 @@ func (sr *scenarioRun) whyOldResultsStay(old *storedResults, dest *store.Run, en
 		if (isComplete || isContinued) && hasMoreCurrentTrials(old, staged, sr.cutShort) {
 			return "they have more trials, from the same program"
 		}
-	case isComplete:
+	case isComplete && !old.mayLackTrials():
 		return "they are complete"
 	case old == nil:
 	case losesTrials(old, staged):
