@@ -143,14 +143,14 @@ func TestAddressesAreNames(t *testing.T) {
 			text := strings.NewReplacer("A", names[0], "B", names[1], "C", names[2]).Replace(layout)
 			r, err := ReadRoundTrips("x", text, names)
 			if err != nil {
-				t.Errorf("%q: %v", text, err)
+				t.Errorf("%q is rejected: %v", text, err)
 				continue
 			}
 			a, _ := r.Between(names[1], names[0])
 			b, _ := r.Between(names[0], names[2])
 			c, _ := r.Between(names[1], names[2])
 			if got := fmt.Sprint(a, b, c); got != allPairs {
-				t.Errorf("%q: got %s", text, got)
+				t.Errorf("%q has the times %s, want %s", text, got, allPairs)
 			}
 		}
 	}

@@ -86,7 +86,7 @@ func TestAScenarioMayStateTheFixedTimeoutsOfAProgram(t *testing.T) {
 			t.Fatal(err)
 		}
 		if warnings := s.Warnings(); len(warnings) > 0 {
-			t.Errorf("%v: %v", set, warnings)
+			t.Errorf("%v has the warnings %v, want none", set, warnings)
 		}
 	}
 	sweep := append(text, "[sweep]\n'raft.election_timeout' = ['1s-2s', '2s-4s']\n"...)
