@@ -21,7 +21,7 @@ var exactTimers = &kind{
 	}),
 	needless: ifWritten("raft.ticks"),
 	sentence: says("etcd/raft runs with exact timers, whereas its own ticks shorten timeouts and make more rounds fail"),
-	remedy:   "Set etcd.ticks = true",
+	remedy:   "Set etcd.ticks = true, which also shortens the default heartbeat to a tenth of the timeout",
 }
 
 var pausedReads = &kind{
@@ -32,6 +32,6 @@ var pausedReads = &kind{
 	class: where(func(c *cell) bool {
 		return c.System == "zookeeper" && c.isSimulated() && c.Workload.ReadMode == "local" && c.hasFault(fault.Pause, fault.Stalling)
 	}),
-	sentence: says("After a pause, real ZooKeeper catches up while it answers waiting reads, so they are fresher than in the model"),
+	sentence: says("After a pause, real ZooKeeper catches up while it answers waiting reads, so they can be far fresher"),
 	remedy:   confirmLive,
 }
