@@ -160,7 +160,8 @@ func (f *file) summaryLine() (line int, text string) {
 		if s == "" || isComment(s) {
 			continue
 		}
-		if lines++; lines > 1000 {
+		lines++
+		if lines > 1000 {
 			break
 		}
 		switch words := len(wordPattern.FindAllString(s, 3)); {
