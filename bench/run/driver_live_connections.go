@@ -31,7 +31,8 @@ func (w *liveWorker) renewConnections() error {
 	}
 	err := w.inject(resets)
 	if errors.Is(err, errors.ErrUnsupported) {
-		w.cell.stats.addNote(fmt.Sprintf("%s: warning: each trial inherits the congestion windows of the previous one: %v", w.cell, err))
+		const note = "%s: warning: each trial inherits the congestion windows of the previous one: %v"
+		w.cell.stats.addNote(fmt.Sprintf(note, w.cell, err))
 		return nil
 	}
 	return errors.Join(err, w.between(noticeReset, func(Time) {}))

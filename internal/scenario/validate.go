@@ -77,7 +77,7 @@ func (v *validator) resolveTimeouts(facts *catalog.System) {
 	case facts.Heartbeat == catalog.HeartbeatDerived:
 		s.Raft.Heartbeat = 0
 	case s.Raft.Heartbeat > 0:
-	case settings.CountsTicks(facts.Name, &s.Raft): // etcd needs at least five heartbeats in a timeout
+	case settings.CountsTicks(facts, &s.Raft): // etcd needs at least five heartbeats in a timeout
 		s.Raft.Heartbeat = max(millisecond, s.Raft.ElectionTimeout.Min/10/millisecond*millisecond)
 	default:
 		s.Raft.Heartbeat = s.Raft.ElectionTimeout.Min / 2

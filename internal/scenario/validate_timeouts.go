@@ -25,7 +25,7 @@ func (v *validator) checkTimeouts(facts *catalog.System) {
 	if s.Declared != nil && s.Declared.HasOwnTimeouts() {
 		return
 	}
-	if configured := s.Raft.ElectionTimeout; settings.CountsTicks(system, &s.Raft) && len(v.d.invalid) == 0 {
+	if configured := s.Raft.ElectionTimeout; settings.CountsTicks(facts, &s.Raft) && len(v.d.invalid) == 0 {
 		if low, high := settings.EtcdTimeout(&s.Raft); low != time.Duration(configured.Min) {
 			v.r.advise(v.originOf("raft.election_timeout"), fmt.Sprintf("%s counts time in heartbeats of %v, so its timeout is %v-%v, not %v; for that minimum, use a heartbeat that divides it", system, s.Raft.Heartbeat, low, high, configured))
 		}

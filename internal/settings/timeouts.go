@@ -89,8 +89,8 @@ func EtcdTimeout(r *Raft) (least, most time.Duration) {
 }
 
 // CountsTicks reports whether a system has the timeout of EtcdTimeout instead of the configured one.
-func CountsTicks(system string, r *Raft) bool {
-	return r.Ticks || catalog.Of(system).Heartbeat == catalog.HeartbeatTicks
+func CountsTicks(system *catalog.System, r *Raft) bool {
+	return r.Ticks || system.Heartbeat == catalog.HeartbeatTicks
 }
 
 // EtcdReadTimeout is the silence after which an etcd server replaces a connection: rafthttp.DefaultConnReadTimeout.

@@ -149,7 +149,7 @@ func etcdTimeout(system string, text json.RawMessage) string {
 		return ""
 	}
 	raft := &settings.Of(text).Raft
-	if !settings.CountsTicks(system, raft) {
+	if !settings.CountsTicks(catalog.Of(system), raft) {
 		return ""
 	}
 	least, most := settings.EtcdTimeout(raft)

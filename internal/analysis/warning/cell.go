@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -104,7 +105,7 @@ func (c *cell) timeout() (low, high time.Duration) {
 	switch {
 	case !c.Uses("zab.tick") && !c.Uses("raft.election_timeout"):
 		return 0, 0
-	case settings.CountsTicks(c.System, &c.Raft) && len(c.Nodes) == 0:
+	case settings.CountsTicks(catalog.Of(c.System), &c.Raft) && len(c.Nodes) == 0:
 		return settings.EtcdTimeout(&c.Raft)
 	}
 	return settings.VoterTimeout(c.Settings, c.Protocol())

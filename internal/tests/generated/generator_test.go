@@ -240,6 +240,7 @@ func (g *generator) drawTimeouts(top *section) {
 	g.maybe(10, s, "window", 1, 8)
 	checksQuorum := g.maybe(35, s, "check_quorum", true)
 	if g.system == "etcd" {
+		g.maybe(40, s, "ticks", true)
 		g.needsStreams = g.maybe(40, s, "forward", true)
 		return
 	}

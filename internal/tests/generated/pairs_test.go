@@ -26,7 +26,7 @@ func allFeatures() []string {
 // These lists have names as in notDrawn.
 var (
 	ofZab     = []string{"system=zab", "zab."}
-	ofEtcd    = []string{"system=etcd", "raft.forward"}
+	ofEtcd    = []string{"system=etcd", "raft.forward", "raft.ticks"}
 	ofOurRaft = []string{"system=raft", "raft.candidate_timeout", "raft.disconnect_timeout", "raft.clock_drift",
 		"raft.commit_notice", "raft.backtrack", "raft.max_entries", "raft.chunk_size", "raft.trailing"}
 	ofAnyRaft   = []string{"system=raft", "system=etcd", "raft.", "kind=transfer", "node[0].election_timeout", "node[0].term"}

@@ -17,9 +17,11 @@ func drawUnsteadyCells() (cells []*cell) {
 		questions []func(*cell, *rand.Rand)
 	}{
 		{"zookeeper", []func(*cell, *rand.Rand){
-			drawPausedLeader, drawPausedFollower, drawStaleOverSlowLink, drawStaleOverFlappingLink, drawDelaySteps, drawSecondCrash}},
+			drawPausedLeader, drawPausedFollower,
+			drawStaleOverSlowLink, drawStaleOverFlappingLink, drawDelaySteps, drawSecondCrash}},
 		{"hashicorp", []func(*cell, *rand.Rand){ // the simulator cannot pause it
-			drawFlappingLeader, drawPowerOffAfterCrash, drawStaleOverSlowLink, drawStaleOverFlappingLink, drawDelaySteps, drawSecondCrash}},
+			drawFlappingLeader, drawPowerOffAfterCrash,
+			drawStaleOverSlowLink, drawStaleOverFlappingLink, drawDelaySteps, drawSecondCrash}},
 	} {
 		for _, draw := range product.questions {
 			r := rand.New(rand.NewPCG(unsteadySet.seed, uint64(len(cells))))
