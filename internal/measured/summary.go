@@ -8,7 +8,7 @@ import (
 )
 
 // Load generators and people summarize times in many layouts. Read as measurements, the few numbers of a summary give a
-// median that is far too long. So a table is read as percentiles if a column has that name, and any other summary is rejected.
+// median that is far too long, so a table is read as percentiles if a column has that name, and any other summary is rejected.
 
 const summaryRemedy = "copy the percentiles into a table with the header percentile,latency_ms and rows such as 50,2.1, " +
 	"or give the individual times"

@@ -183,7 +183,7 @@ var campaignTransfer = []byte("CampaignTransfer")
 // leaseExpired reports whether m is a vote request that arrives after the leader's lease has expired. With
 // CheckQuorum, the library ignores vote requests during the lease. The lease starts with each message from
 // the leader and lasts for the minimum election timeout. The library measures the lease in ticks, but a
-// follower with exact timers gets none. So leaseExpired checks the clock instead.
+// follower with exact timers gets none, so leaseExpired checks the clock instead.
 func (r *Replica) leaseExpired(now Time, m *pb.Message) bool {
 	if t := m.GetType(); r.cfg.Ticks || !r.cfg.CheckQuorum || t != pb.MsgVote && t != pb.MsgPreVote {
 		return false

@@ -19,7 +19,7 @@ func (t *ticker) fires(now Time) bool {
 	return true
 }
 
-// tick counts one heartbeat interval. The library would draw its timeout from crypto/rand. So it only counts the ticks of
+// tick counts one heartbeat interval. The library would draw its timeout from crypto/rand, so it only counts the ticks of
 // a server that does not lead, as its lease needs, and this method decides when that server campaigns.
 func (r *Replica) tick(now Time, out *Output) {
 	if r.role == raft.StateLeader {

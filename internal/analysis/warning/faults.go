@@ -68,7 +68,7 @@ func (c *cell) scheduledMS(t *results.Trial, column string) (ms float64) {
 }
 
 // The rest of this file says what the faults of a scenario can do. It judges only by the settings, because check warns before
-// any trial has run. So a target such as "random" counts as the leader.
+// any trial has run, so a target such as "random" counts as the leader.
 
 // hasFault reports whether the cell has a fault of one of the kinds.
 func (c *cell) hasFault(kinds ...fault.Kind) bool {

@@ -32,7 +32,7 @@ func (w Writing) IsBuiltIn() bool {
 	return IsBuiltIn(w.name, w.text) && !slices.ContainsFunc(w.flags, setsKey)
 }
 
-// IsBuiltIn reports whether a scenario has the name and the text of a built-in one. So it is also true for an
+// IsBuiltIn reports whether a scenario has the name and the text of a built-in one, so it is also true for an
 // unchanged file in a clone, and for a copy from the command init.
 func IsBuiltIn(name, text string) bool {
 	builtIn, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
