@@ -12,7 +12,8 @@
 //     save memory and copies.
 //   - etcd and ZooKeeper store each value, and etcd also keeps earlier revisions. The other four systems have our state
 //     machine, which keeps no values in memory.
-//   - All Go servers have GOGC=100. ZooKeeper warms up for 90 s, with a heap of 512 MB.
+//   - All Go servers have GOGC=100. ZooKeeper warms up for 90 s, with a heap of 512 MB. It is tuned for two cores, with
+//     JVM flags that are printed above the table.
 //   - In Raft systems all clients write to the leader. In Zab and ZooKeeper they spread over all servers.
 //
 // The lead is computed round by round. Each size of values has its own run. With 4 KiB, the one shared disk limits our
@@ -110,6 +111,9 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	fmt.Fprintf(to, "%d cores. One way over loopback takes %v, and an fsync %v. A value has %d bytes.\n",
 		runtime.NumCPU(), floor.oneWay, floor.fsync, p.size)
 	fmt.Fprintf(to, "The floor is two round trips, from the client to the leader and from there to a follower, and an fsync.\n")
+	if slices.ContainsFunc(p.systems, func(s system) bool { return s.name == "zookeeper" }) {
+		fmt.Fprintf(to, "ZooKeeper's JVM flags, tuned for two cores: %s\n", strings.Join(zooKeeperFlags, " "))
+	}
 	fmt.Fprintf(to, "This table does not rank products: go doc ./bench/load/compare lists their differences.\n\n")
 	fmt.Fprintf(to, rowFormat, "servers", "clients", "system", "writes/s", "p50 ms", "p99 ms", "CPU µs", "clients'", "ours: writes/s", "ours: CPU")
 	for _, text := range strings.Split(*servers, ",") {

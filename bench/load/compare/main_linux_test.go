@@ -34,4 +34,7 @@ func TestTheTableHasARowForEachSystem(t *testing.T) {
 	if got := strings.Join(rows, ", "); got != want {
 		t.Errorf("rows %s, want %s", got, want)
 	}
+	if strings.Contains(out.String(), "ZooKeeper") {
+		t.Errorf("the output describes ZooKeeper, which was not measured:\n%s", &out)
+	}
 }

@@ -98,6 +98,18 @@ func startCluster(ctx context.Context, s system, count int) (c *cluster, err err
 	return c, nil
 }
 
+// zooKeeperFlags tunes ZooKeeper for write throughput on two shared cores, where its default thread pools and garbage
+// collector would inflate our lead. Unlike the scenarios' flags, these keep the optimizing JIT compiler. The guide at
+// https://zookeeper.apache.org/doc/r3.9.5/zookeeperAdmin.html documents the last four.
+var zooKeeperFlags = []string{
+	"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true",
+	"-XX:+UseSerialGC", // no core is free for a concurrent collector
+	"-Dzookeeper.commitProcessor.numWorkerThreads=0",     // a request is not handed to another thread
+	"-Dzookeeper.nio.numWorkerThreads=0",                 // nor is socket I/O
+	"-Dzookeeper.commitProcessor.maxCommitBatchSize=100", // the default of 1 favours reads, and there are none
+	"-Dzookeeper.learner.asyncSending=true",              // followers send to the leader without blocking
+}
+
 func (c *cluster) startZooKeeper(ctx context.Context) error {
 	found, err := zookeeper.Find()
 	if err != nil {
@@ -105,7 +117,7 @@ func (c *cluster) startZooKeeper(ctx context.Context) error {
 	}
 	cfg := zookeeper.Default()
 	cfg.Network, cfg.Voters = &c.recorder, c.count
-	cfg.JVM = []string{"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true"} // tuned for production, not for a quick start
+	cfg.JVM = zooKeeperFlags
 	c.servers, err = zookeeper.Start(ctx, found, cfg)
 	return err
 }
