@@ -171,8 +171,9 @@ func compareCell(t *testing.T, live, model, zab *analysis.Cell) modelRow {
 		return c
 	}
 	return modelRow{
-		leader:   modelComparison{percentWithLeader(live), percentWithLeader(model), percentWithLeader(zab), 20, analysis.NoInterval},
-		election: compare("elect_ms - detect_ms", func(r *results.Trial) results.Number { return r.ElectMS - r.DetectMS }),
+		leader: modelComparison{percentWithLeader(live), percentWithLeader(model), percentWithLeader(zab), 20, analysis.NoInterval},
+		// A sum of phases gets the interval of a time, whereas that of elect_ms - detect_ms could reach below zero.
+		election: compare("vote_ms + activate_ms", func(r *results.Trial) results.Number { return r.VoteMS + r.ActivateMS }),
 		outage:   compare("outage_ms", func(r *results.Trial) results.Number { return r.OutageMS }),
 	}
 }
@@ -230,6 +231,9 @@ func meanInterval(t *testing.T, live *analysis.Cell, expression string, value fu
 	v, err := m.Value(&rows, &verdict.Series{System: live.System}, 1)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if v.Interval.Low < 0 {
+		t.Errorf("the interval of mean(%s) in %v is %v, but a time cannot be negative", expression, live.ID, *v.Interval)
 	}
 	return *v.Interval
 }
