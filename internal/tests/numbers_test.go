@@ -177,3 +177,22 @@ func TestWrongNumberIsDetected(t *testing.T) {
 		}
 	}
 }
+
+func TestARatioComparesEqualPoints(t *testing.T) {
+	s := sources{"rates": {
+		{"panel", "mode", "x", "value"},
+		{"", "sim", "1", "50"}, {"", "sim", "8", "120"}, {"", "sim", "64", ""},
+		{"", "live", "1", "100"}, {"", "live", "8", "100"}, {"", "live", "64", "100"},
+	}}
+	wrong := []string{"mode=sim over mode=live", "x=1 over x=64", "mode=sim over x=8", "mode=none over mode=none"}
+	for _, conditions := range wrong {
+		if _, _, errs := s.updateNumbers("It is <!-- rates: max_ratio; " + conditions + " -->1.0\n"); len(errs) != 1 {
+			t.Errorf("errors for %q, which has a missing value or unequal points = %v, want one", conditions, errs)
+		}
+	}
+	s["rates"] = slices.DeleteFunc(s["rates"], func(row []string) bool { return row[2] == "64" })
+	const mark = "It is <!-- rates: min_ratio max_ratio max_error; mode=sim over mode=live -->"
+	if got, _, errs := s.updateNumbers(mark + "1.0 to 1.0 times, 1%\n"); got != mark+"0.5 to 1.2 times, 50%\n" || errs != nil {
+		t.Errorf("got %q and the errors %v, want 0.5 to 1.2 times, 50%%", got, errs)
+	}
+}

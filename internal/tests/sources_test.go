@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/csv"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +15,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"raftzab/bench/fault"
+	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/printable"
@@ -29,6 +33,7 @@ import (
 //	timeouts/figures/phases.csv    any CSV file
 //	timeouts/verdicts              the numbers that decided claims: claim, says, of, value, n, low, high
 //	timeouts/compared              medians of live cells and of their simulations: case, swept, system, measure, mode, value, n
+//	timeouts/totals                sums over the cells of a system: mode, system, trials, chaos_minutes
 //	all-partitions/kinds           of figures/stable.csv, the partitions that are always stable: panel, series, always
 //	repeated/failover              the results in a subfolder
 type sources map[string][][]string
@@ -39,6 +44,8 @@ var errNoValue = errors.New("no value")
 // selectValues finds the one row that meets all conditions, and returns the row's numbers in the given
 // columns. A condition is either COLUMN=TEXT, or a text that any cell of the row must match. A * in the text
 // matches any characters.
+//
+// The condition "COLUMN=A over COLUMN=B" compares two sets of points in a figure; see ratioRow.
 func (s sources) selectValues(name string, conditions, columns []string) ([]float64, error) {
 	if s[name] == nil {
 		table, err := loadSource(name)
@@ -48,9 +55,20 @@ func (s sources) selectValues(name string, conditions, columns []string) ([]floa
 		s[name] = table
 	}
 	header, rows := s[name][0], slices.Clone(s[name][1:])
+	ratio := ""
 	for _, condition := range conditions {
-		meets := newMatcher(header, condition)
-		rows = slices.DeleteFunc(rows, func(row []string) bool { return !meets(row) })
+		if ratioCondition.MatchString(condition) {
+			ratio = condition
+			continue
+		}
+		rows = rowsThatMeet(header, rows, condition)
+	}
+	if ratio != "" {
+		row, err := ratioRow(header, rows, ratio)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		header, rows = ratioHeader, [][]string{row}
 	}
 	rows = slices.CompactFunc(rows, slices.Equal)
 	if len(rows) == 0 {
@@ -78,6 +96,38 @@ func (s sources) selectValues(name string, conditions, columns []string) ([]floa
 		values = append(values, value)
 	}
 	return values, nil
+}
+
+func rowsThatMeet(header []string, rows [][]string, condition string) [][]string {
+	meets := newMatcher(header, condition)
+	return slices.DeleteFunc(slices.Clone(rows), func(row []string) bool { return !meets(row) })
+}
+
+var (
+	ratioCondition = regexp.MustCompile(`^\w+=.* over \w+=`) // a label may contain "over" too
+	ratioHeader    = []string{"min_ratio", "max_ratio", "max_error"}
+)
+
+// ratioRow divides the values of a figure point by point, as in "mode=sim over mode=live". It returns the columns of
+// ratioHeader, where max_error is the largest distance of a ratio from 1. Both sides need the same points in the same order.
+func ratioRow(header []string, rows [][]string, condition string) ([]string, error) {
+	a, b, _ := strings.Cut(condition, " over ")
+	above, below := rowsThatMeet(header, rows, a), rowsThatMeet(header, rows, b)
+	panel, x, value := slices.Index(header, "panel"), slices.Index(header, "x"), slices.Index(header, "value")
+	samePoint := func(a, b []string) bool { return a[panel] == b[panel] && a[x] == b[x] }
+	if min(panel, x, value) < 0 || len(above) == 0 || !slices.EqualFunc(above, below, samePoint) {
+		return nil, fmt.Errorf("%q needs the same points of a figure on both sides", condition)
+	}
+	least, most := math.Inf(1), math.Inf(-1)
+	for i := range above {
+		dividend, err1 := strconv.ParseFloat(above[i][value], 64)
+		divisor, err2 := strconv.ParseFloat(below[i][value], 64)
+		if err := errors.Join(err1, err2); err != nil {
+			return nil, fmt.Errorf("%q has a point without a value: %w", condition, err)
+		}
+		least, most = min(least, dividend/divisor), max(most, dividend/divisor)
+	}
+	return []string{fmt.Sprint(least), fmt.Sprint(most), fmt.Sprint(max(1-least, most-1))}, nil
 }
 
 // An openValue is the error for a number that unfinished trials leave open.
@@ -147,6 +197,12 @@ func loadSource(name string) ([][]string, error) {
 			return verdictTable(append(d.Manifest.Verdicts, d.Run.Verdicts...)), nil
 		}
 		return comparisonTable(d.Run.Compared), nil
+	case base == "totals":
+		d, err := results.Describe(dir)
+		if err != nil {
+			return nil, err
+		}
+		return totalsTable(d.Manifest.Cells)
 	case base == "kinds":
 		stable, err := readCSV(path.Join(dir, "figures", "stable.csv"))
 		return kindsTable(stable), err
@@ -188,6 +244,29 @@ func kindsTable(stable [][]string) [][]string {
 		table = append(table, []string{key[0], key[1], strconv.Itoa(n)})
 	}
 	return table
+}
+
+// totalsTable sums the trials of each system, and the time for which they inject random faults.
+func totalsTable(cells []results.Cell) ([][]string, error) {
+	trials, chaos := map[[2]string]int{}, map[[2]string]time.Duration{}
+	for _, c := range cells {
+		var s run.Settings
+		if err := json.Unmarshal(c.Settings, &s); err != nil {
+			return nil, err
+		}
+		key := [2]string{c.Mode, c.System}
+		trials[key] += c.Trials
+		for _, f := range s.Faults {
+			if f.Kind == fault.Chaotic {
+				chaos[key] += time.Duration(c.Trials) * time.Duration(f.For)
+			}
+		}
+	}
+	table := [][]string{{"mode", "system", "trials", "chaos_minutes"}}
+	for key, n := range trials {
+		table = append(table, []string{key[0], key[1], strconv.Itoa(n), fmt.Sprint(chaos[key].Minutes())})
+	}
+	return table, nil
 }
 
 func verdictTable(verdicts []results.Verdict) [][]string {
