@@ -20,13 +20,15 @@ func init() { register("consul-server", consulServerSystem) }
 var consulServer = &product{"raftzab-consul-server", "github.com/hashicorp/consul", "consul"}
 
 var consulServerNotes = []string{
-	"its clients reach it through a port of this project's nodes, and from there through its HTTP API on the same machine; it may take the requests of a session in any order",
-	"any server takes writes, and forwards them to the leader",
-	"autopilot's cleanup of dead servers is off, so that its membership is fixed like that of all systems",
-	"reads of mode local are its stale mode, of mode leader its default mode, and of mode readindex its consistent mode",
-	"Consul does not count the writes of a key; the index of the last one in the log stands for the version, so the number of versions behind counts writes of all keys",
-	"Consul 1.15 is of 2023 and has no pre-vote, which Consul has since September 2024",
-	"its phases are the instants of its log lines; a leader is active when it has committed a write",
+	"clients use raftzab's own protocol, which an adapter on each server's machine translates into calls to Consul's HTTP " +
+		"API; requests of one session may be executed out of order",
+	forwardsWrites,
+	"Autopilot's dead server cleanup is disabled, so a failed server remains a member, as in the other systems",
+	"the read modes local, leader and readindex map to Consul's consistency modes stale, default and consistent",
+	"Consul has no per-key version counter, so the log index of a key's last write serves as its version; staleness " +
+		"measured in versions therefore counts the writes to all keys",
+	"Consul 1.15 (2023) does not support pre-vote, which was added to Consul in September 2024",
+	"election phases are timed from Consul's log messages; a new leader counts as active once it has committed a write",
 }
 
 // checkConsulServer returns the settings that Consul does not accept. Consul's timeout must be 1 to 10 whole

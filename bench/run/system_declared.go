@@ -65,15 +65,18 @@ func Declare(p *declared.Program) *System {
 }
 
 func declaredNotes(p *declared.Program) []string {
-	notes := []string{"it is a program that the scenario declares, and is measured from outside; the columns on elections, terms and messages are empty"}
+	notes := []string{"the scenario declares this program, which is measured as a black box, so the columns for elections, " +
+		"terms and messages are empty"}
 	if p.Client == declared.Maelstrom {
-		notes = append(notes, "an adapter on each server's machine carries its Maelstrom messages over TCP; a reply from another node travels through the server that the client has asked",
-			"each trial has new nodes with empty directories; all read modes send the same read")
+		notes = append(notes, "an adapter on each server's machine relays the Maelstrom messages over TCP; a reply from "+
+			"another node is routed through the server that the client contacted",
+			"each trial starts fresh nodes with empty data directories; all read modes send the same read request")
 	} else {
-		notes = append(notes, "its clients reach it through an adapter on each server's machine, which uses the protocol of "+p.Client+"; it may take the requests of a session in any order")
+		notes = append(notes, "clients connect through an adapter on each server's machine, which speaks the "+p.Client+
+			" protocol; requests of one session may be executed out of order")
 	}
 	if p.HasOwnTimeouts() {
-		notes = append(notes, "it has its own timeouts, not those of the scenario")
+		notes = append(notes, "the program uses its own timeouts instead of the scenario's")
 	}
 	return notes
 }

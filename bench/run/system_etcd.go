@@ -32,7 +32,7 @@ var etcdSystem = &System{
 func init() { register("etcd", etcdSystem) }
 
 var etcdIgnores = map[string]string{
-	"raft.commit_notice": "it always tells followers of a commit at once",
+	"raft.commit_notice": "it always notifies followers of a commit immediately",
 }
 
 func checkEtcd(mode Mode, s *Settings) []Unsupported {
@@ -62,18 +62,24 @@ func checkTicks(s *Settings) []Unsupported {
 
 func etcdNotes(s *Settings) []string {
 	notes := []string{noSockets,
-		"it stands on timers of ours (RawNode.Campaign), so that its timeouts are exact and reproducible, and draws a timeout anew only when its term or role changes, as etcd does",
-		"unless the scenario says otherwise, PreVote and CheckQuorum are off, as in our Raft; the product etcd has both on"}
+		"raftzab's timers trigger elections (RawNode.Campaign) instead of the library's ticks, which makes timeouts exact " +
+			"and reproducible; as in etcd, a server picks a new random timeout only when its term or role changes",
+		"PreVote and CheckQuorum are off unless the scenario enables them, as in our Raft; the etcd server enables both by " +
+			"default"}
 	if s.Raft.Ticks {
 		notes[1] = etcdTimeoutNote(s)
 	}
 	switch pre, quorum := settings.IsTrue(s.Raft.PreVote), settings.IsTrue(s.Raft.CheckQuorum); {
 	case quorum:
-		notes = append(notes, "with CheckQuorum a leader looks once in a least election timeout, rounded up to heartbeats, whether a majority has spoken since the last look, where ours steps down when a majority has been silent for a greatest election timeout")
+		notes = append(notes, "with CheckQuorum, the leader checks once per minimum election timeout (rounded up to whole "+
+			"heartbeat intervals) whether a majority has responded since the last check; our Raft steps down once it has "+
+			"not heard from a majority for the maximum election timeout")
 	case pre:
-		notes = append(notes, "with PreVote alone a server grants it though it hears from a leader, which our Raft, as the dissertation (9.6), refuses")
+		notes = append(notes, "with PreVote but without CheckQuorum, a server grants pre-votes even while it hears from a "+
+			"leader; our Raft rejects them, following section 9.6 of the Raft dissertation")
 	}
-	return append(notes, "a new leader probes each follower, so that entries behind its no-op wait one round trip more before they are acknowledged")
+	return append(notes, "a new leader probes each follower before it streams entries, so entries that follow its no-op "+
+		"entry take one extra round trip to be acknowledged")
 }
 
 // etcdConfigs returns a function that gives the configuration of each server of one cluster.

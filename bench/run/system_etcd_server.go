@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
-	"slices"
 	"time"
 
 	"raftzab/bench/baseline/etcdraft"
@@ -31,13 +30,6 @@ var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "e
 
 // etcdHealthInterval is how long the members of etcd must have been connected before it accepts a change.
 const etcdHealthInterval = Time(5 * time.Second)
-
-var etcdServerNotes = []string{
-	"its clients reach it through a port of this project's nodes, without gRPC; it may take the requests of a session in any order",
-	"any server takes writes, and forwards them to the leader",
-	"PreVote and CheckQuorum are on, as in the product",
-	"its phases are the instants at which its Raft library writes \"became candidate\" and \"became leader\" into the log; its messages are not counted",
-}
 
 // etcdRange returns the range from which etcd draws its election timeout. The range can differ from the
 // configured one, because etcd counts in heartbeat intervals.
@@ -76,18 +68,25 @@ func etcdWantSettings(s *Settings) map[string]string {
 		"pre-vote": fmt.Sprint(settings.IsTrue(s.Raft.PreVote))}
 }
 
-// etcdServerLiveNotes returns the notes on etcd, with an added note on the election timeout that etcd really
-// uses.
+// etcdServerLiveNotes returns the notes on real etcd servers.
 func etcdServerLiveNotes(s *Settings) []string {
-	notes := slices.Clone(etcdServerNotes)
+	clients := "clients bypass gRPC and use raftzab's own protocol; requests of one session may be executed out of order"
 	if s.Clients.IsStock() {
-		notes[0] = "its clients are clientv3 over gRPC, in a process of their own; each knows all servers"
+		clients = "clients use clientv3 over gRPC and run in a separate process; each is configured with all server addresses"
 	}
-	return append(notes, etcdTimeoutNote(s))
+	options := "PreVote and CheckQuorum are on, which is etcd's default"
+	if s.Raft.PreVote != nil && !*s.Raft.PreVote {
+		options = "CheckQuorum is on and PreVote is off; etcd enables both by default"
+	}
+	return []string{clients, forwardsWrites, options,
+		"election phases are timed from the Raft library's log messages \"became candidate\" and \"became leader\"; " +
+			"messages between servers are not counted",
+		etcdTimeoutNote(s)}
 }
 
 func etcdTimeoutNote(s *Settings) string {
-	return fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s))
+	return fmt.Sprintf("etcd counts time in ticks of one heartbeat interval, so an election timeout of %v is effectively %v",
+		s.Raft.ElectionTimeout, etcdRange(s))
 }
 
 func openEtcdClients(w *liveWorker, cfg stock.Config) (stock.Clients, error) {

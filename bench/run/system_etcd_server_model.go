@@ -17,7 +17,7 @@ import (
 
 func etcdModelNotes(s *Settings) []string {
 	return []string{catalog.ModelNote("etcd-server"), etcdTimeoutNote(s),
-		"the model has no snapshots, and a restart takes only the time of its fsyncs"}
+		"snapshots are not modelled, and a restart takes only as long as its fsyncs"}
 }
 
 // openEtcdModel opens a worker for etcd-server in mode "sim". Its options are those that completeEtcdServer has set for

@@ -8,8 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench"
@@ -27,7 +25,7 @@ import (
 var hashicorpSystem = &System{
 	notes: hashicorpNotes,
 	liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings,
-		liveNotes: func(s *Settings) []string { return hashicorpNotesOn(s, hashicorpnode.Notes) }},
+		liveNotes: hashicorpLiveNotes},
 	ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
 	messageTypes: typesOf(hashicorp.KindName, hashicorp.ElectionKind),
 }
@@ -36,28 +34,15 @@ func init() { register("hashicorp", hashicorpSystem) }
 
 var hashicorpIgnores = map[string]string{
 	"raft.heartbeat":     "the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout",
-	"raft.commit_notice": "it tells followers of a commit with the next AppendEntries, or after its CommitTimeout",
+	"raft.commit_notice": "followers learn of a commit from the next AppendEntries, or after CommitTimeout",
 }
 
-func hashicorpNotes(s *Settings) []string { return hashicorpNotesOn(s, hashicorp.Notes) }
+func hashicorpNotes(s *Settings) []string { return hashicorp.NotesOn(hashicorpConfig(s, 0)) }
 
-// hashicorpNotesOn adapts notes on hashicorp/raft to a scenario. The given notes assume that pre-vote is on,
-// that CommitTimeout has its default, and that there are no snapshots.
-func hashicorpNotesOn(s *Settings, notes []string) []string {
-	notes = slices.Clone(notes)
-	if s.Raft.PreVote != nil && !*s.Raft.PreVote {
-		notes[0] = strings.Replace(notes[0], "pre-vote is on", "pre-vote is off, which it is not in the product", 1)
-	}
-	if t := s.Raft.CommitTimeout; t > 0 {
-		notes[0] = strings.Replace(notes[0], "CommitTimeout is 50 ms, as in the product", "CommitTimeout is "+t.String(), 1)
-	}
-	if s.Cluster.SnapshotEntries == 0 {
-		return notes
-	}
-	for i := range notes {
-		notes[i] = strings.TrimSuffix(notes[i], "; no snapshots")
-	}
-	return append(notes, "a server checks every 100 to 200 ms whether a snapshot is due; the product's default is every 2 to 4 minutes")
+func hashicorpLiveNotes(s *Settings) []string {
+	x := hashicorpnode.Default()
+	x.Library, x.Images = hashicorpConfig(s, 0).Settings, s.Cluster.SnapshotEntries
+	return hashicorpnode.NotesOn(x)
 }
 
 // checkHashicorp returns the settings that hashicorp/raft does not accept. The library draws timeouts from T

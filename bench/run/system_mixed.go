@@ -27,7 +27,8 @@ var mixedSystem = &System{
 func init() { register("mixed", mixedSystem) }
 
 func mixedNotes(s *Settings) []string {
-	return append(zookeeperNotes(s), fmt.Sprintf("%d of its servers run this project's Zab, without a JVM", s.Zab.Ours))
+	ours := fmt.Sprintf("our Zab replaces ZooKeeper and its JVM on %d of the %d voters", s.Zab.Ours, s.Cluster.Voters)
+	return append(zookeeperNotes(s), ours)
 }
 
 // checkMixed returns the settings that a mixed ensemble does not accept. At least one voter must be a real

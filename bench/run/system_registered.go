@@ -130,12 +130,14 @@ func (r registered) describe(s *Settings) *results.OwnSystem {
 }
 
 func (r registered) notes(s *Settings) []string {
-	notes := []string{"it is not part of raftzab; its code is in the program " + r.Description.Program}
+	notes := []string{"this system is not part of raftzab; its code is in the program " + r.Description.Program}
 	if r.Protocol == registry.Other {
-		notes = append(notes, "its invariants cover what the state machines apply and what clients see, but not disks or elections")
+		notes = append(notes, "the safety checks cover the entries that state machines apply and the results that clients "+
+			"see, but not disk contents or elections")
 	}
 	if q, _ := registry.QuorumsOf(r.Name, s.Cluster.Voters, s.Params); q.Commit > 0 {
-		notes = append(notes, fmt.Sprintf("of %d voters, it needs %d to elect a leader and %d to commit", s.Cluster.Voters, q.Election, q.Commit))
+		notes = append(notes, fmt.Sprintf("with %d voters, it needs %d to elect a leader and %d to commit",
+			s.Cluster.Voters, q.Election, q.Commit))
 	}
 	changes := r.describe(s).Changes
 	if len(changes) > 0 {

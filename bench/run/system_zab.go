@@ -11,8 +11,10 @@ import (
 // zabSystem is this project's Zab.
 var zabSystem = &System{
 	complete: completeZab, Notes: []string{
-		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
-		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
+		"followers and observers connect to the leader without a TCP handshake, so a new leader starts serving one round " +
+			"trip earlier than it would over new connections",
+		"on NEWLEADER, a follower persists its history and currentEpoch with one fsync, whereas ZooKeeper needs two " +
+			"sequential fsyncs"},
 	messageTypes: typesOf(zab.KindName, zab.ElectionKind),
 	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
 		cfg := zabConfig(s)

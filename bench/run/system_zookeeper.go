@@ -35,20 +35,26 @@ var zookeeperSystem = &System{
 func init() { register("zookeeper", zookeeperSystem) }
 
 func zookeeperNotes(s *Settings) []string {
-	servers := "JVMs with small heaps and the quick compiler only"
+	jvm := "a small heap (enlarged if the data requires it) and only the C1 JIT compiler"
 	if s.Zab.JVM != nil {
-		servers = "JVMs with the flags " + strings.Join(s.Zab.JVM, " ")
+		jvm = "the flags " + strings.Join(s.Zab.JVM, " ")
 	}
-	notes := []string{"it runs in real time with the disk of the machine (forceSync=yes); its ensemble is booted once a cell, one trial is not counted, and what a trial took down is brought back for the next",
-		"its servers are " + servers + ", which share the machine's cores with each other and with the clients"}
+	notes := []string{
+		"the servers run in real time and fsync to the host's disk (forceSync=yes)",
+		"a newly started ensemble normally runs one discarded warm-up trial; if trials share an ensemble, servers that one " +
+			"trial stopped are restarted before the next",
+		"the JVMs share the host's CPU cores with each other and with the clients, and run with " + jvm}
 	if len(s.Faults) > 0 {
-		notes = append(notes, "its phases are the instants at which its log lines \"Peer state changed\" arrive; a server that loses its leader closes its clients' connections, which must come back before a write counts")
+		notes = append(notes, "election phases are timed by the arrival of ZooKeeper's \"Peer state changed\" log "+
+			"messages; a server that loses its leader closes its client connections, so failover time includes reconnecting")
 	}
 	if s.Clients.IsStock() {
 		notes = append(notes,
-			"its clients are go-zookeeper/zk with its own choice of servers and its own pauses; each knows all servers")
+			"clients use go-zookeeper/zk with the library's own server selection and retry delays; each is configured with "+
+				"all server addresses")
 	} else if s.Workload.Clients > 0 {
-		notes = append(notes, "its clients are go-zookeeper/zk, in which each request has a goroutine that waits for it; the other systems have a client of this project")
+		notes = append(notes, "clients use go-zookeeper/zk, which blocks one goroutine per outstanding request; the other "+
+			"systems use raftzab's own client")
 	}
 	return notes
 }

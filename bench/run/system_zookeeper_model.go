@@ -16,12 +16,14 @@ import (
 
 func zookeeperModelNotes(s *Settings) []string {
 	notes := []string{catalog.ModelNote("zookeeper") + settings.CoresNote("zookeeper", s),
-		"the model has costs only for a change of leader; a JVM starts at once, and reads and writes cost the same as in zab"}
+		"the model adds ZooKeeper's overhead only to leader changes: JVM startup takes no time, and reads and writes cost " +
+			"the same as in our Zab"}
 	if settings.SharesCores(&s.Zab) {
-		return append(notes, "the model's costs grow with the number of voters, because they share the cores; "+
-			"it was tested with three and five voters")
+		return append(notes, "the modelled overhead grows with the number of voters, because they share CPU cores; "+
+			"the model was validated with three and five voters")
 	}
-	return append(notes, "the model's costs are those of three voters; it was not tested against servers with their own machines")
+	return append(notes, "the model uses the overhead measured with three voters; it has not been validated against "+
+		"servers on separate machines")
 }
 
 // openZooKeeperModel opens a worker for zookeeper in mode "sim".

@@ -51,7 +51,8 @@ type System struct {
 }
 
 // noSockets is the note for systems that cannot distinguish a crash from a power-off.
-const noSockets = "it does not look at connections: with the same seeds a crash and a power-off of the leader are the same trials"
+const noSockets = "followers ignore closed connections and wait for their election timeout, so they detect a leader crash " +
+	"no sooner than a power-off; in simulation, both faults give identical trials for the same seed"
 
 // Systems lists the systems that this program can run, in the order of the catalog. A browser has only
 // raft and zab.

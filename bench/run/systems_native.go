@@ -66,7 +66,11 @@ func (s *System) openWorker(ctx context.Context, cell *Cell) (worker, error) {
 }
 
 // lightNodeNote says how this program's nodes differ from the servers of products.
-const lightNodeNote = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
+const lightNodeNote = "the servers keep no values in memory, and collect garbage less often than etcd and Consul (GOGC=400 " +
+	"instead of 100)"
+
+// forwardsWrites is the note for products whose clients need not find the leader.
+const forwardsWrites = "every server accepts writes, and followers forward them to the leader"
 
 // NotesOf returns the system's notes for a cell. The list ends with the cell's settings that have no effect.
 func (s *System) NotesOf(c *Cell) []string {

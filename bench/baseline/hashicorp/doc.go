@@ -33,16 +33,3 @@
 //
 // This package is part of the harness. docs/own-system.md lists the packages for other programs.
 package hashicorp
-
-// Notes lists how this system differs from the others, by design or in the way it is run. The notes help
-// readers to compare results.
-var Notes = []string{
-	"pre-vote is on, and CommitTimeout is 50 ms, as in the product; the leader's lease is half the timeout, in the product's proportion",
-	"timeouts are drawn from [T, 2T); a follower's timer is not set again at a heartbeat: it looks every U[T, 2T) whether the last contact is older than T",
-	"a server that believes in a leader refuses votes and pre-votes, so a majority must miss the leader itself",
-	"a heartbeat goes to each peer every U[T/10, T/5), and waits for the answer before the next; at most two AppendEntries with entries are in flight to a peer, as in the product",
-	"a vote costs candidate and voter six sequential fsyncs, as with the live node's raft-wal, where our Raft needs one",
-	"a leader writes before it sends: its first AppendEntries mostly leaves empty, so activation takes two round trips",
-	"an RPC into silence ends after the product's 10 s; each RPC has a connection of its own, from a pool of three or after a handshake; no snapshots",
-	"reproducible in distribution only",
-}

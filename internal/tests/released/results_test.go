@@ -38,6 +38,7 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 				}
 				r.checkConfirmation(t, folder)
 				r.checkRedraw(t, folder, r.matchingFiles(t, "results/"+name+"/figures/*"))
+				r.checkStoredNotes(t, filepath.Dir(original), folder)
 				compare := []string{"compare", folder, folder, "--format", "csv"}
 				if r.measures[name] != "" {
 					compare = append(compare, "--measures", r.measures[name])
@@ -53,6 +54,33 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 			r.reportBreak(t, "the report lacks a claim that the results judge:\n%s", claims)
 		}
 	})
+}
+
+// checkStoredNotes checks that redrawn results list the notes that the release stored. Today's notes could be false for them.
+func (r release) checkStoredNotes(t *testing.T, original, redrawn string) {
+	t.Helper()
+	d, err := results.Describe(original)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows, err := csv.NewReader(bytes.NewReader(clitest.Read(t, filepath.Join(redrawn, "figures", "notes.csv")))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, listed := map[string]bool{}, map[string]bool{}
+	for _, c := range d.Manifest.Cells {
+		for _, note := range c.Notes {
+			stored[c.System+": "+note] = true
+		}
+	}
+	for _, row := range rows {
+		if row[0] == "difference" {
+			listed[row[1]+": "+row[2]] = true
+		}
+	}
+	if !maps.Equal(listed, stored) {
+		r.reportBreak(t, "notes.csv lists %q, want %q", slices.Sorted(maps.Keys(listed)), slices.Sorted(maps.Keys(stored)))
+	}
 }
 
 // loadFolder loads a folder with all its rows and settings. It returns nil if the folder does not load.

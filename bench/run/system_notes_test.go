@@ -1,0 +1,56 @@
+//go:build !js
+
+package run
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftzab/bench/baseline/hashicorp"
+	"raftzab/bench/baseline/hashicorpnode"
+)
+
+func TestNotesFollowTheSettings(t *testing.T) {
+	both := []Mode{Sim, Live}
+	withoutPreVote := func(s *Settings) { s.Raft.PreVote = new(false) }
+	for _, c := range []struct {
+		system        string
+		modes         []Mode
+		change        func(*Settings)
+		before, after string
+	}{
+		{"hashicorp", both, withoutPreVote, "pre-vote is on", "pre-vote is off"},
+		{"hashicorp", both, func(s *Settings) { s.Raft.CommitTimeout = Duration(5 * time.Millisecond) },
+			"CommitTimeout is 50ms (the default)", "CommitTimeout is 5ms"},
+		{"hashicorp", both, func(s *Settings) { s.Raft.MaxEntries = 8 }, "up to 64", "up to 8"},
+		{"hashicorp", both, func(s *Settings) { s.Cluster.SnapshotEntries = 100 }, "snapshots are disabled", "snapshot is due"},
+		{"etcd-server", []Mode{Live}, withoutPreVote, "PreVote and CheckQuorum are on", "PreVote is off"},
+	} {
+		for _, mode := range c.modes {
+			cell := &Cell{System: c.system, Mode: mode}
+			cell.Settings.Raft.Heartbeat = Duration(100 * time.Millisecond)
+			system, err := SystemOf(cell)
+			if err != nil {
+				t.Fatal(err)
+			}
+			check := func(want, stale string) {
+				if notes := strings.Join(system.NotesOf(cell), "\n"); !strings.Contains(notes, want) || strings.Contains(notes, stale) {
+					t.Errorf("%s %s: want %q and not %q in the notes:\n%s", mode, c.system, want, stale, notes)
+				}
+			}
+			check(c.before, c.after)
+			c.change(&cell.Settings)
+			check(c.after, c.before)
+		}
+	}
+}
+
+func TestExportedNotesOfHashicorpDescribeTheDefaults(t *testing.T) {
+	for mode, want := range map[Mode][]string{Sim: hashicorp.Notes, Live: hashicorpnode.Notes} {
+		if got := hashicorpSystem.NotesOf(&Cell{Mode: mode}); !slices.Equal(got, want) {
+			t.Errorf("%s: a cell with default settings has the notes\n%q, want\n%q", mode, got, want)
+		}
+	}
+}
