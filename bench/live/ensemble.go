@@ -420,8 +420,9 @@ func (e *Ensemble) LogTail(id protocols.NodeID) string { return e.nodes[id-1].lo
 // Observed returns notes on this ensemble for run.json, one sentence per element.
 func (e *Ensemble) Observed() []string {
 	o := &e.reorder
-	return append(e.cfg.Network.Observed(), fmt.Sprintf("of %d reports of nodes, held back for %v, %d came too late for their place, by up to %v",
-		o.count, e.cfg.Hold, o.late, time.Duration(o.maxLate)))
+	return append(e.cfg.Network.Observed(),
+		fmt.Sprintf("%d server events were buffered for %v to sort them by time; %d arrived too late for that, by up to %v",
+			o.count, e.cfg.Hold, o.late, time.Duration(o.maxLate)))
 }
 
 // Close implements bench.System. It closes the sessions, kills the nodes and waits until they have exited.

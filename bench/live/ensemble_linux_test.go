@@ -347,7 +347,9 @@ func TestTheNetworkGetsFaultsFirst(t *testing.T) {
 		t.Errorf("the network is told %q, not %q", got, want)
 	}
 	e.reorder.count, e.reorder.late, e.reorder.maxLate = 77, 5, 3*ms
-	if got := e.Observed(); len(got) != 2 || got[0] != "a network" || !strings.Contains(got[1], "of 77 reports of nodes, held back for 2ms, 5 came too late for their place, by up to 3ms") {
+	if got := e.Observed(); len(got) != 2 || got[0] != "a network" ||
+		!strings.Contains(got[1], "77 server events were buffered for 2ms to sort them by time; "+
+			"5 arrived too late for that, by up to 3ms") {
 		t.Errorf("observed %q", got)
 	}
 }

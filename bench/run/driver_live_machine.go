@@ -32,7 +32,7 @@ func latencyOf(took []time.Duration) Latency {
 }
 
 func (l Latency) String() string {
-	return fmt.Sprintf("%v (median), %v (p95), %v at most, of %d", l.Median, l.P95, l.Most, l.N)
+	return fmt.Sprintf("median %v, p95 %v, max %v (n = %d)", l.Median, l.P95, l.Most, l.N)
 }
 
 // Fsyncs is the number of writes that FsyncLatency measures.

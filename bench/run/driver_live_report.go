@@ -88,16 +88,17 @@ func (r *liveRun) measureMachine() (time.Duration, error) {
 	}
 	loopback := sync.OnceValues(LoopbackDelay)
 	for _, c := range cells {
-		c.cell.stats.addNote(fmt.Sprintf("%s: fsync of the servers' disk took %v", c.cell, fsync))
+		c.cell.stats.addNote(fmt.Sprintf("%s: fsync latency of the servers' disk: %v", c.cell, fsync))
 		if fsync.Median < 20*time.Microsecond {
-			c.cell.stats.addNote("warning: that is no disk: being durable costs nothing here; set TMPDIR to a directory on one")
+			c.cell.stats.addNote("warning: fsync is too fast for a real disk, so durability costs nothing here; " +
+				"set TMPDIR to a directory on a disk")
 		}
 		if c.cell.Loopback {
 			delay, err := loopback()
 			if err != nil {
 				return 0, err
 			}
-			c.cell.stats.addNote(fmt.Sprintf("%s: one way over loopback took %v", c.cell, delay))
+			c.cell.stats.addNote(fmt.Sprintf("%s: one-way loopback delay: %v", c.cell, delay))
 		}
 	}
 	return fsync.Median, nil

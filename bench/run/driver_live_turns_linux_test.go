@@ -124,7 +124,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 		if n := totals[i]; !(n.reads >= 1 && n.writes >= 1 && n.modes >= 1 && n.failed <= n.reads+n.writes) {
 			t.Errorf("%s: totals = %+v, want reads, writes, read rows, and no more failures than successes", cells[i], n)
 		}
-		if notes := strings.Count(strings.Join(s.Observed, "\n"), "fsync of"); notes != 1 {
+		if notes := strings.Count(strings.Join(s.Observed, "\n"), "fsync latency of"); notes != 1 {
 			t.Errorf("%s: %d notes on the fsync time, want 1", cells[i], notes)
 		}
 	}

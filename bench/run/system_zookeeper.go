@@ -221,9 +221,14 @@ func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, ch
 }
 
 // stepNames describes the steps of a ZooKeeper election, other than the vote.
-var stepNames = [...]string{"from the kill to a server reading the end of its connection to the leader", "from there to a server looking",
-	"from victory to the new leader listening", "from victory to a learner being connected", "from there to a quorum of acknowledgements of NEWLEADER",
-	"from there to the leader serving"}
+var stepNames = [...]string{
+	"leader killed to closed connection detected",
+	"closed connection detected to LOOKING",
+	"election won to leader listening",
+	"election won to learner connected",
+	"learner connected to NEWLEADER acknowledged by a quorum",
+	"NEWLEADER acknowledged to leader serving",
+}
 
 // recordSteps records the duration of each election step that appears in the server logs.
 func (w *zookeeperWorker) recordSteps() {
@@ -266,7 +271,8 @@ func (z *zookeeperStats) describe(cell *Cell) (notes []string) {
 	if len(parts) == 0 {
 		return notes
 	}
-	return append(notes, fmt.Sprintf("%s: medians of steps, by the logs: %s", cell, strings.Join(parts, ", ")))
+	return append(notes, fmt.Sprintf("%s: median duration of each election step, from the server logs: %s",
+		cell, strings.Join(parts, ", ")))
 }
 
 // zookeeperVersions returns the versions of the installed Java and ZooKeeper, or nil.

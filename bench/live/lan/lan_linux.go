@@ -241,13 +241,16 @@ func (l *lan) Observed() (lines []string) {
 		}
 	}
 	if err := l.sw.realtime.Load(); err != nil && *err != nil {
-		lines = append(lines, fmt.Sprintf("network: SCHED_FIFO was refused to the switch (%v): packets are later while the machine is busy", *err))
+		lines = append(lines, fmt.Sprintf("network: the switch could not get SCHED_FIFO priority (%v), so packets can be "+
+			"late while the machine is busy", *err))
 	}
 	lines = append(lines, fmt.Sprintf("network: %v", l.Lateness()),
-		fmt.Sprintf("network: of %d packets %d were delivered, %d lost by chance, %d cut off, %d had no room, %d came from or to a machine without power; %d were doubled, %d held back",
+		fmt.Sprintf("network: %d packets sent, %d delivered; dropped: %d by random loss, %d by cut links, %d by full "+
+			"queues, %d by powered-off machines; %d duplicated, %d delayed for reordering",
 			all.Sent, all.Delivered, all.Lost, all.Cut, all.Overflowed, all.Dead, all.Duplicated, all.HeldBack))
 	if stray, ioErrors := l.sw.stray.Load(), l.sw.ioErrors.Load(); dropped+stray+ioErrors > 0 {
-		lines = append(lines, fmt.Sprintf("network: %d packets found a device's queue full, %d could not be written to a device, %d went to no machine", dropped, ioErrors, stray))
+		lines = append(lines, fmt.Sprintf("network: packets dropped by the host: %d with the device queue full, %d after a "+
+			"device I/O error, %d with an unknown destination", dropped, ioErrors, stray))
 	}
 	return lines
 }

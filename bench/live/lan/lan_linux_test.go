@@ -387,7 +387,7 @@ func TestObservedReportsSettingsAndCounts(t *testing.T) {
 	l := newTestLAN(t, 2, network.Quality{Delay: random.Always(ms / 10)})
 	l.sendNumbers(t, 100)
 	text := strings.Join(l.Observed(), "\n")
-	for _, want := range []string{"tcp_congestion_control=reno", "100 packets were delayed", "of 100 packets 100 were delivered"} {
+	for _, want := range []string{"tcp_congestion_control=reno", "100 packets were delayed", "100 packets sent, 100 delivered"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}

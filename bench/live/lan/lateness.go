@@ -28,7 +28,8 @@ func (l Lateness) String() string {
 	if l.Count == 0 {
 		return "no packet was delayed"
 	}
-	return fmt.Sprintf("%d packets were delayed; release was late by up to %v in half of them, %v in 99%%, %v at most", l.Count, l.P50, l.P99, l.Max)
+	return fmt.Sprintf("%d packets were delayed; lateness beyond the intended delay: median %v, p99 %v, max %v",
+		l.Count, l.P50, l.P99, l.Max)
 }
 
 // The histogram has four buckets per octave (factor of two), from 1 us to more than an hour. The first bucket

@@ -123,7 +123,7 @@ func (l *loopback) Lateness() Lateness         { return Lateness{} }
 func (l *loopback) Reset()                     {}
 
 func (l *loopback) Observed() []string {
-	return []string{fmt.Sprintf("network: loopback, nodes at %v and on", l.Address(1))}
+	return []string{fmt.Sprintf("network: loopback, with server addresses starting at %v", l.Address(1))}
 }
 
 func (l *loopback) Close() (err error) {

@@ -172,7 +172,8 @@ func (l *limitedNetwork) Observed() []string {
 			fmt.Sscanf(line, "nr_periods %d", &periods)
 			fmt.Sscanf(line, "nr_throttled %d", &throttled)
 		}
-		lines = append(lines, fmt.Sprintf("cores: node %d had used up its share in %d of the %d periods of %v in which it ran", id, throttled, periods, quotaPeriod))
+		lines = append(lines, fmt.Sprintf("cores: node %d exhausted its CPU quota in %d of %d active periods of %v",
+			id, throttled, periods, quotaPeriod))
 	}
 	return lines
 }

@@ -49,7 +49,8 @@ func TestANodeStaysWithinItsCPUQuota(t *testing.T) {
 	}
 	for { // on a busy machine the process may stay below its quota for a long time
 		notes := strings.Join(n.Observed(), "\n")
-		if strings.Contains(notes, "cores: node 1 had used up its share in ") && !strings.Contains(notes, "node 1 had used up its share in 0 ") {
+		if strings.Contains(notes, "cores: node 1 exhausted its CPU quota in ") &&
+			!strings.Contains(notes, "node 1 exhausted its CPU quota in 0 ") {
 			break
 		}
 		if time.Since(begun) > 20*time.Second {
