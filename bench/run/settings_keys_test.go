@@ -65,6 +65,7 @@ var samples = map[string]sample{
 	"node.clock_skew":               {`"1ms"`, []string{"node.id = [1]"}},
 	"node.clock_drift":              {"0.01", []string{"node.id = [1]"}},
 	"node.election_timeout":         {`"100ms-200ms"`, []string{"node.id = [1]"}},
+	"node.disconnect_timeout":       {`"1ms-5ms"`, []string{"node.id = [1]", `raft.disconnect_timeout = "1ms-50ms"`}},
 	"node.term":                     {"7", []string{"node.id = [1]"}},
 	"clients.delay":                 {`"1ms"`, clients},
 	"clients.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, clients...)},

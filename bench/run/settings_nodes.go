@@ -27,15 +27,14 @@ func memberIDs(s *Settings) (voters, observers []NodeID) {
 	return firstMembers(s).Voters, firstMembers(s).Observers
 }
 
-// forNode returns the settings for one Raft server. If a [[node]] section sets an election timeout for the
-// server, the result has this timeout.
+// forNode returns the settings for one Raft server, with the timeouts of its [[node]] section.
 func forNode(x *Settings, id NodeID) *Settings {
-	timeout := settings.ElectionTimeout(x, id)
-	if timeout == x.Raft.ElectionTimeout { // each start of a simulated server comes here, so avoid the copy
+	if len(x.Nodes) == 0 { // each start of a simulated server comes here, so avoid the copy
 		return x
 	}
 	of := *x
-	of.Raft.ElectionTimeout = timeout
+	of.Raft.ElectionTimeout = settings.ElectionTimeout(x, id)
+	of.Raft.Disconnect = settings.DisconnectTimeout(x, id)
 	return &of
 }
 

@@ -71,6 +71,7 @@ func featuresOf(x *Settings, mode Mode) (list []featureUse) {
 	}
 	for i := range x.Nodes {
 		addIf(x.Nodes[i].Timeout != Range{}, "node", i, "election_timeout")
+		addIf(x.Nodes[i].Disconnect != Range{}, "node", i, "disconnect_timeout")
 	}
 	return list
 }

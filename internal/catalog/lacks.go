@@ -17,9 +17,10 @@ const (
 )
 
 var zabLacks = map[string]string{
-	"zab.ours":              "all its servers are this project's",
-	"network.channel":       NoDatagrams,
-	"node.election_timeout": "it has ticks instead of an election timeout",
+	"zab.ours":                "all its servers are this project's",
+	"network.channel":         NoDatagrams,
+	"node.election_timeout":   "it has ticks instead of an election timeout",
+	"node.disconnect_timeout": "its followers react to a closed connection at once",
 }
 
 var etcdLacks = map[string]string{

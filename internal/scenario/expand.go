@@ -110,7 +110,7 @@ func (f *source) expand(sets []assignment, o Options) {
 			f.scenario.AllPartitions = s.path
 		}
 	}
-	x.quick = x.readSelection(x.doc.Quick, true)
+	x.quick = x.readSelection(x.doc.Quick, quickSection)
 	for i := range x.doc.Runs {
 		x.readRunTables(&x.doc.Runs[i])
 	}
@@ -163,7 +163,7 @@ func (x *expansion) checkAssignment(a assignment) bool {
 		return false
 	}
 	f, err := fieldAt(settingsType, st)
-	if a.path == "fault" && strings.HasPrefix(a.value.at.key, "case[") { // a case can have its own faults
+	if slices.Contains(replaceableLists, a.path) && isInCaseOrRun(a) {
 		err = nil
 	}
 	if err != nil {
@@ -179,6 +179,13 @@ func (x *expansion) checkAssignment(a assignment) bool {
 	}
 	d := &decoder{r: x.f.r, partial: true, source: x.f, regions: regionsOf(x.base)}
 	return d.accepts(a.value, f)
+}
+
+// replaceableLists are the sections that a case or a run can replace as a whole. Swept values must be printable in a cell's name.
+var replaceableLists = []string{"fault", "node"}
+
+func isInCaseOrRun(a assignment) bool {
+	return strings.HasPrefix(a.value.at.key, "case[") || strings.HasPrefix(a.value.at.key, "run[")
 }
 
 // isCellKey reports whether path names a setting of a cell.

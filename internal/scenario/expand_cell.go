@@ -34,16 +34,20 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	for k := len(x.sweep) - 1; k >= 0; k-- { // the last key varies fastest
 		w := &x.sweep[k]
 		settingsOf[k].Key, chosen[k] = w.path, point%w.count()
-		if v := w.values[chosen[k]]; x.affects(w.path, c, s, e) {
+		if v := w.values[chosen[k]]; x.affects(w.path, c, s, e) && !e.sweep.omits(w.path) {
 			settingsOf[k].Value = v.text()
 			put(w.path, v)
 		} else if chosen[k] > 0 {
 			return false // the key has no effect, so only its first value gets a cell
+		} else if e.sweep.omits(w.path) {
+			settingsOf[k].Value = omittedValue
 		}
 		point /= w.count()
 	}
 	for _, a := range x.flagSets {
-		put(a.path, a.value)
+		if !e.sweep.omits(a.path) {
+			put(a.path, a.value)
+		}
 	}
 	for k := range x.sweep { // partitions come last, because they depend on the number of voters
 		if w := &x.sweep[k]; w.byVoters != nil {
@@ -161,6 +165,9 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.checkDisksAreUsed()
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
+	}
+	if s.Protocol == "zab" && x.runsRaft() && cell.Settings.Timeouts != "matched" { // a tick cannot match several timeouts
+		cell.Settings.Nodes = withoutRaftTimeouts(cell.Settings.Nodes)
 	}
 	unsupported := append(v.checkSupported(cell.World(), s), v.checkIgnoredKeys(s, cell.Swept, x.f.fromManifest)...)
 	v.checkPlaces(facts)

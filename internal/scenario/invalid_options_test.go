@@ -172,10 +172,10 @@ id = [1]
 election_timeout = "200ms-100ms"
 `,
 		`x.toml:12: node[0].election_timeout: "200ms-100ms" has its bounds in the wrong order; use "100ms-200ms"`},
-	{`a timeout of a system that has none`, `[[node]]
+	{`a timeout of one server that Zab cannot match`, `[[node]]
 id = [1]
 election_timeout = "100ms-200ms"
-` + runSectionFor("zab"),
+` + runSectionFor("zab") + `set = { timeouts = "matched" }`,
 		`x.toml:12: node[0].election_timeout: not supported by zab: it has ticks instead of an election timeout; remove it, or remove zab from systems`},
 	{`a term of a system that has none`, `[[node]]
 id = [1]

@@ -27,7 +27,7 @@ func (b *schemaBuilder) tableOfSettings(name string) *shape {
 	case "case":
 		return &shape{Type: "array", Items: b.caseSection()}
 	case "run.set":
-		return pathTable(settingsType, "", b.key)
+		return b.assignments()
 	case "sweep":
 		return pathTable(settingsType, "", b.sweptValues)
 	case "run.sweep", "run.quick_sweep":
@@ -41,13 +41,21 @@ func (b *schemaBuilder) tableOfSettings(name string) *shape {
 	return &shape{}
 }
 
-func (b *schemaBuilder) caseSection() *shape {
+// assignments returns the shape of the settings of a case or a run.
+func (b *schemaBuilder) assignments() *shape {
 	s := pathTable(settingsType, "", b.key)
+	for _, name := range replaceableLists {
+		list, _ := lookup(settingsType, name)
+		s.Properties[name] = b.key(list, name)
+	}
+	return s
+}
+
+func (b *schemaBuilder) caseSection() *shape {
+	s := b.assignments()
 	s.Required = []string{"name"}
 	s.Properties["name"] = &shape{Type: "string", Description: "name of the case; letters, digits and hyphens"}
 	s.Properties["label"] = &shape{Type: "string", Description: "label of the case in figures; default: its name"}
-	faults, _ := lookup(settingsType, "fault")
-	s.Properties[faults.name] = b.key(faults, faults.name) // a case can have its own faults
 	return s
 }
 

@@ -11,21 +11,40 @@ import (
 // that key are selected.
 type selection map[string][]string
 
+// omittedValue is the swept value of a cell whose run omits the key. An empty value would match every value in figures and
+// rules, which would then mix these trials with those of other runs.
+const omittedValue = "none"
+
 // containsCell reports whether the selection includes all swept values of a cell.
 func (s selection) containsCell(swept []results.Setting) bool {
 	return !slices.ContainsFunc(swept, func(w results.Setting) bool {
 		values, ok := s[w.Key]
-		return ok && w.Value != "" && !slices.Contains(values, w.Value)
+		return ok && w.Value != "" && w.Value != omittedValue && !slices.Contains(values, w.Value)
 	})
 }
 
-// readSelection reads a table with lists of swept values. The section [quick] can also list cases and systems.
-func (x *expansion) readSelection(n *node, isQuick bool) selection {
+// omits reports whether the selection has an empty list for a swept key, which then does not apply to the run.
+func (s selection) omits(key string) bool {
+	values, ok := s[key]
+	return ok && len(values) == 0
+}
+
+// A selector is a table that selects swept values.
+type selector int
+
+const (
+	quickSection selector = iota // can also list cases and systems
+	runSweep                     // can omit a key
+	runQuickSweep
+)
+
+// readSelection reads a table with lists of swept values.
+func (x *expansion) readSelection(n *node, kind selector) selection {
 	if n == nil {
 		return nil
 	}
 	keys, unknown, example := x.f.scenario.SweptKeys, "is not a swept key", `"cluster.voters" = [3]`
-	if isQuick {
+	if kind == quickSection {
 		keys = append([]string{"cases", "systems"}, keys...)
 		unknown = "is neither cases, systems nor a swept key"
 		example = `cases = ["crash"] or ` + example
@@ -45,6 +64,8 @@ func (x *expansion) readSelection(n *node, isQuick bool) selection {
 		switch {
 		case !slices.Contains(keys, a.path):
 			x.f.r.add(a.value.at, "%s; the closest match is %s", unknown, nearestName(a.path, keys))
+		case ok && len(list) == 0 && kind == runSweep:
+			s[a.path] = nil
 		case x.isSetByFlag(a.path): // a flag has replaced all values
 		case !ok || len(list) == 0:
 			x.f.r.add(a.value.at, "has no values; use a list")
@@ -106,7 +127,7 @@ func (x *expansion) readRunTables(e *runSpec) {
 			return
 		}
 	}
-	e.sweep, e.quickSweep = x.readSelection(e.Sweep, false), x.readSelection(e.QuickSweep, false)
+	e.sweep, e.quickSweep = x.readSelection(e.Sweep, runSweep), x.readSelection(e.QuickSweep, runQuickSweep)
 	for key, values := range e.quickSweep {
 		for _, v := range values {
 			if !e.sweep.containsCell([]results.Setting{{Key: key, Value: v}}) {

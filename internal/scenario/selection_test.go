@@ -39,11 +39,72 @@ set = { warmup = "1500ms" }`
 	}
 }
 
+// twoExperiments varies the fault in one run, and the reads in another one, which has no fault.
+const twoExperiments = `
+cluster.voters = 3
+fault = [{ at = "2s", kind = "crash", target = "leader" }]
+sweep = { "fault[0].kind" = ["crash", "power-off"], "workload.reads" = [0.5, 0.9] }
+
+[[run]]
+mode    = "sim"
+systems = ["raft"]
+trials  = 1
+sweep   = { "workload.reads" = [] }
+
+[[run]]
+mode    = "sim"
+systems = ["raft"]
+trials  = 1
+sweep   = { "fault[0].kind" = [] }
+set     = { fault = [], observe = "1s", workload.clients = 2 }
+`
+
+func TestARunCanOmitASweptKeyAndReplaceTheFaults(t *testing.T) {
+	for flag, want := range map[string]string{
+		"seed=1":             "[crash] 0 crash/none, [power-off] 0 power-off/none, [] 0.5 none/0.5, [] 0.9 none/0.9",
+		"workload.reads=0.1": "[crash] 0 crash/none, [power-off] 0 power-off/none, [] 0.1 none/0.1",
+	} {
+		var got []string
+		for _, cell := range load(t, twoExperiments, Options{Set: []string{flag}}).Cells {
+			var kinds []string
+			for _, f := range cell.Settings.Faults {
+				kinds = append(kinds, f.Kind.String())
+			}
+			got = append(got, fmt.Sprint(kinds, " ", cell.Settings.Workload.Reads, " ", cell.Swept[0].Value, "/", cell.Swept[1].Value))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("cells with --set %s = %q, want %q", flag, strings.Join(got, ", "), want)
+		}
+	}
+}
+
+func TestACaseCanHaveItsOwnNodes(t *testing.T) {
+	const text = `
+cluster.voters = 3
+run   = [{ mode = "sim", systems = ["raft", "zab"], trials = 1 }]
+fault = [{ at = "2s", kind = "crash", target = "leader" }]
+case  = [{ name = "alike" }, { name = "ranked", node = [{ id = [2], disconnect_timeout = "1ms-2ms" }] }]
+`
+	var got []string
+	for _, cell := range load(t, text+`raft.disconnect_timeout = "5ms-9ms"`, Options{}).Cells {
+		for _, n := range cell.Settings.Nodes {
+			got = append(got, fmt.Sprint(cell.System, " ", cell.Case, " ", n.Disconnect))
+		}
+	}
+	if want := "raft ranked 1ms-2ms"; strings.Join(got, ", ") != want {
+		t.Errorf("nodes of all cells = %q, want only %q", got, want)
+	}
+	if got, want := problems(t, text), "overrides raft.disconnect_timeout, which is missing"; !strings.Contains(got, want) {
+		t.Errorf("problems = %q, want %q in them", got, want)
+	}
+}
+
 func TestMistakesInTheTablesOfARunAreReported(t *testing.T) {
 	for lines, want := range map[string]string{
-		`sweep = { "cluster.voters" = [4] }`:  "x.toml:9: run[0].sweep",
-		`sweep = { "cluster.voter" = [3] }`:   "is not a swept key; the closest match is cluster.voters",
-		`sweep = { "cluster.voters" = 3 }`:    "has no values; use a list",
+		`sweep = { "cluster.voters" = [4] }`:      "x.toml:9: run[0].sweep",
+		`sweep = { "cluster.voter" = [3] }`:       "is not a swept key; the closest match is cluster.voters",
+		`sweep = { "cluster.voters" = 3 }`:        "has no values; use a list",
+		`quick_sweep = { "cluster.voters" = [] }`: "has no values; use a list",
 		`sweep = [3]`:                         "is empty; try",
 		`set = { warmpu = "1s" }`:             "the closest match is warmup",
 		`set = { "cluster.voters" = 3 }`:      "is also set by a case or by [sweep]",

@@ -90,6 +90,29 @@ func affects(path string, s *run.System, e *runSpec) bool {
 	return true
 }
 
+// runsRaft reports whether any [[run]] of the file names a Raft system.
+func (x *expansion) runsRaft() bool {
+	return slices.ContainsFunc(x.selectableValues("systems"), func(name string) bool {
+		s := lookupSystem(name)
+		return s != nil && s.Protocol == "raft"
+	})
+}
+
+// withoutRaftTimeouts returns the [[node]] sections for a Zab system that stands beside a Raft. Like the keys of [raft],
+// their timeouts are then meant for the other system.
+func withoutRaftTimeouts(nodes []run.Node) (rest []run.Node) {
+	for _, n := range nodes {
+		n.Timeout = run.Range{}
+		n.Disconnect = run.Range{}
+		if !isEmptyNode(n) {
+			rest = append(rest, n)
+		}
+	}
+	return rest
+}
+
+func isEmptyNode(n run.Node) bool { return reflect.DeepEqual(n, run.Node{ID: n.ID}) }
+
 // checkIgnoredKeys warns about keys in the protocol's section that have no effect on a system. If an ignored
 // key is swept, or is set for this system alone, the function returns the key as unsupported instead. A
 // scenario from a manifest gets only warnings, because results of earlier versions must stay readable.

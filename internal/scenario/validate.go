@@ -254,7 +254,10 @@ func (v *validator) checkNodes() {
 		}
 		all = append(all, n.ID...)
 		v.checkDrift(join(path, "clock_drift"), n.ClockDrift)
-		if v.d.isValid(path) && n.ClockDrift == 0 && n.ClockSkew == 0 && n.Timeout == (run.Range{}) && n.Term == 0 {
+		if n.Disconnect != (run.Range{}) && v.protocol == "raft" && !v.isSet("raft.disconnect_timeout") {
+			v.fail(join(path, "disconnect_timeout"), "overrides raft.disconnect_timeout, which is missing; set it in [raft] too")
+		}
+		if v.d.isValid(path) && isEmptyNode(*n) {
 			v.fail(path, "has no effect; use clock_drift = 0.01, clock_skew = \"10ms\", election_timeout = \"150ms-300ms\" or term = 1000")
 		}
 	}

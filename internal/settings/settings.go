@@ -96,7 +96,8 @@ type Node struct {
 	ID         []protocols.NodeID `toml:"id" required:"true" example:"[3]" doc:"the servers to configure"`
 	ClockSkew  Duration           `toml:"clock_skew" json:",omitzero" doc:"time by which their clocks are ahead of the trial's clock"`
 	ClockDrift float64            `toml:"clock_drift" json:",omitzero" example:"0.01" doc:"their clocks run at 1 + clock_drift times the normal speed; between -1 and 1"`
-	Timeout    Range              `toml:"election_timeout" json:",omitzero" least:"1us" doc:"their election timeout, instead of the one in [raft]"`
+	Timeout    Range              `toml:"election_timeout" json:",omitzero" least:"1us" doc:"their election timeout, instead of the one in [raft]; for Raft systems"`
+	Disconnect Range              `toml:"disconnect_timeout" json:",omitzero" least:"1us" example:"\"1ms-50ms\"" doc:"their disconnect timeout, instead of the one in [raft], which is then required"`
 	Term       int                `toml:"term" json:",omitzero" least:"1" most:"1000000" example:"1000" doc:"term on their disks at the first start; for simulated raft, etcd and etcd-server; default: 0"`
 }
 

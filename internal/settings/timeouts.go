@@ -67,6 +67,16 @@ func ElectionTimeout(s *Settings, id protocols.NodeID) Range {
 	return s.Raft.ElectionTimeout
 }
 
+// DisconnectTimeout is like ElectionTimeout, for the wait after the connection to the leader closes.
+func DisconnectTimeout(s *Settings, id protocols.NodeID) Range {
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Disconnect != (Range{}) && slices.Contains(n.ID, id) {
+			return n.Disconnect
+		}
+	}
+	return s.Raft.Disconnect
+}
+
 // UsualTimeout returns the ElectionTimeout that the most voters have, for a text that can name only one.
 func UsualTimeout(s *Settings) Range {
 	usual, voters := s.Raft.ElectionTimeout, map[Range]int{}

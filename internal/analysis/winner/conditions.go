@@ -21,7 +21,7 @@ import (
 //
 // The clients' library and request timeout are no such choices, because they define which requests count as failed.
 var designChoices = strings.Fields(`
-	params system timeouts node.election_timeout
+	params system timeouts node.election_timeout node.disconnect_timeout
 	cluster.voters cluster.observers cluster.spare cluster.leader cluster.snapshot_entries
 
 	raft.election_timeout raft.heartbeat raft.candidate_timeout raft.disconnect_timeout raft.prevote raft.check_quorum
@@ -73,11 +73,11 @@ func namesServers(f settings.FaultSpec) bool {
 	return len(slices.Concat(f.Target.Named(), f.From.Named(), f.To.Named())) > 0 || f.Groups != nil && f.Target.Who == fault.Nobody
 }
 
-// valuesOf returns the settings by key. A [[node]] that only sets a timeout is a design choice as a whole, with its IDs.
+// valuesOf returns the settings by key. A [[node]] that only sets timeouts is a design choice as a whole, with its IDs.
 func valuesOf(s *settings.Settings) map[string]any {
 	rest := *s
 	rest.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(n settings.Node) bool {
-		return reflect.DeepEqual(n, settings.Node{ID: n.ID, Timeout: n.Timeout})
+		return reflect.DeepEqual(n, settings.Node{ID: n.ID, Timeout: n.Timeout, Disconnect: n.Disconnect})
 	})
 	rest.Workload.From = cmp.Or(s.Workload.From, "warmup") // a default that manifests do not spell out
 	text, _ := json.Marshal(rest)                          // manifests encode the same type

@@ -74,6 +74,7 @@ var setups = []setup{
 	{"live", "zookeeper", loaded}, {"live", "mixed", loaded},
 	{"live", "zookeeper", loaded + "clients.library = 'stock'"}, {"live", "etcd-server", loaded + "clients.library = 'stock'"},
 	{"sim", "raft", "network.channel = 'datagram'; link = [{from = [3], to = [1, 2], delay = '1ms'}]; node = [{id = [3], term = 9}]"},
+	{"sim", "raft", "raft.disconnect_timeout = '1ms-5ms'; node = [{id = [3], term = 9}]"},
 	{"sim", "raft", "observe = '5s'; request = [{at = '2s', to = 'leader', write = 1}]"},
 	{"sim", "raft", "observe = '5s'; request = [{at = '2s', to = 'leader', read = 'local'}]"},
 	{"sim", "raft", "fault = [{at = '2s', kind = 'crash', target = 'leader'}]"},

@@ -14,6 +14,7 @@ import (
 // whole section.
 var notDrawn = map[string][]string{
 	"stands for other keys":   {"conditions"},
+	"repeats a key of [raft]": {"node[0].disconnect_timeout"},
 	"is only for a model":     {"zab.shared_cores"},
 	"does not change a trial": {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
 	"selects cells or trials": {"run[0].quick", "run[0].cases", "run[0].unsupported"},

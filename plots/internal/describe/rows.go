@@ -164,6 +164,7 @@ func (s *Setup) setting(key string, cells []*cell) string {
 // qualifier says what a value applies to, or points to the rows that can replace it.
 func qualifier(key string, cells []*cell) string {
 	hasTimeout := func(n settings.Node) bool { return n.Timeout.Max > 0 }
+	hasDisconnect := func(n settings.Node) bool { return n.Disconnect.Max > 0 }
 	for _, c := range cells {
 		switch {
 		case key == "network.delay" && slices.ContainsFunc(c.settings.Links, func(l settings.Link) bool { return l.Delay != nil }):
@@ -172,7 +173,8 @@ func qualifier(key string, cells []*cell) string {
 			return ", per link and direction"
 		case key == "workload.attach" && c.settings.Readers.Attach+c.settings.Writers.Attach != "":
 			return ", unless set for readers or writers"
-		case key == "raft.election_timeout" && slices.ContainsFunc(c.settings.Nodes, hasTimeout):
+		case key == "raft.election_timeout" && slices.ContainsFunc(c.settings.Nodes, hasTimeout),
+			key == "raft.disconnect_timeout" && slices.ContainsFunc(c.settings.Nodes, hasDisconnect):
 			return ", unless set per server below"
 		}
 	}
