@@ -26,6 +26,7 @@ type grid struct {
 	width, row    vg.Length // total width, and height of one row of panels
 	least         vg.Length // smallest height of a row of panels; 0 selects leastPanelHeight
 	below         vg.Length // height of the labels of columns, beyond one line
+	gutter        vg.Length // width of the row labels left of the first column, if all panels share them
 	firstKey      int       // index of the first legend entry that is not a series, or 0
 }
 
@@ -51,9 +52,9 @@ func gridOf(titles []string, legend []legendEntry, xName, yName string, row vg.L
 	return g
 }
 
-// tileWidth is the width of a panel, axis labels included.
+// tileWidth is the width of a panel, including the axis labels that it does not share.
 func (g *grid) tileWidth() vg.Length {
-	return (g.width - 2*margin - vg.Length(g.columns-1)*panelGap) / vg.Length(g.columns)
+	return (g.width - 2*margin - g.gutter - vg.Length(g.columns-1)*panelGap) / vg.Length(g.columns)
 }
 
 var (
@@ -140,14 +141,14 @@ func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 			plots[row][column] = p
 		}
 		tiles := draw.Tiles{Rows: g.rows, Cols: g.columns, PadTop: top, PadY: between + 4, PadX: panelGap,
-			PadBottom: margin, PadLeft: margin, PadRight: margin}
+			PadBottom: margin, PadLeft: margin + g.gutter, PadRight: margin}
 		canvases := plot.Align(plots, tiles, c)
 		for i := range len(g.titles) * g.depth() {
 			row, column := g.place(i)
 			p, canvas := plots[row][column], canvases[row][column]
 			p.Draw(canvas)
 			data := p.DataCanvas(canvas)
-			left := c.Min.X + margin + vg.Length(column)*(g.tileWidth()+panelGap)
+			left := c.Min.X + margin + g.gutter + vg.Length(column)*(g.tileWidth()+panelGap)
 			right := left + g.tileWidth()
 			if i%g.depth() == 0 {
 				drawTitle(c, wrapped(titleStyle, g.titles[i/g.depth()], g.tileWidth()), data, left, right)

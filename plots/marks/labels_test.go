@@ -84,3 +84,16 @@ func TestSweptValuesHaveWordsAndKeepTheirReleasedNames(t *testing.T) {
 		}
 	}
 }
+
+func TestPanelsSideBySideShareEqualRowLabels(t *testing.T) {
+	d := measured(t, sectionBase+"mark = 'cdf'\ny = 'elect_ms'")
+	const figure = "mark = 'dots'\nx = 'system'\nlegend = 'none'\nrename.raft = 'first row'\n" +
+		"measures = ['mean(elect_ms)', 'mean(votes)']\npanels_per_row = "
+	for perRow, want := range map[string]int{"1": 2, "2": 1} {
+		b, _ := build(t, d, sectionBase+figure+perRow)
+		texts := styledFigure{drawing: b.drawing}.texts()
+		if got := strings.Count(strings.Join(texts, "|"), "first row"); got != want {
+			t.Errorf("with %s panels per row, the label is drawn %d times, want %d: %q", perRow, got, want, texts)
+		}
+	}
+}

@@ -187,7 +187,7 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 	var names, tall vg.Length // width of the labels in one line, and height of all panels in one column
 	for i := range p.panels {
 		of[i] = lanesOf(&p.panels[i], phases)
-		tall += layOutLanes(of[i], step, oneColumn).height
+		tall += layOutLanes(of[i], step, labelRoom(oneColumn)).height
 		for _, l := range of[i] {
 			names = max(names, rowStyle.Width(l.name))
 		}
@@ -210,11 +210,20 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 		p.f.Width = cmp.Or(p.f.Width, "column")
 	}
 	g := p.grid(legend, p.valueScale(0).label(axis, valuesName), rowsName, 0)
+	sharesLabels := g.columns > 1 && haveSameLanes(of)
+	room := labelRoom(g.tileWidth())
+	if sharesLabels {
+		room = gutterShare * g.width
+	}
 	layouts := make([]laneLayout, len(of))
 	var height, shrink, labelWidth vg.Length
 	for i := range of {
-		l := layOutLanes(of[i], step, g.tileWidth())
+		l := layOutLanes(of[i], step, room)
 		layouts[i], height, shrink, labelWidth = l, max(height, l.height), max(shrink, l.shrink), max(labelWidth, l.labelWidth)
+	}
+	if sharesLabels {
+		g.gutter = labelWidth + gutterGap
+		labelWidth = 0
 	}
 	if rowsName != "" { // It shortens the horizontal axis too.
 		labelWidth += (maxYNameLines + 1) * normal
@@ -241,6 +250,12 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 		xs.applyTo(&pl.X, g.tileWidth()-labelWidth)
 		pl.Y.Min, pl.Y.Max = float64(-height), 0
 		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(layouts[i].labels), 0, 0
+		if sharesLabels {
+			pl.Y.Tick.Marker = plot.ConstantTicks(nil)
+		}
+		if sharesLabels && g.isLeftmost(i) {
+			pl.Add(plotterFunc(layouts[i].drawLabels))
+		}
 		pl.Add(p.shading(xs), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			for k, borders := 1, layouts[i].borders; k < len(borders) && !phases; k++ {
