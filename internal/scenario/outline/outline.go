@@ -130,9 +130,10 @@ func Alike(a, b []byte) bool {
 	return tree != nil && reflect.DeepEqual(tree, definitionOf(b))
 }
 
-// Extends is like Alike, but the newer text may have further cases and runs after those of the older one.
+// Extends is like Alike, but the newer text may have further cases and runs after those of the older one. The two
+// may also draw different samples.
 func Extends(newer, older []byte) bool {
-	tree, base := definitionOf(newer), definitionOf(older)
+	tree, base := withoutSample(definitionOf(newer)), withoutSample(definitionOf(older))
 	for _, key := range []string{"case", "run"} {
 		sections, _ := tree[key].([]map[string]any)
 		if kept, _ := base[key].([]map[string]any); kept != nil && len(sections) > len(kept) {
@@ -140,6 +141,17 @@ func Extends(newer, older []byte) bool {
 		}
 	}
 	return tree != nil && reflect.DeepEqual(tree, base)
+}
+
+// withoutSample removes the keys that choose the trials, and not their settings.
+func withoutSample(tree map[string]any) map[string]any {
+	delete(tree, "seed")
+	runs, _ := tree["run"].([]map[string]any)
+	for _, r := range runs {
+		delete(r, "trials")
+		delete(r, "boots")
+	}
+	return tree
 }
 
 // definitionOf returns the part of a scenario that Alike compares, or nil if the text is invalid.

@@ -1,0 +1,17 @@
+package outline
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAScenarioExtendsResultsOfAnotherSampleButNotOfOtherSettings(t *testing.T) {
+	const older = "seed = 1\nrun = [{ mode = 'live', systems = ['zab'], trials = 20 }]\ncluster.voters = 3\n"
+	resampled := strings.NewReplacer("seed = 1", "seed = 3", "trials = 20", "trials = 40, boots = 10").Replace(older)
+	if !Extends([]byte(resampled), []byte(older)) {
+		t.Error("another seed and more trials count as other settings")
+	}
+	if Extends([]byte(strings.Replace(older, "voters = 3", "voters = 5", 1)), []byte(older)) {
+		t.Error("five voters extend three")
+	}
+}
