@@ -6,8 +6,8 @@ import (
 )
 
 func TestAScenarioExtendsResultsOfAnotherSampleButNotOfOtherSettings(t *testing.T) {
-	const older = "seed = 1\nrun = [{ mode = 'live', systems = ['zab'], trials = 20 }]\ncluster.voters = 3\n"
-	resampled := strings.NewReplacer("seed = 1", "seed = 3", "trials = 20", "trials = 40, boots = 10").Replace(older)
+	const older = "seed = 1\ncluster.voters = 3\n[[run]]\nmode = 'live'\nsystems = ['zab']\ntrials = 20\n"
+	resampled := strings.NewReplacer("seed = 1", "seed = 3", "trials = 20", "trials = 40\nboots = 10").Replace(older)
 	if !Extends([]byte(resampled), []byte(older)) {
 		t.Error("another seed and more trials count as other settings")
 	}
