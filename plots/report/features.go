@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/scenario/headline"
 	"raftzab/internal/text/number"
 	"raftzab/results"
 )
 
-// A feature is a part of Zab's design that follows the main questions on the page.
+// A feature is a card that follows the main questions on the page.
 type feature struct {
 	Title, Design string
 	Finding       string // what the results show; can be empty
@@ -19,12 +20,29 @@ type feature struct {
 	Figure        *Figure
 }
 
-// featuresOf returns the features whose built-in scenarios have run, unless the page already opens with these.
+// featureOf returns nil unless the built-in scenario has run. It also does so if the page already opens with that scenario.
+func featureOf(r *Report, name, title, design string) *feature {
+	s, f := r.figureOf(name)
+	if f == nil || f.SVG == nil || !s.isBuiltIn() || slices.Contains(r.Answers(), s) {
+		return nil
+	}
+	return &feature{Title: title, Design: design, Scenario: s, Figure: f}
+}
+
+// explanationOf returns the card that says how much of the gaps in the three answers is the protocol, or nil.
+func explanationOf(r *Report) *feature {
+	return featureOf(r, headline.Explanation, "How much of each gap is the protocol?",
+		"Each row adds one change to the row above. Settings and implementation choices close nearly all of both failover "+
+			"gaps. The last two rows remove what the papers prescribe: Raft announces a commit only with a later message, and "+
+			"its random timers can split the vote.")
+}
+
+// featuresOf returns the cards on Zab's design.
 func featuresOf(r *Report) (all []feature) {
 	add := func(name, title, design string, finding func(*Scenario) string) {
-		s, f := r.figureOf(name)
-		if f != nil && f.SVG != nil && s.isBuiltIn() && !slices.Contains(r.Answers(), s) {
-			all = append(all, feature{title, design, finding(s), s, f})
+		if x := featureOf(r, name, title, design); x != nil {
+			x.Finding = finding(x.Scenario)
+			all = append(all, *x)
 		}
 	}
 	add("who-wins", "Epochs and myid", "A Zab server votes for the highest (epoch, zxid, myid) that it hears of in time. "+

@@ -26,6 +26,7 @@ type listedFigure struct {
 // listed keeps the figures of the scenarios in the opening, whose sentences say that they are about the simulation.
 func listed(r *Report, s *Scenario, f Figure) listedFigure {
 	isFeatured := func(x feature) bool { return x.Scenario == s }
-	isPending := f.awaitsServers && !headline.Is(s.Name) && !slices.Contains(r.Answers(), s) && !slices.ContainsFunc(featuresOf(r), isFeatured)
-	return listedFigure{&f, isPending}
+	isInOpening := headline.Is(s.Name) || s.Name == headline.Explanation || slices.Contains(r.Answers(), s) ||
+		slices.ContainsFunc(featuresOf(r), isFeatured)
+	return listedFigure{&f, f.awaitsServers && !isInOpening}
 }

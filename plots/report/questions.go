@@ -21,6 +21,8 @@ type question struct {
 	Scenario *Scenario
 	Figure   *Figure
 
+	Explanation *feature // nil if the results lack it
+
 	// These are empty if the results do not use the built-in settings.
 	Measured *conclusion.Answer
 	headline.Answer
@@ -33,9 +35,9 @@ var wordings = map[string]wording{
 	"failover": {"Election latency and failover", "Failover lasts until a write succeeds again. " +
 		"A crash closes the leader's connections; a silent failure, such as a power cut, does not."},
 	"election-rounds": {"Split votes", "A Raft server votes once per round, so two simultaneous candidates can split the vote " +
-		"and force another round. A Zab server can change its vote within a round."},
+		"and force another round. In ZooKeeper's election, a server can change its vote within a round."},
 	"stale-reads": {"Read staleness", "The staleness window is how long followers return the old value after a write is " +
-		"acknowledged. It depends on the implementation: etcd also uses Raft, but announces commits immediately, as Zab does."},
+		"acknowledged. The Raft paper announces a commit with a later message, but etcd announces it immediately, as Zab does."},
 }
 
 // questionsOf returns the questions whose figures are in the results.
@@ -51,6 +53,15 @@ func questionsOf(r *Report) (all []question) {
 			q.Measured = conclusion.AnswerOf(s.concluded())
 		}
 		all = append(all, q)
+	}
+	return all
+}
+
+// explainedQuestions is like questionsOf, but links the questions to their explanation.
+func explainedQuestions(r *Report) []question {
+	all, explanation := questionsOf(r), explanationOf(r)
+	for i := range all {
+		all[i].Explanation = explanation
 	}
 	return all
 }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftzab/internal/scenario/headline"
 )
 
 func TestTheManualHasTheRulesOfTheReport(t *testing.T) {
@@ -146,4 +148,17 @@ func (n figureRows) seriesPoints(series, mode string, words ...string) (xs, ys [
 		}
 	}
 	return xs, ys
+}
+
+func TestEachAnswerLinksToTheShareOfTheProtocol(t *testing.T) {
+	r, page := committedReport(t)
+	const anchor = "answer." + headline.Explanation
+	if links := strings.Count(page, `href="#`+anchor+`"`); links != 3 || !strings.Contains(page, `id="`+anchor+`"`) {
+		t.Errorf("the page has %d links to %s, want 3 and their target", links, anchor)
+	}
+	without := *r
+	without.Scenarios = slices.DeleteFunc(slices.Clone(r.Scenarios), func(s *Scenario) bool { return s.Name == headline.Explanation })
+	if q := explainedQuestions(&without); q[0].Explanation != nil {
+		t.Error("an answer links to a scenario that has not run")
+	}
 }

@@ -33,7 +33,8 @@ var Answers = map[string]Answer{
 		Result: "Our Zab and ZooKeeper nearly always need one round, whereas our Raft and hashicorp/raft sometimes need more.",
 		Reason: "In the Raft protocol, a server votes once per round, " +
 			"so the vote can split if two servers time out at nearly the same time. " +
-			"A Zab server changes its vote until a majority agrees.",
+			"The Zab paper leaves the election open, and in ZooKeeper's, which our Zab follows, " +
+			"a server changes its vote until a majority agrees.",
 		Rule: "With three servers and identical logs, our Raft needs a second round with a probability of " +
 			"about 2 × (delay + fsync) / T. " +
 			"In the figure, T is 300 ms, so a delay of 30 ms gives about 20%. With PreVote, the fsync term drops out.",
@@ -46,12 +47,12 @@ var Answers = map[string]Answer{
 			"The number of keys and the read rate do not affect it. " +
 			"If a follower forwards the write (our Zab, ZooKeeper, etcd), the acknowledgement arrives later, " +
 			"so the window is shorter.",
-		Reason: "The gap is an implementation choice: our Zab, ZooKeeper and the Raft-based etcd announce each commit immediately, " +
-			"whereas our Raft announces it with its next write or heartbeat. " +
+		Reason: "Our Zab, ZooKeeper and the Raft-based etcd announce each commit immediately, as the Zab paper prescribes, " +
+			"whereas our Raft follows its paper and announces it with its next write or heartbeat. " +
 			"hashicorp/raft waits for the next write or for its CommitTimeout, because its heartbeats carry no commit index.",
 		Rule: "With nearby clients, fast disks and little jitter, " +
 			"the staleness window of etcd, ZooKeeper and our Zab is at most about one delay. " +
-			"Our Raft adds the wait for its next message, which is about 10 ms in the figure. This wait is longer if writes are rare.",
+			"Our Raft adds the wait for its next message, which is about 10 ms at the 100 writes per second of the figure. This wait is longer if writes are rare.",
 		Range: tested + "three or five servers, delays of 2-40 ms, 10-200 writes per second, and 1-100 keys. " +
 			drawnRange + " Fast disks and little jitter both mean at most a fifth of the delay. " +
 			"Clients are 0.2 ms from their server, and followers answer from local state, which is not etcd's default.",

@@ -7,6 +7,9 @@ import "slices"
 // Scenarios lists the main scenarios in order. The first figure of each has the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
+// Explanation is the scenario that attributes the gaps in the main answers to settings, implementations and protocols.
+const Explanation = "protocol-gap"
+
 // OnLoopback lists the scenarios that ask the main questions without any injected delay.
 var OnLoopback = []string{"loopback-failover", "loopback-stale-reads"}
 

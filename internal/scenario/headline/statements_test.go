@@ -70,7 +70,7 @@ var onRounds = []statement{
 	{"at nearly the same time", "raft", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
 		return exactly(0.02).above(x.shareAbove(s, system, "refused_rounds", 0)) // the other reason for a lost round
 	}},
-	{"A Zab server changes its vote", "zab", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
+	{"a server changes its vote", "zab", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
 		return x.mean(s, system, "votes").above(exactly(float64(s.servers - 1)))
 	}},
 	{"about 2 × (delay + fsync) / T", "raft", func(x simulator, s setting, _ string, _ *rand.Rand) estimate {
@@ -125,7 +125,7 @@ var onStaleReads = []statement{
 	{"at most about one delay", "zab zookeeper etcd", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
 		return exactly(1.25 * s.delay).above(x.staleTime(s.withFastDisk(), system))
 	}},
-	{"about 10 ms in the figure", "raft", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
+	{"about 10 ms at the 100 writes per second", "raft", func(x simulator, s setting, system string, _ *rand.Rand) estimate {
 		s = s.asInFigure(s.delay, 0.2, 300)
 		s.writes = 100
 		return x.staleTime(s, system).above(x.staleTime(s, "zab")).near(exactly(10), 4)

@@ -13,7 +13,7 @@ var topics = []struct {
 	names []string
 }{
 	// After the main scenarios and their explanation come seven that are only simulated, and take at most a minute.
-	{"Start here", slices.Concat(headline.Scenarios, strings.Fields(`protocol-gap
+	{"Start here", slices.Concat(headline.Scenarios, []string{headline.Explanation}, strings.Fields(`
 		crossover split-votes election-conditions partial-partitions stale-leader wan-commits raft-figure16`))},
 	{"Failover", strings.Fields(`
 		election-latency election-size-delay wan-elections find-leader prevote-failover early-elections early-elections-range
