@@ -32,6 +32,25 @@ func TestOnlyTheLeadersConnectionShortensTheTimeout(t *testing.T) {
 	}
 }
 
+// A crashed leader's kernel answers each message in flight with a reset. The earliest of several draws would be early on all
+// busy followers, and their votes would split.
+func TestFurtherResetsDoNotDrawTheTimeoutAgain(t *testing.T) {
+	e := newEnsembleWith(t, 3, withDisconnect)
+	e.elect(1)
+	for range 2 { // the second suspicion follows a heartbeat
+		e.disconnect(2, 1)
+		first := e.at(2).electionAt
+		for range 50 {
+			e.disconnect(2, 1)
+		}
+		if got := e.at(2).electionAt; got != first || first >= e.now+20*millisecond {
+			t.Errorf("the election is due in %d ns after one reset, and in %d ns after more", first-e.now, got-e.now)
+		}
+		e.fireHeartbeat(1)
+		e.settle()
+	}
+}
+
 func TestAHeartbeatEndsTheSuspicion(t *testing.T) {
 	e := newEnsembleWith(t, 3, withDisconnect)
 	e.elect(1)

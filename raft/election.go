@@ -23,6 +23,10 @@ func (r *Replica) resetElectionTimer(now protocols.Time) {
 // A closed connection does not prove that the leader has stopped, so its lease may still be valid. With
 // leases, the follower therefore votes for no server until refuseVotesUntil, not even for itself.
 func (r *Replica) suspectLeader(now protocols.Time) {
+	if r.suspects { // each message in flight can cause a reset, and the earliest of many draws would hardly be random
+		return
+	}
+	r.suspects = true
 	if !r.cfg.hasLeases() {
 		r.refuseVotesUntil = now
 	}
@@ -136,6 +140,7 @@ func (r *Replica) followLeader(now protocols.Time, leader protocols.NodeID, out 
 	}
 	r.setRole(r.passiveRole(), now, out) // a candidate reverts to follower (§5.2)
 	r.leader = leader
+	r.suspects = false
 	r.refuseVotesUntil = now + r.refusalTime(now)
 	r.resetElectionTimer(now)
 }

@@ -54,6 +54,7 @@ type Replica struct {
 	// Until refuseVotesUntil, the server assumes that its last leader is still running.
 	refuseVotesUntil protocols.Time
 	policyAt         protocols.Time // the deadline that the TimeoutPolicy has asked for
+	suspects         bool           // the connection to the leader has closed since the leader's last message
 
 	incoming      protocols.Chunk    // snapshot being received; Length is the number of bytes so far
 	localSnapshot protocols.Snapshot // latest snapshot that the local state machine has saved

@@ -318,4 +318,7 @@ var corrections = []correction{
 			crashes := func(f settings.FaultSpec) bool { return isKind(f, fault.Crash, fault.Stop) }
 			return c.isSimulated() && c.System == "zookeeper" && (c.countFaults(crashes) > 1 || c.hasFault(fault.Chaotic))
 		}},
+	{number: 15, name: "disconnect-draws", columns: failover.and(stability),
+		was:     "a simulated Raft follower drew its disconnect timeout again at each reset, so it campaigned too early",
+		applies: func(c *cell) bool { return c.isSimulated() && !c.isZab() && c.Raft.Disconnect != settings.Range{} }},
 }
