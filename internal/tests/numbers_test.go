@@ -191,8 +191,8 @@ func TestARatioComparesEqualPoints(t *testing.T) {
 		}
 	}
 	s["rates"] = slices.DeleteFunc(s["rates"], func(row []string) bool { return row[2] == "64" })
-	const mark = "It is <!-- rates: min_ratio max_ratio max_error; mode=sim over mode=live -->"
-	if got, _, errs := s.updateNumbers(mark + "1.0 to 1.0 times, 1%\n"); got != mark+"0.5 to 1.2 times, 50%\n" || errs != nil {
-		t.Errorf("got %q and the errors %v, want 0.5 to 1.2 times, 50%%", got, errs)
+	const mark = "It is <!-- rates: min_ratio max_ratio max_error max_gap; mode=sim over mode=live -->"
+	if got, _, errs := s.updateNumbers(mark + "1.0 to 1.0, 1%, 1\n"); got != mark+"0.5 to 1.2, 50%, 50\n" || errs != nil {
+		t.Errorf("got %q and the errors %v, want 0.5 to 1.2, 50%%, 50", got, errs)
 	}
 }

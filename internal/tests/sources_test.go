@@ -105,11 +105,12 @@ func rowsThatMeet(header []string, rows [][]string, condition string) [][]string
 
 var (
 	ratioCondition = regexp.MustCompile(`^\w+=.* over \w+=`) // a label may contain "over" too
-	ratioHeader    = []string{"min_ratio", "max_ratio", "max_error"}
+	ratioHeader    = []string{"min_ratio", "max_ratio", "max_error", "max_gap"}
 )
 
 // ratioRow divides the values of a figure point by point, as in "mode=sim over mode=live". It returns the columns of
-// ratioHeader, where max_error is the largest distance of a ratio from 1. Both sides need the same points in the same order.
+// ratioHeader, where max_error is the largest distance of a ratio from 1, and max_gap the largest absolute difference.
+// Both sides need the same points in the same order.
 func ratioRow(header []string, rows [][]string, condition string) ([]string, error) {
 	a, b, _ := strings.Cut(condition, " over ")
 	above, below := rowsThatMeet(header, rows, a), rowsThatMeet(header, rows, b)
@@ -119,6 +120,7 @@ func ratioRow(header []string, rows [][]string, condition string) ([]string, err
 		return nil, fmt.Errorf("%q needs the same points of a figure on both sides", condition)
 	}
 	least, most := math.Inf(1), math.Inf(-1)
+	var gap float64
 	for i := range above {
 		dividend, err1 := strconv.ParseFloat(above[i][value], 64)
 		divisor, err2 := strconv.ParseFloat(below[i][value], 64)
@@ -126,8 +128,9 @@ func ratioRow(header []string, rows [][]string, condition string) ([]string, err
 			return nil, fmt.Errorf("%q has a point without a value: %w", condition, err)
 		}
 		least, most = min(least, dividend/divisor), max(most, dividend/divisor)
+		gap = max(gap, math.Abs(dividend-divisor))
 	}
-	return []string{fmt.Sprint(least), fmt.Sprint(most), fmt.Sprint(max(1-least, most-1))}, nil
+	return []string{fmt.Sprint(least), fmt.Sprint(most), fmt.Sprint(max(1-least, most-1)), fmt.Sprint(gap)}, nil
 }
 
 // An openValue is the error for a number that unfinished trials leave open.

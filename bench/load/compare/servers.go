@@ -99,8 +99,8 @@ func startCluster(ctx context.Context, s system, count int) (c *cluster, err err
 }
 
 // zooKeeperFlags tunes ZooKeeper for write throughput on two shared cores, where its default thread pools and garbage
-// collector would inflate our lead. Unlike the scenarios' flags, these keep the optimizing JIT compiler. The guide at
-// https://zookeeper.apache.org/doc/r3.9.5/zookeeperAdmin.html documents the last four.
+// collector would inflate our lead. Unlike the scenarios' flags, these keep the optimizing JIT compiler. ZooKeeper's
+// administrator's guide documents the last four.
 var zooKeeperFlags = []string{
 	"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true",
 	"-XX:+UseSerialGC", // no core is free for a concurrent collector
