@@ -169,9 +169,7 @@ func (r *Replica) start(now protocols.Time) {
 
 // wakeLeader checks the leader's deadlines.
 func (r *Replica) wakeLeader(now protocols.Time, out *Output) {
-	if r.cfg.CheckQuorum && now >= r.quorumDeadline() {
-		r.leader = protocols.None
-		r.setRole(protocols.Follower, now, out)
+	if !r.checkQuorum(now, out) {
 		return
 	}
 	if r.transferee != protocols.None && now >= r.transferDeadline {
@@ -179,7 +177,17 @@ func (r *Replica) wakeLeader(now protocols.Time, out *Output) {
 	}
 	if now >= r.heartbeatAt {
 		r.broadcastHeartbeat(now, out)
+		r.checkQuorum(now, out) // a heartbeat recounts the quorum, whose members may have changed
 	}
+}
+
+// checkQuorum implements CheckQuorum, and reports whether the server is still the leader.
+func (r *Replica) checkQuorum(now protocols.Time, out *Output) bool {
+	if r.cfg.CheckQuorum && now >= r.quorumDeadline() {
+		r.leader = protocols.None
+		r.setRole(protocols.Follower, now, out)
+	}
+	return r.role == protocols.Leader
 }
 
 // Receive processes one message.
