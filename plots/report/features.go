@@ -32,9 +32,9 @@ func featureOf(r *Report, name, title, design string) *feature {
 // explanationOf returns the card that says how much of the gaps in the three answers is the protocol, or nil.
 func explanationOf(r *Report) *feature {
 	return featureOf(r, headline.Explanation, "How much of each gap is the protocol?",
-		"Each row adds one change to the row above. Settings and implementation choices close nearly all of both failover "+
-			"gaps. The last two rows remove what the papers prescribe: Raft announces a commit only with a later message, and "+
-			"its random timers can split the vote.")
+		"Each row adds one change to the row above. Settings and implementation choices close most of both failover gaps. "+
+			"The last three rows remove what comes from the papers: Raft's votes can split, a split vote costs a whole "+
+			"timeout, and commits are announced with a later message.")
 }
 
 // featuresOf returns the cards on Zab's design.
