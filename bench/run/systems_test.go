@@ -75,8 +75,9 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 func TestEveryLackedFeatureHasASetting(t *testing.T) {
 	x := Settings{Observe: 1, Workload: Workload{Clients: 1, Monotonic: new(true)},
 		Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: settings.Datagram},
-		Nodes: []Node{{Timeout: Range{Min: 1, Max: 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
-		Zab: Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true, Connected: true},
+		Nodes:  []Node{{Timeout: Range{Min: 1, Max: 1}, Disconnect: Range{Min: 1, Max: 1}}},
+		Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
+		Zab:    Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true, Connected: true},
 		Raft: Raft{CommitTimeout: 1, Forward: true, Disconnect: Range{Min: 1, Max: 1}, CandidateTimeout: Range{Min: 1, Max: 1},
 			CheckQuorum: new(false), ClockDrift: 1, Backtrack: byOne, Window: 1, MaxEntries: 1, ChunkSize: 1, Trailing: new(1)}}
 	can := map[string]bool{}

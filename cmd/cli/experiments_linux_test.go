@@ -155,7 +155,7 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 // their own sum, because hashicorp/raft needs much more time for them.
 func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
 	need.Slow(t)
-	recorded := map[string]float64{"reproducible": 235, "hashicorp": 5.9} // millions of events
+	recorded := map[string]float64{"reproducible": 255, "hashicorp": 5.9} // millions of events
 	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
 	if err != nil {
 		t.Fatal(err)

@@ -55,7 +55,7 @@ func TestOnePartDoesNotDecideAClaimWhoseOtherPartsHaveNotRun(t *testing.T) {
 	ran := scenarioWith("a", results.Verdict{Main: true, Verdict: results.Holds, Says: "One part."})
 	notRun := &Scenario{Name: "b", Claims: []string{"E4"}, rules: []ruleHeader{{Claim: "E4", Main: true, Says: "Another part."}}}
 	page := string((&Report{Claims: collectClaims([]*Scenario{ran, notRun})}).Markdown())
-	if want := "| holds in the parts tested<br>Reference: undecided.<br>Not measured: Another part. (b has not run)"; !strings.Contains(page, want) {
+	if want := "| holds in the parts tested<br>Reference: holds with a limit.<br>Not measured: Another part. (b has not run)"; !strings.Contains(page, want) {
 		t.Errorf("no %q in\n%s", want, page)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"raftzab/results"
 )
 
-var publishedOfE4 = regexp.MustCompile(`Every ZooKeeper round.*Reference: undecided`)
+var publishedOfE4 = regexp.MustCompile(`Every ZooKeeper round.*Reference: holds with a limit`)
 
 func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 	const open = results.NotMeasured
@@ -57,6 +57,6 @@ func TestAClaimWithoutAVerdictSaysWhatTheResultsShow(t *testing.T) {
 		if !strings.Contains(text, " "+c.want+"<br>") || publishedOfE4.MatchString(text) == (c.want == results.Holds) {
 			t.Errorf("%+v: CLAIMS.md lacks the status %q, or the reference verdict", c.rules, c.want)
 		}
-		wantInOrder(t, html(t, r), "Every ZooKeeper round", "Reference</small> undecided", `id="E4"`, "<b>"+c.want+"</b>", `id="E5"`)
+		wantInOrder(t, html(t, r), "Every ZooKeeper round", "Reference</small> holds with a limit", `id="E4"`, "<b>"+c.want+"</b>", `id="E5"`)
 	}
 }

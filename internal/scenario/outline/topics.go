@@ -12,9 +12,9 @@ var topics = []struct {
 	title string
 	names []string
 }{
-	// After the main scenarios and their explanation come seven that are only simulated, and take at most a minute.
+	// After the main scenarios and their explanation come six that are only simulated, and take at most a minute.
 	{"Start here", slices.Concat(headline.Scenarios, []string{headline.Explanation}, strings.Fields(`
-		crossover split-votes election-conditions partial-partitions stale-leader wan-commits raft-figure16`))},
+		crossover split-votes election-conditions partial-partitions stale-leader wan-commits`))},
 	{"Failover", strings.Fields(`
 		election-latency election-size-delay wan-elections find-leader prevote-failover early-elections early-elections-range
 		default-failover server-failover application-failover zookeeper-failover mixed-failover hung-disk hung-disk-load`)},
@@ -40,7 +40,7 @@ var topics = []struct {
 	{"Simulator vs. real servers", strings.Fields(`
 		live-failover live-power-off live-read-staleness live-recovery zab-phases timeout-check saturation`)},
 	{"Simulator vs. the literature", strings.Fields(`
-		published-wide-area published-partitions published-throughput`)},
+		raft-figure16 published-wide-area published-partitions published-throughput`)},
 }
 
 // A Group is the scenarios of one topic.

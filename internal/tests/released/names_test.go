@@ -165,12 +165,14 @@ func (r release) checkCells(t *testing.T, stored *results.Data, s *scenario.Scen
 	}
 }
 
-// checkVerdictOrder checks that each verdict keeps its claim, position and numbers, which name its macros.
+// checkVerdictOrder checks that each verdict keeps its claim, position and numbers, which name its macros. A rule
+// records only the numbers that it needed to reach its verdict, so new trials with another verdict can have fewer.
 func (r release) checkVerdictOrder(t *testing.T, stored, reference *results.Data) {
 	t.Helper()
 	now := slices.Concat(reference.Manifest.Verdicts, reference.Run.Verdicts)
 	for i, v := range slices.Concat(stored.Manifest.Verdicts, stored.Run.Verdicts) {
-		if len(v.Numbers) > 0 && (i >= len(now) || now[i].Claim != v.Claim || len(now[i].Numbers) < len(v.Numbers)) {
+		isMoved := i >= len(now) || now[i].Claim != v.Claim
+		if len(v.Numbers) > 0 && (isMoved || now[i].Verdict == v.Verdict && len(now[i].Numbers) < len(v.Numbers)) {
 			r.reportBreak(t, "the reference results have lost macros of claim %s, rule %d", v.Claim, i+1)
 		}
 	}

@@ -63,6 +63,9 @@ func (r release) checkStoredNotes(t *testing.T, original, redrawn string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, err := os.Stat(filepath.Join(original, "figures")); err != nil { // no figure could be drawn from these trials
+		return
+	}
 	rows, err := csv.NewReader(bytes.NewReader(clitest.Read(t, filepath.Join(redrawn, "figures", "notes.csv")))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
