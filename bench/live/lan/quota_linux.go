@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -98,7 +100,7 @@ func Limitable() error {
 			"mount cgroup version 2, as current distributions do; a container needs the controller from its host"}
 	}
 	name := fmt.Sprintf("raftzab-live-try-%d", os.Getpid())
-	l := &limitedNetwork{hierarchy: h, dir: filepath.Join(h.root, name)}
+	l := newLimited(nil, h, name)
 	err := l.group(1, 0.5)
 	err = cmp.Or(err, l.removeCgroups()) // on a read-only mount, the removal fails too
 	if err != nil {
@@ -111,8 +113,25 @@ func Limitable() error {
 type limitedNetwork struct {
 	Network
 	hierarchy
-	dir  string // parent directory of the nodes' cgroups
-	made []NodeID
+	dir    string // parent directory of the nodes' cgroups, which the networks of a run share
+	serial int
+	made   []NodeID
+}
+
+// limited tracks the networks of this process. Several are open at once if cells take turns.
+var limited = struct {
+	sync.Mutex
+	count int
+	open  map[int]string // the dir of each serial
+}{open: map[int]string{}}
+
+func newLimited(n Network, h hierarchy, name string) *limitedNetwork {
+	limited.Lock()
+	defer limited.Unlock()
+	limited.count++
+	l := &limitedNetwork{Network: n, hierarchy: h, dir: filepath.Join(h.root, name), serial: limited.count}
+	limited.open[l.serial] = l.dir
+	return l
 }
 
 // Limit wraps n so that each node's processes use at most quota cores in total. Nodes then do not compete for
@@ -123,7 +142,7 @@ func Limit(n Network, nodes int, quota float64, name string) (Network, error) {
 	if !ok {
 		return nil, Limitable()
 	}
-	l := &limitedNetwork{Network: n, hierarchy: h, dir: filepath.Join(h.root, name)}
+	l := newLimited(n, h, name)
 	for id := NodeID(1); int(id) <= nodes; id++ {
 		if err := l.group(id, quota); err != nil {
 			return nil, errors.Join(fmt.Errorf("lan: a quota of cores for node %d: %w", id, err), l.removeCgroups())
@@ -133,7 +152,7 @@ func Limit(n Network, nodes int, quota float64, name string) (Network, error) {
 }
 
 func (l *limitedNetwork) folder(id NodeID) string {
-	return filepath.Join(l.dir, fmt.Sprintf("node%d", id))
+	return filepath.Join(l.dir, fmt.Sprintf("network%d-node%d", l.serial, id))
 }
 
 func (l *limitedNetwork) group(id NodeID, quota float64) error {
@@ -191,15 +210,26 @@ func (l *limitedNetwork) removeCgroups() (err error) {
 				err = errors.Join(err, e)
 			}
 		}
-		if e := os.Remove(l.dir); !errors.Is(e, fs.ErrNotExist) {
-			err = errors.Join(err, e)
+		if err == nil { // only now may another network remove the parent
+			err = l.releaseDir()
 		}
-		if err == nil {
+		if err == nil || errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
 	return fmt.Errorf("lan: groups of processes: %w", err)
+}
+
+// releaseDir removes the parent cgroup, unless another network uses it.
+func (l *limitedNetwork) releaseDir() error {
+	limited.Lock()
+	defer limited.Unlock()
+	delete(limited.open, l.serial)
+	if slices.Contains(slices.Collect(maps.Values(limited.open)), l.dir) {
+		return nil
+	}
+	return os.Remove(l.dir)
 }
 
 func quotaFact() Fact {

@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -83,6 +84,30 @@ func TestAClosedLimitLeavesNothingEvenWithProcessesRunning(t *testing.T) {
 		t.Errorf("closed with %v left: %v", existingCgroups(name), err)
 	}
 	waitExited(t, cmd.Process.Pid)
+}
+
+// Cells that take turns keep several clusters open under one name.
+func TestEachNetworkHasItsOwnQuotas(t *testing.T) {
+	const name = "raftzab-live-test-turns"
+	first, second := limitedLoopback(t, name), limitedLoopback(t, name)
+	var cgroups []string
+	for _, n := range []Network{first, second} {
+		cmd, _ := start(t, n, 1, "burner")
+		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", cmd.Process.Pid))
+		if err != nil {
+			t.Fatal(err)
+		}
+		cgroups = append(cgroups, string(text))
+	}
+	if cgroups[0] == cgroups[1] {
+		t.Errorf("both nodes are in the cgroups\n%s", cgroups[0])
+	}
+	if err := first.Close(); err != nil {
+		t.Errorf("closing one network while the other runs: %v", err)
+	}
+	if err := second.Close(); err != nil || len(existingCgroups(name)) > 0 {
+		t.Errorf("closed with %v left: %v", existingCgroups(name), err)
+	}
 }
 
 func TestGroupsAreThreadedOnlyIfTheKernelDemandsIt(t *testing.T) {
