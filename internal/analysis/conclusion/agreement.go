@@ -10,9 +10,9 @@ import (
 	"raftzab/internal/analysis/published"
 )
 
-// Intervals cover only the variation between trials, so a comparison with another machine needs a margin. The published
-// repetitions on a second machine differ by up to a fifth, in ZooKeeper's failover; see docs/validation.md. Times of a few
-// milliseconds also depend on the machine's disk and scheduler, by an amount that does not shrink with them.
+// Intervals cover only the variation between trials, so a comparison with another machine needs a margin. ZooKeeper's failover
+// depends most on the machine's speed. Times of a few milliseconds also depend on its disk and scheduler, by an amount that
+// does not shrink with them.
 const (
 	marginShare = 0.25
 	marginMS    = 1
