@@ -131,7 +131,7 @@ test: setup ## test each package, with real servers and a browser; go test ./...
 # The cores, the simulator, the harness, the meters and the statistics.
 quick: PACKAGES := ./protocols ./raft ./zab ./bench/sim ./bench/network ./internal/model/... \
 	./bench/node ./bench/workload ./bench/fault ./bench/check ./bench/internal/schedule \
-	./bench/internal/meter ./bench/internal/theory ./internal/tests/generated \
+	./bench/internal/meter ./internal/analysis/theory ./internal/tests/generated \
 	./bench/random ./bench/metric ./bench/verdict ./internal/analysis ./internal/analysis/confidence
 quick: ## test only the cores, the simulator, the harness, the meters and the statistics
 	@$(TEST) $(PACKAGES)
@@ -210,7 +210,7 @@ answers: ## check each sentence of the README's answers with 200 random settings
 	@$(TEST) ./internal/scenario/headline -v -timeout 0 -settings 200 -first $(SEED)
 
 formulas: ## compare each formula of docs/formulas.md with the simulation, in 200 random settings (from SEED=1)
-	@$(TEST) ./bench/internal/theory -v -timeout 0 -settings 200 -first $(SEED)
+	@$(TEST) ./internal/analysis/theory -v -timeout 0 -settings 200 -first $(SEED)
 
 operations: ## follow each piece of advice to operators with 200 random settings (from SEED=1); 8 minutes
 	@$(TEST) ./internal/tests/operations -v -timeout 0 -settings 200 -first $(SEED)

@@ -1,5 +1,4 @@
-// Package internal groups the parts that only the packages of bench use. They import neither the parser of scenarios nor
-// a study.
+// Package internal groups the parts that only the packages of bench use.
 //
 // Parts of each trial:
 //
@@ -13,7 +12,6 @@
 //	clientconn  connections to clients
 //	cpu         the processor of a server
 //	zkmodel     ZooKeeper
-//	theory      formulas for the failover time, the rounds and the stale time
 //
 // Live runs:
 //

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/internal/theory"
 	"raftzab/bench/random"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/theory"
 	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
@@ -59,14 +59,14 @@ func distributionOf(d *random.Distribution) (mean, width float64) {
 // splitVotes returns the probability of a split vote as in Ongaro's dissertation, which has no disk.
 func (c *theoryCell) splitVotes() (float64, error) {
 	if c.system != "raft" && c.system != "etcd" || settings.IsTrue(c.Raft.PreVote) {
-		return 0, &missingError{"theory applies only to raft and etcd without prevote"}
+		return 0, missing("theory applies only to raft and etcd without prevote")
 	}
 	if slices.ContainsFunc(c.Nodes, func(n settings.Node) bool { return n.Timeout != settings.Range{} }) {
-		return 0, &missingError{"theory needs all servers to use the election timeout in [raft]"}
+		return 0, missing("theory needs all servers to use the election timeout in [raft]")
 	}
 	r := c.raft(false)
 	if r.Jitter != 0 || r.Width <= 0 || len(c.Links) > 0 {
-		return 0, &missingError{"theory needs one constant delay for all links and a range of election timeouts"}
+		return 0, missing("theory needs one constant delay for all links and a range of election timeouts")
 	}
 	return theory.SplitProbability(r.Servers, r.Delay/r.Width), nil
 }
@@ -102,20 +102,20 @@ func (c *theoryCell) check() error {
 	hasOtherTimeouts := c.Raft.Disconnect != settings.Range{} || c.Raft.CandidateTimeout != settings.Range{}
 	switch {
 	case c.system != "raft" && c.system != "zab":
-		return &missingError{"the formulas are for raft and zab"}
+		return missing("the formulas are for raft and zab")
 	case x.Servers < 3, len(c.Links)+len(c.Nodes)+len(c.Cluster.Regions)+len(c.Cluster.Absent)+c.Cluster.Behind > 0:
-		return &missingError{"the formulas need three or more identical voters"}
+		return missing("the formulas need three or more identical voters")
 	case c.Network.Loss+c.Network.Reorder+c.Network.Bandwidth > 0:
-		return &missingError{"the formulas need links without loss, reordering or a bandwidth limit"}
+		return missing("the formulas need links without loss, reordering or a bandwidth limit")
 	case !(x.Jitter <= x.Delay), math.IsNaN(x.Fsync + x.ClientDelay):
-		return &missingError{"the formulas need a delay that varies by less than its mean, and no samples from files"}
+		return missing("the formulas need a delay that varies by less than its mean, and no samples from files")
 	case settings.HasCosts(&c.CPU), lateTimers != 0, settings.HasClosedLoop(c.Settings):
-		return &missingError{"the formulas need servers without CPU costs or late timers, and clients with a fixed rate"}
+		return missing("the formulas need servers without CPU costs or late timers, and clients with a fixed rate")
 	case 2*(x.Delay+x.Fsync) > c.timeout()/2:
-		return &missingError{"the formulas need a round trip and two fsyncs to take at most half of the timeout"}
+		return missing("the formulas need a round trip and two fsyncs to take at most half of the timeout")
 	case c.system == "raft" && (hasOtherTimeouts || c.Raft.CommitNotice == "eager" || c.raft(false).Width <= 0),
 		c.system == "zab" && (c.Zab.FinalizeEarly || c.Zab.Connected):
-		return &missingError{"the formulas support no protocol options other than prevote and check_quorum"}
+		return missing("the formulas support no protocol options other than prevote and check_quorum")
 	}
 	return nil
 }
@@ -126,10 +126,10 @@ func (c *theoryCell) failure() (silent bool, err error) {
 		return f.Target.Who == fault.Leader && (f.Kind == fault.Crash || f.Kind == fault.PowerOff)
 	}
 	if len(c.Faults) != 1 || !failsLeader(c.Faults[0]) {
-		return false, &missingError{"the formula needs one crash or power-off of the leader"}
+		return false, missing("the formula needs one crash or power-off of the leader")
 	}
 	if down := settings.Milliseconds(c.Faults[0].For); down > 0 && down < 2*c.timeout()+c.raft(false).Width {
-		return false, cmp.Or[error](c.check(), &missingError{"the formula needs a leader that stays down during the election"})
+		return false, cmp.Or(c.check(), missing("the formula needs a leader that stays down during the election"))
 	}
 	return c.Faults[0].Kind != fault.Crash, c.check()
 }
@@ -145,7 +145,8 @@ func (c *theoryCell) timeout() float64 {
 // checkRounds returns an error if Raft's formulas for times do not hold. They treat all rounds like the first, which suits only rare split votes.
 func (c *theoryCell) checkRounds() error {
 	if r := c.raft(false); max(r.Delay, r.Fsync) > min(r.Timeout, r.Width)/10 {
-		return &missingError{"the formula needs a delay and an fsync of at most a tenth of both Raft's minimum timeout and the width of the timeout range"}
+		return missing("the formula needs a delay and an fsync of at most a tenth of both Raft's minimum timeout " +
+			"and the width of the timeout range")
 	}
 	return nil
 }
@@ -177,13 +178,13 @@ func (c *theoryCell) secondRound() (float64, error) {
 
 func (c *theoryCell) staleTime() (float64, error) {
 	if len(c.Faults) > 0 {
-		return 0, &missingError{"the formula needs a cluster without faults"}
+		return 0, missing("the formula needs a cluster without faults")
 	}
 	if c.system == "raft" && c.Workload.Arrivals == "constant" {
-		return 0, &missingError{"the formula needs writes at random times"}
+		return 0, missing("the formula needs writes at random times")
 	}
 	if c.system == "zab" && settings.WritersAttach(c.Settings) != "leader" {
-		return 0, &missingError{"the formula needs writers at the leader"}
+		return 0, missing("the formula needs writers at the leader")
 	}
 	writers, _ := distributionOf(cmp.Or(c.Writers.Delay, c.Clients.Delay, &c.Network.Delay))
 	readers, _ := distributionOf(cmp.Or(c.Readers.Delay, c.Clients.Delay, &c.Network.Delay))

@@ -1,5 +1,4 @@
 // Package machine groups the code about the computer that runs the trials: its memory, its cores and its processes.
-// Its packages import neither the parser of scenarios nor the analysis.
 //
 //	limit        the limits on a simulated trial's work and memory, and the free memory and disk space
 //	reuse        memory that passes from one simulated trial to the next

@@ -1,5 +1,5 @@
-// Package model groups the models that both a trial and the readers of its results need. Its packages import neither the
-// parser of scenarios nor the analysis. The models that only the simulator needs are in bench/internal.
+// Package model groups the models that both a trial and the readers of its results need. The models
+// that only the simulator needs are in bench/internal.
 //
 //	faultstate  which faults are in force, when several overlap
 //	tcp         simulated connections between servers

@@ -1,5 +1,5 @@
-// Package study groups the code that runs many trials, and keeps their results. Its packages may import all of internal
-// except tools. The code that reads results is in internal/analysis.
+// Package study groups the code that runs many trials, and keeps their results. The code that reads results
+// is in internal/analysis.
 //
 //	runner          a scenario into a folder: the plan of each cell, journal, shards, merge, verify and confirm
 //	store           replacing results, and keeping the earlier ones

@@ -1,4 +1,4 @@
-// Package text groups the handling of text. Its packages import nothing of internal but each other.
+// Package text groups the handling of text.
 //
 //	escape    users' text in each format, with one function per format
 //	formula   the formulas that labels may have in LaTeX

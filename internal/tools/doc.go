@@ -1,4 +1,4 @@
-// Package tools groups the programs for maintainers. They may import everything, and no package imports them.
+// Package tools groups the programs for maintainers.
 //
 //	agreement     make agreement: drawn scenarios, simulated against live
 //	instructions  make bench: the simulator's instructions, against the last release

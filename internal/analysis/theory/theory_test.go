@@ -7,8 +7,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"raftzab/bench/internal/theory"
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/theory"
 	"raftzab/internal/scenario"
 	"raftzab/internal/tests/need"
 	"raftzab/results"

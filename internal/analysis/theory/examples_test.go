@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/bench/internal/theory"
+	"raftzab/internal/analysis/theory"
 )
 
 func TestThePageHasTheResultsOfItsExample(t *testing.T) {
