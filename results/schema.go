@@ -110,10 +110,9 @@ func describeNeeds() string {
 	text := "\nIf a scenario names a column that a system or the settings cannot measure, its state says why. " +
 		"It is `needs_other_system`, `needs_insight` for a declared program, or one of these:\n\n"
 	for _, n := range column.Needs {
-		meaning, _, _ := strings.Cut(n.Text, ";")
 		names := columnNames(func(c Column) bool { return c.Group == "columns" && c.Has(n.Name) && !c.Requires(n.Name) })
 		if names != nil {
-			text += fmt.Sprintf("- `%s`: %s (`%s`)\n", n.Reason(), meaning, strings.Join(names, "`, `"))
+			text += fmt.Sprintf("- `%s`: %s (`%s`)\n", n.Reason(), n.Problem, strings.Join(names, "`, `"))
 		}
 	}
 	return text

@@ -111,5 +111,8 @@ func (k *Kind) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("unknown kind of fault %q; use one of %s", text, strings.Join(names, ", "))
+	return withRemedy(fmt.Errorf("unknown kind of fault %q", text), "use one of "+strings.Join(names, ", "))
 }
+
+// withRemedy wraps a problem, so that a caller with better advice can unwrap it.
+func withRemedy(problem error, remedy string) error { return fmt.Errorf("%w; %s", problem, remedy) }

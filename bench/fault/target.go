@@ -88,7 +88,7 @@ func (t *Target) UnmarshalText(text []byte) error {
 	if id, ok := strings.CutPrefix(s, whoNames[Fixed]); ok {
 		n, err := strconv.ParseUint(id, 10, 16)
 		if err != nil || n == 0 {
-			return fmt.Errorf("%q: %q is not a server; try \"node:3\"", s, id)
+			return withRemedy(fmt.Errorf("%q: %q is not a server", s, id), `try "node:3"`)
 		}
 		*t = Servers(protocols.NodeID(n))
 		return nil
@@ -109,7 +109,8 @@ func (t *Target) UnmarshalText(text []byte) error {
 		*t = Target{Who: Who(i)}
 		return nil
 	}
-	return fmt.Errorf("%q is not a target; use leader, follower, best, random, minority, majority, observer, spare, down or for example node:3", s)
+	return withRemedy(fmt.Errorf("%q is not a target", s),
+		"use leader, follower, best, random, minority, majority, observer, spare, down or for example node:3")
 }
 
 // A View provides the status of the nodes. A Target uses the status to select nodes.

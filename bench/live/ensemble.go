@@ -191,7 +191,7 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 		for _, m := range problems {
 			text += ": " + m.why
 			if m.node != nil {
-				text += "; its log ends\n" + m.node.logTail() + "\n"
+				text += "\nits log ends\n" + m.node.logTail() + "\n"
 			}
 		}
 		return errors.New(strings.TrimRight(text, "\n"))
@@ -359,12 +359,12 @@ func (e *Ensemble) handleExit(l *process, err error) {
 		why = err.Error()
 	}
 	if l.release != nil && l.exitReason != "" { // a supervisor names its server, and its exit status says nothing
-		e.fail(fmt.Errorf("%s; its log ends\n%s", l.exitReason, n.logTail()))
+		e.fail(fmt.Errorf("%s\nits log ends\n%s", l.exitReason, n.logTail()))
 	}
 	if l.exitReason != "" {
 		why += ": " + l.exitReason
 	}
-	e.fail(fmt.Errorf("live: node %d ended on its own: %s; its log ends\n%s", n.id, why, n.logTail()))
+	e.fail(fmt.Errorf("live: node %d ended on its own: %s\nits log ends\n%s", n.id, why, n.logTail()))
 }
 
 func (e *Ensemble) fail(err error) {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"raftzab/bench/internal/traffic"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/catalog/effective"
 	"raftzab/internal/machine/disturbance"
@@ -69,7 +70,7 @@ func (t *liveStats) addBoot(cell *Cell, notes []string) {
 		isFirst = t.boots <= results.LeastForInterval
 	})
 	for _, note := range notes {
-		if isFirst || strings.HasPrefix(note, "warning: ") || strings.Contains(note, "queue full") {
+		if isFirst || strings.HasPrefix(note, traffic.HostDrops) {
 			t.addNote(fmt.Sprintf("%s: %s", cell, note))
 		}
 	}

@@ -187,6 +187,10 @@ func findPassage(text, passage string) (at []int) {
 // CaughtBy returns the name of the check that failed in a run: an invariant, Assertion or Progress. For any
 // other failure it returns the message. It returns "" if the run had no violation.
 func CaughtBy(r *Report) string {
+	if r.failedCheck != "" {
+		return r.failedCheck
+	}
+	// A panic has only its text, and so has a report that was read from JSON.
 	invariant, _, violated := strings.Cut(r.Violation, " violated at ")
 	switch {
 	case strings.HasPrefix(r.Violation, "panic: runtime error"): // a runtime error is not an assertion

@@ -64,6 +64,13 @@ type Report struct {
 	Checksum  uint64
 	Violation string // description of the violation; empty if there is none
 	At        Time   // time of the violation
+
+	failedCheck string // an invariant or Progress
+}
+
+func (r *Report) setViolation(v *check.Violation) {
+	r.Violation, r.At = v.Error(), v.At
+	r.failedCheck = v.Invariant
 }
 
 const numReadModes = protocols.ReadSync + 1

@@ -148,7 +148,7 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 		if p := recover(); p != nil {
 			report.Violation, report.At = registry.DescribePanic(s.System, p), w.cluster.Now()
 			if v := w.checks.Violation(); v != nil && registry.Lookup(s.System) != nil { // the violation is the cause, even if our code panics
-				report.Violation, report.At = v.Error(), v.At
+				report.setViolation(v)
 			}
 		}
 		report.Commits = w.checks.Commits()
@@ -166,11 +166,12 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 	}
 	switch v := w.firstViolation(); {
 	case v != nil:
-		report.Violation, report.At = v.Error(), v.At
+		report.setViolation(v)
 	case w.err != nil:
 		report.Violation, report.At = w.err.Error(), w.cluster.Now()
 	case s.Heal != 0 && !w.hasRecovered():
 		report.Violation, report.At = w.describeStall(), s.End
+		report.failedCheck = Progress
 	default:
 		w.checkHistory()
 	}
@@ -193,7 +194,7 @@ func (w *world[M]) checkHistory() {
 	verdict, broken := w.history.Check(w.checks.Ordered)
 	w.report.Verdict = verdict
 	if broken != nil {
-		w.report.Violation, w.report.At = broken.Error(), broken.At
+		w.report.setViolation(broken)
 	}
 }
 

@@ -61,8 +61,9 @@ The first line summarizes what works. Any problems and their remedies come next,
 
 // A checkup holds the results of all checks of this machine.
 type checkup struct {
-	program                             lan.Fact
-	systems, software, machine, network []lan.Fact
+	program                    lan.Fact
+	systems                    []systemCheck
+	software, machine, network []lan.Fact
 
 	noNetwork   error // why the packet switch is not available
 	hasRelay    bool
@@ -76,7 +77,7 @@ func checkMachine(dir string) *checkup {
 	c.program = lan.Fact{Name: "program", State: fmt.Sprintf("%s/%s, %s, commit %v", runtime.GOOS, runtime.GOARCH, runtime.Version(), stamp.Source()),
 		Meaning: "recorded in the manifest of each run"}
 	for _, s := range run.Systems {
-		c.systems = append(c.systems, systemFact(s.Name, s.Worlds(), s.Missing))
+		c.systems = append(c.systems, checkSystem(s.Name, s.Worlds(), s.Missing))
 	}
 	if n, err := lan.Loopback(1); err == nil {
 		c.hasLoopback = n.Close() == nil
@@ -91,11 +92,20 @@ func checkMachine(dir string) *checkup {
 }
 
 func (c *checkup) facts() []lan.Fact {
-	return slices.Concat([]lan.Fact{c.program}, c.systems, c.software, c.machine, c.network)
+	facts := []lan.Fact{c.program}
+	for _, s := range c.systems {
+		facts = append(facts, s.Fact)
+	}
+	return slices.Concat(facts, c.software, c.machine, c.network)
 }
 
-// systemFact reports in which modes a system can run here, and what is missing for the other modes.
-func systemFact(name string, worlds []run.World, missing func(run.World) string) lan.Fact {
+type systemCheck struct {
+	lan.Fact
+	brief string // omits the modes that do not run, if others do
+}
+
+// checkSystem reports in which modes a system can run here, and what is missing for the other modes.
+func checkSystem(name string, worlds []run.World, missing func(run.World) string) systemCheck {
 	f := lan.Fact{Name: name, Meaning: "system under test"}
 	var available, unavailable []string
 	for _, x := range worlds {
@@ -106,15 +116,15 @@ func systemFact(name string, worlds []run.World, missing func(run.World) string)
 			available = append(available, fmt.Sprint(x))
 		}
 	}
-	switch {
-	case len(unavailable) == 0:
-		f.State = "runs " + strings.Join(available, ", ")
-	case len(available) == 0:
-		f.State = "cannot run " + strings.Join(unavailable, ", ")
-	default:
-		f.State = "runs " + strings.Join(available, ", ") + ", cannot run " + strings.Join(unavailable, ", ")
+	var states []string
+	if available != nil {
+		states = append(states, "runs "+strings.Join(available, ", "))
 	}
-	return f
+	if unavailable != nil {
+		states = append(states, "cannot run "+strings.Join(unavailable, ", "))
+	}
+	f.State = strings.Join(states, ", ")
+	return systemCheck{f, states[0]}
 }
 
 // coresFact reports the usable cores. Under a CPU limit, they are fewer than the visible cores.
@@ -216,11 +226,12 @@ func loopbackFact() lan.Fact {
 	return f
 }
 
-// slowDiskFact takes an error that has a remedy after a semicolon, or nil.
 func slowDiskFact(err error) lan.Fact {
 	f := lan.Fact{Name: "slow disks", State: "possible", Meaning: "needed for live disk faults, except with raft and zab"}
-	if err != nil {
-		f.State, f.Remedy, _ = strings.Cut("impossible: "+err.Error(), "; ")
+	var unavailable interface{ Parts() (what, remedy string) }
+	if errors.As(err, &unavailable) {
+		f.State, f.Remedy = unavailable.Parts()
+		f.State = "impossible: " + f.State
 	}
 	return f
 }

@@ -41,8 +41,9 @@ func TestDoctorExplainsEachCheck(t *testing.T) {
 
 func TestTheDoctorAlignsStatesAndPutsRemediesBelow(t *testing.T) {
 	c := checkup{noNetwork: errors.New("closed; open it"), hasLoopback: true, program: lan.Fact{Name: "program", State: "linux"},
-		systems: []lan.Fact{{Name: "raft", State: "runs live on loopback, cannot run live", Remedy: "closed; open it"},
-			{Name: "etcd-server", State: "cannot run live", Remedy: "raftzab-etcd-server is not here"}},
+		systems: []systemCheck{
+			{lan.Fact{Name: "raft", State: "runs live on loopback, cannot run live", Remedy: "closed; open it"}, "runs live on loopback"},
+			{lan.Fact{Name: "etcd-server", State: "cannot run live", Remedy: "raftzab-etcd-server is not here"}, "cannot run live"}},
 		software: []lan.Fact{{Name: "ZooKeeper", State: "3.8.0", Meaning: "the real one"}},
 		machine: []lan.Fact{{Name: "fsync", State: "slow", Remedy: "buy a disk\nor wait"}, {Name: "cores", State: "2"},
 			{Name: "space", State: "none", Remedy: "buy a disk\nor wait"}},
@@ -98,12 +99,12 @@ func TestTheDoctorAdvisesOnlyWhatHelps(t *testing.T) {
 func TestOnlyFailedChecksHaveARemedy(t *testing.T) {
 	worlds := []run.World{{Mode: run.Sim}, {Mode: run.Live}}
 	missing := func(bad ...run.World) lan.Fact {
-		return systemFact("raft", worlds, func(w run.World) string {
+		return checkSystem("raft", worlds, func(w run.World) string {
 			if slices.Contains(bad, w) {
 				return "no network"
 			}
 			return ""
-		})
+		}).Fact
 	}
 	if got := missing(worlds[1]).Remedy; got != "no network" {
 		t.Errorf("the remedy %q does not say what is missing", got)

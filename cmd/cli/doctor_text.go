@@ -23,9 +23,9 @@ func (c *checkup) print(out io.Writer, verbose bool) error {
 		}
 		return w.Flush()
 	}
-	for _, f := range slices.Concat([]lan.Fact{c.program}, c.systems) {
-		state, _, _ := strings.Cut(f.State, ", cannot run")
-		fmt.Fprintf(w, "%s\t%s\n", f.Name, state)
+	fmt.Fprintf(w, "%s\t%s\n", c.program.Name, c.program.State)
+	for _, s := range c.systems {
+		fmt.Fprintf(w, "%s\t%s\n", s.Name, s.brief)
 	}
 	for _, f := range slices.DeleteFunc(slices.Clone(c.software), hasFailed) {
 		fmt.Fprintf(w, "%s\t%s; %s\n", f.Name, f.State, f.Meaning) // scripts read the version up to the semicolon

@@ -23,10 +23,18 @@ type Need struct {
 	// Key is the key of the scenario that decides, or "" if the system and its mode do.
 	Key string
 
-	// Text says why a cell lacks the values. If there is a Key, the subject of the text is the column, and a remedy follows.
-	Text string
+	// Problem says why a cell lacks the values. If there is a Key, its subject is the column, and there is a Remedy.
+	Problem, Remedy string
 
 	IsMet func(c *Cell) bool
+}
+
+// Text returns the problem with its remedy.
+func (n *Need) Text() string {
+	if n.Remedy == "" {
+		return n.Problem
+	}
+	return n.Problem + "; " + n.Remedy
 }
 
 // Reason returns the state of a column that lacks the need.
@@ -36,71 +44,71 @@ const notReported = "its live servers do not report this metric"
 
 // These needs follow from other tags than "needs".
 var (
-	insight     = Need{Name: "insight", Text: "a declared program is measured only as a black box"}
-	otherSystem = Need{Name: "other_system", Text: "this metric applies only to other systems"}
-	hidden      = Need{Name: "other_system", Text: notReported}
+	insight     = Need{Name: "insight", Problem: "a declared program is measured only as a black box"}
+	otherSystem = Need{Name: "other_system", Problem: "this metric applies only to other systems"}
+	hidden      = Need{Name: "other_system", Problem: notReported}
 )
 
 // Needs lists the needs that the tags "needs" and "requires" can name. If a cell lacks several, messages name the
 // first. So the needs that no other setting can repair come first.
 var Needs = []Need{
-	{"timers", "", "only Raft and its variants show their timers", func(c *Cell) bool { return c.System.ShowsTimers }},
-	{"sessions", "", "only the stock clients of live zookeeper have sessions",
+	{"timers", "", "only Raft and its variants show their timers", "", func(c *Cell) bool { return c.System.ShowsTimers }},
+	{"sessions", "", "only the stock clients of live zookeeper have sessions", "",
 		func(c *Cell) bool { return c.Live && c.System.Name == "zookeeper" }},
-	{"election_port", "", "only ZooKeeper has a port for its votes", func(c *Cell) bool { return c.System.ElectionPort() != 0 }},
-	{"simulation", "", "this metric is measured only in simulated trials", func(c *Cell) bool { return !c.Live }},
-	{"own_simulator", "", "its simulation does not report this metric",
+	{"election_port", "", "only ZooKeeper has a port for its votes", "", func(c *Cell) bool { return c.System.ElectionPort() != 0 }},
+	{"simulation", "", "this metric is measured only in simulated trials", "", func(c *Cell) bool { return !c.Live }},
+	{"own_simulator", "", "its simulation does not report this metric", "",
 		func(c *Cell) bool { return c.System.Sim == nil || !c.System.Sim.Goroutines }},
-	{"live", "", "this metric is measured only in live trials", func(c *Cell) bool { return c.Live }},
-	{"message_events", "", notReported, func(c *Cell) bool { return !c.Live || c.System.Product == nil }},
-	{"own_votes", "", notReported, func(c *Cell) bool { return !c.Live || c.System.Name != "etcd-server" }},
-	{"apply_events", "", notReported, func(c *Cell) bool { return c.runtime() == catalog.OwnProgram }},
-	{"commit_index", "", notReported, func(c *Cell) bool { return c.runtime() != catalog.JVM }},
+	{"live", "", "this metric is measured only in live trials", "", func(c *Cell) bool { return c.Live }},
+	{"message_events", "", notReported, "", func(c *Cell) bool { return !c.Live || c.System.Product == nil }},
+	{"own_votes", "", notReported, "", func(c *Cell) bool { return !c.Live || c.System.Name != "etcd-server" }},
+	{"apply_events", "", notReported, "", func(c *Cell) bool { return c.runtime() == catalog.OwnProgram }},
+	{"commit_index", "", notReported, "", func(c *Cell) bool { return c.runtime() != catalog.JVM }},
 
-	{"switch", "run", "needs the switch; remove loopback = true", func(c *Cell) bool { return !c.Loopback }},
-	{"election", "fault", "needs an election; add a leader fault", (*Cell).hasElection},
-	{"fault", "fault", "needs a fault; add a leader fault", func(c *Cell) bool { return len(c.Faults) > 0 }},
-	{"start", "fault", `needs a fault that starts a server; add a fault of kind start, add "for" to a crash or power-off`,
+	{"switch", "run", "needs the switch", "remove loopback = true", func(c *Cell) bool { return !c.Loopback }},
+	{"election", "fault", "needs an election", "add a leader fault", (*Cell).hasElection},
+	{"fault", "fault", "needs a fault", "add a leader fault", func(c *Cell) bool { return len(c.Faults) > 0 }},
+	{"start", "fault", `needs a fault that starts a server`, `add a fault of kind start, add "for" to a crash or power-off`,
 		hasFault(startsServer)},
-	{"repair", "fault", `needs a fault that repairs another one; add "for" to a fault`, hasFault(repairsOrEnds)},
-	{"isolation", "fault", `needs a leader that is isolated for some time; add a fault of kind partition or isolate with "for"`,
+	{"repair", "fault", `needs a fault that repairs another one`, `add "for" to a fault`, hasFault(repairsOrEnds)},
+	{"isolation", "fault", `needs a leader that is isolated for some time`, `add a fault of kind partition or isolate with "for"`,
 		hasFault(isolatesForSomeTime)},
-	{"running_leader", "fault", "needs an old leader that keeps running; add a fault of kind isolate, partition, cut or pause",
+	{"running_leader", "fault", "needs an old leader that keeps running", "add a fault of kind isolate, partition, cut or pause",
 		hasFault(func(f settings.FaultSpec) bool { return f.Kind.Has(fault.Deposes) })},
-	{"roles", "fault", "needs a partition with a target; add one",
+	{"roles", "fault", "needs a partition with a target", "add one",
 		hasFault(func(f settings.FaultSpec) bool { return f.Kind == fault.Partition && f.Target.Who != fault.Nobody })},
-	{"change", "fault", "needs a membership change; add a fault of kind add or remove", (*Cell).ChangesMembers},
-	{"fixed_members", "fault", "needs fixed members; remove cluster.spare and the faults of kind add and remove",
+	{"change", "fault", "needs a membership change", "add a fault of kind add or remove", (*Cell).ChangesMembers},
+	{"fixed_members", "fault", "needs fixed members", "remove cluster.spare and the faults of kind add and remove",
 		func(c *Cell) bool { return !c.ChangesMembers() && c.Cluster.Spare == 0 }},
-	{"snapshots", "cluster", "needs snapshots; set snapshot_entries in [cluster] to fewer entries than a trial writes",
+	{"snapshots", "cluster", "needs snapshots", "set snapshot_entries in [cluster] to fewer entries than a trial writes",
 		func(c *Cell) bool { return c.Cluster.SnapshotEntries > 0 }},
-	{"no_prevote", "raft", "needs elections without PreVote; use prevote = false in [raft]",
+	{"no_prevote", "raft", "needs elections without PreVote", "use prevote = false in [raft]",
 		func(c *Cell) bool { return !settings.IsTrue(c.Raft.PreVote) }},
-	{"observe", "observe", "needs observe to be longer than 1s; let it cover the recovery",
+	{"observe", "observe", "needs observe to be longer than 1s", "let it cover the recovery",
 		func(c *Cell) bool { return c.Observe > settings.Duration(time.Second) }},
-	{"probes", "probe", `needs probes; use interval = "20ms" in [probe]`,
+	{"probes", "probe", `needs probes`, `use interval = "20ms" in [probe]`,
 		func(c *Cell) bool { return c.Probe.Interval > 0 }},
-	{"history", "probe", `needs clients that write; use interval = "20ms" in [probe]`, (*Cell).canLoseWrites},
-	{"random_arrivals", "workload", `needs reads at random times; use a rate and arrivals = "poisson" in [workload]`,
+	{"history", "probe", `needs clients that write`, `use interval = "20ms" in [probe]`, (*Cell).canLoseWrites},
+	{"random_arrivals", "workload", `needs reads at random times`, `use a rate and arrivals = "poisson" in [workload]`,
 		func(c *Cell) bool { return c.Workload.Rate > 0 && c.Workload.Arrivals != "constant" }},
-	{"workload", "workload", "needs clients that read and write; use clients = 10 and reads = 0.5 in [workload]",
+	{"workload", "workload", "needs clients that read and write", "use clients = 10 and reads = 0.5 in [workload]",
 		func(c *Cell) bool { return c.Workload.Clients > 0 }},
-	{"reads", "workload", "needs a workload that reads; use clients = 10 and reads = 0.5 in [workload]",
+	{"reads", "workload", "needs a workload that reads", "use clients = 10 and reads = 0.5 in [workload]",
 		func(c *Cell) bool { return c.Workload.Clients > 0 && c.Workload.Reads > 0 }},
-	{"writes", "workload", "needs a workload that writes; use clients = 10 and reads = 0.5 in [workload]",
+	{"writes", "workload", "needs a workload that writes", "use clients = 10 and reads = 0.5 in [workload]",
 		func(c *Cell) bool { return c.Workload.Clients > 0 && c.Workload.Reads < 1 }},
-	{"follower_reads", "workload", `needs reads at followers; use attach = "followers" and read_mode = "local" in [workload]`,
+	{"follower_reads", "workload", `needs reads at followers`, `use attach = "followers" and read_mode = "local" in [workload]`,
 		(*Cell).mayReadAtFollowers},
-	{"local_reads", "workload", `needs reads that send no packets; use read_mode = "local" in [workload]`,
+	{"local_reads", "workload", `needs reads that send no packets`, `use read_mode = "local" in [workload]`,
 		func(c *Cell) bool { return c.Workload.Reads == 0 || c.Workload.ReadMode == "local" }},
-	{"no_probes", "probe", "needs trials without probes, because their messages would count too; remove [probe]",
+	{"no_probes", "probe", "needs trials without probes, because their messages would count too", "remove [probe]",
 		func(c *Cell) bool { return c.Probe.Interval == 0 }},
-	{"stock_clients", "clients", `needs the product's own clients; use library = "stock" in [clients]`,
+	{"stock_clients", "clients", `needs the product's own clients`, `use library = "stock" in [clients]`,
 		func(c *Cell) bool { return c.Clients.IsStock() }},
 	{"own_clients", "columns",
-		"cannot be combined with [workload], observe, cluster.behind or phase in a fault; remove one of them",
+		"cannot be combined with [workload], observe, cluster.behind or phase in a fault", "remove those keys",
 		func(c *Cell) bool { return c.Workload.Clients == 0 && c.Observe == 0 && !c.Staged() }},
-	{"no_observe", "observe", "cannot be combined with observe, because both decide when a trial ends; remove one of them",
+	{"no_observe", "observe", "cannot be combined with observe, because both decide when a trial ends", "remove observe",
 		func(c *Cell) bool { return c.Observe == 0 }},
 }
 
@@ -137,10 +145,10 @@ func (f Facts) Lacking(c *Cell) *Need {
 // WhyNotIn returns why a system cannot have the column in a mode, whatever its settings are. It returns "" if it can.
 func (f Facts) WhyNotIn(system string, live, isDeclared bool) string {
 	if isDeclared && f.needsInsight {
-		return insight.Text
+		return insight.Problem
 	}
 	if n := f.Lacking(&Cell{Settings: &noSettings, System: catalog.Of(system), Live: live}); n != nil && n.Key == "" {
-		return n.Text
+		return n.Problem
 	}
 	return ""
 }

@@ -366,5 +366,5 @@ name = "a"
 observe = "5s"
 columns = ["overlap_ms"]
 `,
-		`x.toml:17: case[0].columns: overlap_ms cannot be combined with observe, because both decide when a trial ends; remove one of them`},
+		`x.toml:17: case[0].columns: overlap_ms cannot be combined with observe, because both decide when a trial ends; remove observe, or remove the column`},
 }

@@ -21,7 +21,7 @@ columns = ["follow_ms", "level_ms"]
 observe = "5s"
 `,
 		`x.toml:17: case[0].columns: level_ms needs probes; use interval = "20ms" in [probe], or remove the column
-x.toml:17: case[0].columns: level_ms cannot be combined with [workload], observe, cluster.behind or phase in a fault; remove one of them`},
+x.toml:17: case[0].columns: level_ms cannot be combined with [workload], observe, cluster.behind or phase in a fault; remove those keys, or remove the column`},
 	{`two leaders, and nobody is cut off`, `[probe]
 interval = "20ms"
 [[fault]]

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"raftzab/bench/fault"
@@ -37,7 +38,7 @@ func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
 		head = ""
 	}
 	b.WriteString("\n")
-	for _, f := range inner {
+	for i, f := range inner {
 		switch {
 		case f.typ == nodeType && f.name == "case":
 			writeHeading(b, "`[[case]]`", f.doc)
@@ -47,7 +48,7 @@ func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
 			writeSection(b, f.typ.Elem(), "`[[system."+f.name+"]]`", f.doc)
 		case isList(f.typ):
 			writeSection(b, f.typ.Elem(), "`[["+f.name+"]]`", f.doc)
-		case strings.HasPrefix(f.doc, "keys of ["): // another section lists the same keys
+		case slices.ContainsFunc(inner[:i], func(earlier field) bool { return earlier.typ == f.typ }): // its keys are listed there
 			writeHeading(b, "`["+f.name+"]`", f.doc)
 		default:
 			writeSection(b, f.typ, "`["+f.name+"]`", f.doc)

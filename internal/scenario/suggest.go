@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -156,10 +157,9 @@ func suggestForeignValue(key, value string) string {
 var numberedServer = regexp.MustCompile(`^(?:n|s|node|server|zk|etcd)?([1-9][0-9]*)$`)
 
 // explainName returns the message for an unknown kind or target of a fault. The argument key is "kind" or
-// "target", and err lists the valid names.
+// "target", and err wraps the problem in a list of the valid names.
 func explainName(key, name string, valid []string, err error) string {
-	problem, _, _ := strings.Cut(err.Error(), "; use ")
-	problem, _, _ = strings.Cut(problem, "; try ")
+	problem := cmp.Or(errors.Unwrap(err), err).Error()
 	folded := foldName(name)
 	if advice := suggestForeignValue(key, name); advice != "" {
 		return problem + "; " + advice

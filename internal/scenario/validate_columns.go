@@ -48,10 +48,7 @@ func (v *validator) checkColumns() {
 		if first < 0 || !v.d.isValid(n.Key) || n.IsMet(&column.Cell{Settings: s}) {
 			continue
 		}
-		if strings.HasPrefix(n.Text, "needs") { // the other texts name both remedies
-			n.Text += ", or remove the column"
-		}
-		v.fail("columns", "%s %s", s.Columns[first], n.Text)
+		v.fail("columns", "%s %s, or remove the column", s.Columns[first], n.Text())
 	}
 }
 
@@ -92,9 +89,9 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 func WhyUnmeasured(cell *run.Cell, name string) string {
 	switch n := lacking(cell, name); {
 	case n != nil && n.Key == "":
-		return "is not available for " + cell.System + ": " + n.Text
+		return "is not available for " + cell.System + ": " + n.Problem
 	case n != nil:
-		return n.Text
+		return n.Text()
 	case !needsColumn(cell, new(results.ColumnOf(name))):
 		return fmt.Sprintf("needs a run with columns = [%q]", name)
 	}
@@ -165,7 +162,7 @@ func (x *expansion) describeUnmeasured(name string) string {
 		if r.column != name || r.lacks == nil {
 			continue
 		}
-		reason, system := r.lacks.Text, r.system
+		reason, system := r.lacks.Text(), r.system
 		if r.lacks.Key != "" {
 			reason = "it " + reason
 		}

@@ -227,7 +227,7 @@ func (e *Ensemble) awaitStable(ctx context.Context, timeout time.Duration) error
 	}
 	for _, s := range e.servers {
 		if st := s.current.view.status(); s.current.isRunning() && !st.Active {
-			return fmt.Errorf("zookeeper: server %d does not serve after %v; its log ends\n%s", s.id, timeout, s.logTail())
+			return fmt.Errorf("zookeeper: server %d does not serve after %v\nits log ends\n%s", s.id, timeout, s.logTail())
 		}
 	}
 	return fmt.Errorf("zookeeper: the servers have not agreed on a leader after %v", timeout)
@@ -307,7 +307,7 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		e.fail(e.outOfMemory(inc.server.id, x.at))
 	case x.exited:
 		inc.killed = true
-		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
+		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v\nits log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
 	case x.record.kind == kindSetting:
 		inc.settings[x.record.name] = x.record.state
 	default:

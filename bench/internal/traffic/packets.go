@@ -7,6 +7,10 @@ import (
 	"raftzab/protocols"
 )
 
+// HostDrops begins the note about packets that the host has dropped. No scenario asks for such losses, so a run keeps this note
+// from every boot.
+const HostDrops = "network: packets dropped by the host: "
+
 // An Amount is a number of messages or packets, and their size.
 type Amount struct{ Count, Bytes int }
 

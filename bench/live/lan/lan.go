@@ -209,3 +209,11 @@ type Fact struct {
 	Meaning string `json:"meaning"` // what depends on the feature
 	Remedy  string `json:"remedy"`  // how to fix a problem; empty if there is none
 }
+
+// An unavailableError names a missing feature of this machine and its remedy.
+type unavailableError struct{ what, remedy string }
+
+func (e *unavailableError) Error() string { return e.what + "; " + e.remedy }
+
+// Parts lets a caller print the remedy separately.
+func (e *unavailableError) Parts() (what, remedy string) { return e.what, e.remedy }

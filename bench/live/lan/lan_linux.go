@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/internal/traffic"
 	"raftzab/bench/network"
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/sysctl"
@@ -249,7 +250,7 @@ func (l *lan) Observed() (lines []string) {
 			"queues, %d by powered-off machines; %d duplicated, %d delayed for reordering",
 			all.Sent, all.Delivered, all.Lost, all.Cut, all.Overflowed, all.Dead, all.Duplicated, all.HeldBack))
 	if stray, ioErrors := l.sw.stray.Load(), l.sw.ioErrors.Load(); dropped+stray+ioErrors > 0 {
-		lines = append(lines, fmt.Sprintf("network: packets dropped by the host: %d with the device queue full, %d after a "+
+		lines = append(lines, fmt.Sprintf(traffic.HostDrops+"%d with the device queue full, %d after a "+
 			"device I/O error, %d with an unknown destination", dropped, ioErrors, stray))
 	}
 	return lines

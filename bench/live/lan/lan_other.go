@@ -3,13 +3,12 @@
 package lan
 
 import (
-	"errors"
 	"runtime"
 )
 
 const linuxRemedy = "use Linux 5.4 or later, or a container: see raftzab manual install"
 
-var errUnsupported = errors.New("real servers do not run on " + runtime.GOOS + "; " + linuxRemedy)
+var errUnsupported error = &unavailableError{"real servers do not run on " + runtime.GOOS, linuxRemedy}
 
 // Possible returns an error, because a LAN needs Linux.
 func Possible() error { return errUnsupported }

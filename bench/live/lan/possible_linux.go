@@ -15,11 +15,6 @@ import (
 	"raftzab/internal/machine/proctree"
 )
 
-// An unavailableError names a missing feature of this machine and its remedy.
-type unavailableError struct{ what, remedy string }
-
-func (l *unavailableError) Error() string { return l.what + "; " + l.remedy }
-
 // Possible returns nil if a LAN can be created, either directly or after Reexec. Otherwise the error names
 // the missing feature and the remedy. The result is computed once.
 func Possible() error { return possible() }

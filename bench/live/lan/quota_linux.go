@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -169,7 +170,7 @@ func (l *limitedNetwork) Start(id NodeID, cmd *exec.Cmd) error {
 		return err
 	}
 	err := os.WriteFile(filepath.Join(l.folder(id), "cgroup.procs"), []byte(strconv.Itoa(cmd.Process.Pid)), 0)
-	if err != nil && !errors.Is(err, os.ErrProcessDone) && !strings.Contains(err.Error(), "no such process") {
+	if err != nil && !errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH) {
 		cmd.Process.Kill()
 		cmd.Wait()
 		return fmt.Errorf("lan: a quota of cores for node %d: %w", id, err)

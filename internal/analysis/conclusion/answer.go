@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/settings"
@@ -18,9 +18,16 @@ import (
 type quantity struct {
 	Name, Unit string
 	Heading    string // of its column in the report
-	title      string // the end of the panel's title
 	when       string // tells it from the other quantity of its question, before a space
+
+	selects func(*settings.Settings) bool // recognizes its panel; nil if the question has only one
 }
+
+func hasCrash(s *settings.Settings) bool {
+	return slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Kind == fault.Crash })
+}
+
+func hasSilentFailure(s *settings.Settings) bool { return len(s.Faults) > 0 && !hasCrash(s) }
 
 func (q quantity) differenceUnit() string {
 	if q.Unit == "%" {
@@ -40,8 +47,8 @@ type topic struct {
 var topics = map[string]topic{
 	"failover": {
 		quantities: []quantity{
-			{Name: "Failover after a crash", Unit: "ms", Heading: "crash", title: "crashes", when: "after a crash "},
-			{Name: "Failover, silent failure", Unit: "ms", Heading: "silent", title: "silent", when: "after a silent failure "},
+			{Name: "Failover after a crash", Unit: "ms", Heading: "crash", when: "after a crash ", selects: hasCrash},
+			{Name: "Failover, silent failure", Unit: "ms", Heading: "silent", when: "after a silent failure ", selects: hasSilentFailure},
 		},
 		predicate: "recovers faster",
 		condition: func(s *settings.Settings) string { return "a " + raftTimeout(s) + " timeout" },
@@ -85,8 +92,8 @@ func AnswerOf(s Scenario) *Answer {
 	name := s.Data.Manifest.Scenario
 	a := &Answer{topic: topics[name], data: s.Data}
 	for _, q := range a.topic.quantities {
-		p := s.Question.panel(q.title)
-		if p != nil && p.settingsAt(p.RealPosition()) != nil {
+		p := s.Question.panelOf(q)
+		if p != nil {
 			a.Measurements = append(a.Measurements, measure(q, p))
 		}
 	}
@@ -108,11 +115,13 @@ func AnswerOf(s Scenario) *Answer {
 	return a
 }
 
-// panel returns the panel whose title has the given end, or nil. The question can be nil.
-func (q *Question) panel(end string) *Panel {
+// panelOf returns the panel that has the points of a quantity, or nil. The question can be nil.
+func (q *Question) panelOf(wanted quantity) *Panel {
 	for i := 0; q != nil && i < len(q.Panels); i++ {
-		if strings.HasSuffix(q.Panels[i].Title, end) {
-			return &q.Panels[i]
+		p := &q.Panels[i]
+		at := p.settingsAt(p.RealPosition())
+		if at != nil && (wanted.selects == nil || wanted.selects(at)) {
+			return p
 		}
 	}
 	return nil

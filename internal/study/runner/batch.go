@@ -85,7 +85,7 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 			sr.runInfo.Warnings = append(sr.runInfo.Warnings, err.Error())
 			if sr.several || indexes[len(indexes)-1] < len(sr.s.Cells)-1 { // the whole error is shown at the end
 				first, _, _ := strings.Cut(err.Error(), "\n")
-				fmt.Fprintln(sr.Log, "the run continues after an error:", strings.TrimSuffix(first, "; its log ends"))
+				fmt.Fprintln(sr.Log, "the run continues after an error:", first)
 			}
 		}
 	}
