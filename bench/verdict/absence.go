@@ -18,6 +18,21 @@ var absenceTexts = map[string]string{
 	states.FewRequests:    "no trial has the 1,000 requests that a p99 needs",
 }
 
+// emptySample explains why r selects no value in some cells, of whose trials withValue have one.
+func (e *evaluation) emptySample(r *rowSelector, cells []*Cell, withValue int) error {
+	err := &analysis.MissingError{Reason: "no trial is in " + r.String() + e.combinationText(), Cause: analysis.NoTrial}
+	why := e.data.whyAbsent(r, cells...)
+	lacksRequests := strings.Contains(r.String(), "_p99_ms")
+	if withValue == 0 && why != "" {
+		err = &analysis.MissingError{Reason: "all trials are left out, because " + why}
+		lacksRequests = why == absenceTexts[states.FewRequests]
+	}
+	if lacksRequests {
+		err.Cause = analysis.NoP99
+	}
+	return err
+}
+
 // whyAbsent returns the recorded reasons why trials of some cells lack the columns of r, or "".
 func (d *Data) whyAbsent(r *rowSelector, cells ...*Cell) string {
 	var texts []string

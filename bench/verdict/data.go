@@ -131,13 +131,13 @@ func (d *Data) trialsOf(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String
 func (d *Data) tooFewTrials(c *Cell, r *rowSelector, n, want int) error {
 	for _, l := range d.LeftOut {
 		if l.Mode == c.Mode && l.System == c.System && d.trialsOf(c).Trials() == 0 {
-			return &missingError{fmt.Sprintf("%s is left out: %s", c.System, l.Reason)}
+			return missing("%s is left out: %s", c.System, l.Reason)
 		}
 	}
 	if ran, why := d.trialsOf(c).Trials(), d.whyAbsent(r, c); ran >= want && why != "" {
-		return &missingError{fmt.Sprintf("%s has a value in %d of %d trials, and the rule needs %d: %s", c, n, ran, want, why)}
+		return missing("%s has a value in %d of %d trials, and the rule needs %d: %s", c, n, ran, want, why)
 	}
-	return &missingError{fmt.Sprintf("%s has %d trials, and the rule asks for %d", c, n, want)}
+	return missing("%s has %d trials"+analysis.RuleAsksFor, c, n, want)
 }
 
 // dimensionKeys returns the keys that distinguish the cells of one system: mode, case and the swept keys.

@@ -113,7 +113,7 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if column, ok := kind.(Column); ok {
 		e.recordOperand(column.rowSelector, func(column string) string { return column }, 1)
 	}
-	if _, ok := errors.AsType[*missingError](err); ok {
+	if _, ok := errors.AsType[*analysis.MissingError](err); ok {
 		return nil, absentError(explainError(err, text, s, env))
 	}
 	if err != nil {
@@ -180,8 +180,8 @@ func (m *Measure) runProgram(d *Data, s *Series) (any, error) {
 
 // absentIfMissing turns an error about missing data into ErrAbsent.
 func absentIfMissing(err error) error {
-	if missing, ok := errors.AsType[*missingError](err); ok {
-		return fmt.Errorf("%w: %s", ErrAbsent, missing.reason)
+	if m, ok := errors.AsType[*analysis.MissingError](err); ok {
+		return fmt.Errorf("%w: %w", ErrAbsent, m)
 	}
 	return err
 }
@@ -200,7 +200,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 		return Value{X: number(got)}, nil
 	}
 	if x.undefined != "" {
-		return Value{}, absentIfMissing(&missingError{x.undefined})
+		return Value{}, absentIfMissing(missing("%s", x.undefined))
 	}
 	left := x.e.leftOut
 	v := Value{X: x.value.Value(), N: x.n, Censored: x.censored, Warning: x.warning, Requests: x.requests, Failed: x.failed,
@@ -284,7 +284,7 @@ func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 	}
 	p, err := c.e.collectSample(c.rowSelector, c.value)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
+		return nil, absentIfMissing(err)
 	}
 	return p.Upper.Sample, nil
 }

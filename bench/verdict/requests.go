@@ -48,7 +48,8 @@ func (d *Data) requestsOf(t *results.Trial, operation string) (*latency.Trial, e
 	cell := (&Cell{t.Mode, t.Case, t.System, t.Swept}).String()
 	rows := d.latencies[trialID{cell, t.Trial}]
 	if rows == nil && t.Reads+t.ReadsFailed+t.Writes+t.WritesFailed > 0 {
-		return nil, &missingError{"these results lack the file latencies-….csv, which versions before 1.3 did not write; run the scenario again"}
+		return nil, missing("these results lack the file latencies-….csv, which versions before 1.3 did not write; " +
+			"run the scenario again")
 	}
 	i := slices.IndexFunc(rows, func(r results.Latencies) bool { return r.Operation == operation })
 	if i < 0 {
@@ -120,7 +121,9 @@ func (c Column) requestStatistic(name, text string, q float64) (Statistic, error
 	}
 	acceptsFew := c.e.dry || (c.e.series != nil && c.e.series.FewRequests)
 	if name == "quantile" && q < 1 && !acceptsFew && !metric.Supports(all, q) {
-		return s, &missingError{fmt.Sprintf("%s needs %d requests, and there are %d; use more trials, or a longer observe", text, leastFor(q), all)}
+		reason := fmt.Sprintf("%s needs %d requests, and there are %d; use more trials, or a longer observe",
+			text, leastFor(q), all)
+		return s, &analysis.MissingError{Reason: reason, Cause: analysis.QuantileOfRequests, Least: leastFor(q)}
 	}
 	c.e.recordEvidence(s, nil)
 	return s, nil

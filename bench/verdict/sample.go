@@ -81,7 +81,8 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	cells := e.selectCells(r)
 	switch {
 	case len(cells) == 0:
-		return analysis.Sample{}, &missingError{fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())}
+		reason := fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())
+		return analysis.Sample{}, &analysis.MissingError{Reason: reason, Cause: analysis.NoCell}
 	case e.dry:
 		return analysis.NewSample([]analysis.Range{analysis.Exact(1)}, []int{0}), nil
 	}
@@ -132,10 +133,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		e.leftOut = left
 	}
 	if len(values) == 0 {
-		if why := e.data.whyAbsent(&r, cells...); withValue == 0 && why != "" {
-			return analysis.Sample{}, &missingError{"all trials are left out, because " + why}
-		}
-		return analysis.Sample{}, &missingError{fmt.Sprintf("no trial is in %s%s", r, e.combinationText())}
+		return analysis.Sample{}, e.emptySample(&r, cells, withValue)
 	}
 	e.recordSource(&r, cells)
 	sample := analysis.NewSample(values, units)

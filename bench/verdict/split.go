@@ -38,7 +38,7 @@ func (e *evaluation) split(r rowSelector) (rowSelector, error) {
 	}
 	err := r.checkSplit()
 	if err != nil && !e.dry { // stored results can contain such a figure, and their other figures must still be drawn
-		err = &missingError{err.Error()}
+		err = missing("%v", err)
 	}
 	return r, err
 }

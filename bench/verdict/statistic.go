@@ -162,7 +162,8 @@ func statisticOptions() (o []expr.Option) {
 		}
 		s, err := c.newStatistic("quantile", q, func(s metric.Sample) float64 { return s.Quantile(q) })
 		if err == nil && !s.e.dry && c.operation == "" && q < 1 && !metric.Supports(s.n, q) {
-			return nil, &missingError{fmt.Sprintf("%s needs %d trials, and there are %d", s.text, leastFor(q), s.n)}
+			reason := fmt.Sprintf("%s needs %d trials, and there are %d", s.text, leastFor(q), s.n)
+			return nil, &analysis.MissingError{Reason: reason, Cause: analysis.QuantileOfTrials, Least: leastFor(q)}
 		}
 		return s, err
 	}, new(func(Column, float64) Statistic), new(func(Column, int) Statistic))
@@ -264,7 +265,7 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 		return Statistic{e: s.e, text: text, value: analysis.Exact(1), noInterval: true}, nil
 	}
 	if s.n < results.LeastForInterval {
-		return s, &missingError{fmt.Sprintf("%s: %d trials are too few for an interval", s.text, s.n)}
+		return s, missing("%s: %d trials are too few for an interval", s.text, s.n)
 	}
 	interval := s.infer().Interval
 	s.e.recordEvidence(s, &interval)
@@ -403,7 +404,8 @@ func compare(x, y any, c *comparison) (any, error) {
 		}
 	}
 	if d := a.value.Low - b.value.High; math.IsNaN(d) {
-		return nil, &missingError{fmt.Sprintf("%s %s %s cannot be decided: it is 0/0, or both values are censored%s", a.operandText(), c.sign, b.operandText(), e.combinationText())}
+		return nil, missing("%s %s %s cannot be decided: it is 0/0, or both values are censored%s",
+			a.operandText(), c.sign, b.operandText(), e.combinationText())
 	}
 	truth := a.value.Compare(b.value, c.holds)
 	holds := truth == analysis.True

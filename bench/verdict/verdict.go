@@ -25,6 +25,7 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -163,16 +164,16 @@ func (r *Rule) isCertainlyFalse(program *vm.Program, e *evaluation) (bool, error
 	return !possible, err
 }
 
-// A missingError explains why the data cannot decide a rule.
-type missingError struct{ reason string }
+// missing returns an error that explains why the data cannot decide a rule.
+func missing(format string, args ...any) error {
+	return &analysis.MissingError{Reason: fmt.Sprintf(format, args...)}
+}
 
-func (m *missingError) Error() string { return m.reason }
-
-// notMeasuredReason returns the explanation of a "not measured" verdict. Normally err is a missingError. Any
-// other error is a mistake in the rule that Compile did not detect.
+// notMeasuredReason returns the explanation of a "not measured" verdict. Normally err is an analysis.MissingError.
+// Any other error is a mistake in the rule that Compile did not detect.
 func notMeasuredReason(err error) string {
-	if m, ok := errors.AsType[*missingError](err); ok {
-		return m.reason
+	if m, ok := errors.AsType[*analysis.MissingError](err); ok {
+		return m.Reason
 	}
 	return "the rule cannot be evaluated: " + err.Error()
 }

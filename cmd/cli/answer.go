@@ -168,8 +168,11 @@ func compareProtocols(p *conclusion.Panel, positions []float64) string {
 		return ""
 	}
 	for i, finding := range findings {
-		list := strings.Join(values[finding], " and ")
-		findings[i] += " at " + strings.Replace(list, " and", ",", len(values[finding])-2) + " ms"
+		at := values[finding]
+		if len(at) > 2 {
+			at = []string{strings.Join(at[:len(at)-1], ", "), at[len(at)-1]}
+		}
+		findings[i] += " at " + strings.Join(at, " and ") + " ms"
 	}
 	return "Our Raft vs. our Zab, simulated: " + strings.Join(findings, "; ") + "."
 }

@@ -133,7 +133,7 @@ func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 	for _, v := range all {
 		text := fmt.Sprintf("%s %s: %s", v.Claim, analysis.Warned(v.Verdict, analysis.Omissions(v.Numbers)), v.Says)
 		switch {
-		case strings.Contains(v.Reason, "the rule asks for"):
+		case analysis.LacksTrials(&v):
 			if !slices.Contains(needTrials, v.Claim) {
 				needTrials = append(needTrials, v.Claim)
 			}

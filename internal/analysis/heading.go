@@ -37,22 +37,33 @@ func Heading(text string) string {
 	if !IsOneStatistic(text) {
 		return heading
 	}
-	column := expression.Parse(text).Columns()[0]
-	label := Label(column)
+	s := expression.Parse(text).Statistic()
+	column := s.Of.Columns()[0]
+	return strings.Replace(heading, Label(column), fullLabel(column, s), 1)
+}
+
+// fullLabel returns the label of the first column of a statistic, in the form that follows the words for the statistic.
+func fullLabel(column string, s expression.Statistic) string {
 	if operation, ok := strings.CutSuffix(column, "_latency_ms"); ok {
-		return strings.Replace(heading, label, "latency of all "+operation+"s (ms)", 1)
+		return "latency of all " + operation + "s (ms)"
 	}
-	before, after, found := strings.Cut(heading, label)
-	if !found || StatisticOfTrial(column) != "median" || strings.Contains(label, "median") {
-		return heading
+	label := Label(column)
+	hasPrefix := s.Of.Names()[0] != column
+	comesFirst := strings.HasPrefix(s.Of.String(), column)
+	switch {
+	case !HidesMedian(column), comesFirst && s.Name == "median" && s.Factor == 1:
+		return label
+	case s.CountsTrials() || hasPrefix:
+		return "a trial's median " + label
+	case comesFirst && s.Name == "quantile":
+		return "per-trial median " + label
 	}
-	if strings.Contains(before, "trials with") || strings.HasSuffix(before, ": ") {
-		return before + "a trial's median " + label + after
-	}
-	if before == "median " {
-		return heading
-	}
-	return strings.TrimSuffix(before, "of ") + "of per-trial median " + label + after
+	return "of per-trial median " + label
+}
+
+// HidesMedian reports whether a column contains each trial's median, although its label does not say so.
+func HidesMedian(column string) bool {
+	return percentileOf(column) == "p50" && !strings.Contains(Label(column), "median")
 }
 
 // StatisticOfTrial returns the statistic, such as "median" or "p99", that gives a trial its one value in an expression.
@@ -126,7 +137,7 @@ func Label(name string) string {
 		return operation + " latency (ms)"
 	}
 	c := results.ColumnOf(name)
-	if c.Unit == "ms" && !strings.HasSuffix(c.Label, "(ms)") { // the phases of an election, whose labels are verbs
+	if name == "detect_ms" || name == "vote_ms" || name == "activate_ms" { // the labels of these phases are verbs
 		return "time to " + c.Label + " (ms)"
 	}
 	return cmp.Or(c.Label, name)

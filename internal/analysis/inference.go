@@ -15,6 +15,8 @@ type Inference struct {
 	Interval metric.Interval
 	Needs    string // if the sample is too small for an end: what would give it, such as "72 trials"
 
+	NeedsRequests bool // Needs asks for more requests in each trial
+
 	influence confidence.Influence
 	fromHits  bool    // the influence comes from counted hits, as for a share or a quantile
 	isCount   bool    // another sample can vary although this one does not
@@ -101,6 +103,7 @@ func InferRequestQuantile(pool *latency.Pool, positions metric.Paired, q float64
 	_, failed := pool.Requests()
 	if needs := x.needsForQuantile(q, positions, false); needs != "" && failed == 0 {
 		x.Needs = "more requests, or else up to " + needs
+		x.NeedsRequests = true
 	}
 	x.Interval.Low *= 1 - latency.Resolution // a bucket does not show where its requests lie
 	x.Interval.High *= 1 + latency.Resolution

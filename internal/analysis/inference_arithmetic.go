@@ -64,6 +64,7 @@ func (a Inference) combine(b Inference, operation func(a, b Range) Range, slopeA
 		isCount:   a.isCount || b.isCount,
 		jumps:     a.jumps || b.jumps,
 	}
+	x.NeedsRequests = a.NeedsRequests || a.Needs == "" && b.NeedsRequests
 	if x.Value.IsAbsent() || Range(x.Interval).IsAbsent() {
 		x.Interval = confidence.Unbounded
 	}

@@ -106,7 +106,10 @@ func (s *Source) categoryName(key string) string {
 	if !slices.Contains(sweptKeys(s.scope), key) {
 		return map[string]string{"leader": "new leader", "role": "role", "region": "region"}[key]
 	}
-	name := strings.NewReplacer(" (ms)", "", "minimum election", "election").Replace(axisOfKey(key, nil).name)
+	name := KeyName(key)
+	if key == "raft.election_timeout" { // a category shows the whole range, not its minimum
+		name = "election timeout"
+	}
 	if s.isMatchedKey(key) {
 		name = "Raft's " + name
 	}
@@ -151,7 +154,9 @@ func axisOfKey(key string, values []string) axis {
 		}
 	}
 	if ranges > 1 && len(minima) == 1 {
-		a.name = strings.Replace(a.name, "minimum election timeout", "spread of election timeouts", 1)
+		if key == "raft.election_timeout" {
+			a.name = "spread of election timeouts (ms)"
+		}
 		a.place = func(value string) float64 { low, high := rangeBounds(value); return high - low }
 	}
 	return a

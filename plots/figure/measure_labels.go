@@ -90,7 +90,7 @@ func shortLabel(text string) string {
 	switch {
 	case label == "":
 		return text
-	case !strings.HasSuffix(s.Column, "_p50_ms"), strings.Contains(label, "median"):
+	case !analysis.HidesMedian(s.Column):
 		return label
 	case s.Name == "median" || s.Name == "mean":
 		return "median " + label

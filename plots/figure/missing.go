@@ -1,13 +1,14 @@
 package figure
 
 import (
+	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 )
@@ -15,35 +16,50 @@ import (
 // This file explains why a figure lacks values: before the run from the cells, and afterwards from the trials.
 
 var (
-	errNoCell      = fmt.Errorf("%w: no cell matches; check the where key, the conditions in the expression, and the flags", verdict.ErrAbsent)
-	errNoTrial     = fmt.Errorf("%w: no trial has measured it; raftzab columns NAME says what a column needs", verdict.ErrAbsent)
-	errFewRequests = fmt.Errorf("%w: no trial has the 1,000 requests that a p99 needs; use a longer observe", verdict.ErrAbsent)
-	errNotFinite   = fmt.Errorf("%w: it has no finite value", verdict.ErrAbsent)
-	errBeyondLimit = fmt.Errorf("%w: too many trials ended too early, or too many requests failed", verdict.ErrAbsent)
+	errNoCell      = errors.New("no cell matches; check the where key, the conditions in the expression, and the flags")
+	errNotFinite   = errors.New("it has no finite value")
+	errBeyondLimit = fmt.Errorf("%w: %w", verdict.ErrAbsent, &analysis.MissingError{
+		Reason: "too many trials ended too early, or too many requests failed", Cause: analysis.BeyondLimit})
 )
+
+// explain returns why a value is missing. The reason is for the author of the scenario. The clause is for a reader who does
+// not see the scenario, so it has no expression and no remedy, and is empty unless the cause lies in the data.
+func explain(err error) (reason, clause string) {
+	m, ok := errors.AsType[*analysis.MissingError](err)
+	if !ok {
+		return err.Error(), ""
+	}
+	switch m.Cause {
+	case analysis.NoCell:
+		return errNoCell.Error(), ""
+	case analysis.NoTrial:
+		return "no trial has measured it; raftzab columns NAME says what a column needs", "no trial has the measurement"
+	case analysis.NoP99:
+		clause = "no trial has the 1,000 requests that a p99 needs"
+		return clause + "; use a longer observe", clause
+	case analysis.QuantileOfTrials:
+		clause = "a percentile lacks the " + number.Count(m.Least) + " trials that it needs"
+	case analysis.QuantileOfRequests:
+		clause = "a percentile lacks the " + number.Count(m.Least) + " requests that it needs"
+	case analysis.BeyondLimit:
+		clause = m.Reason
+	}
+	return m.Reason, clause
+}
 
 // A gap has the values that are missing for one reason.
 type gap struct {
-	reason           string
+	reason, clause   string
 	measures, places []string
 }
 
 type gaps []gap
 
 func (all *gaps) add(measure, place string, err error) {
-	switch text := err.Error(); {
-	case strings.Contains(text, ": no cell of the scenario is in "):
-		err = errNoCell
-	case strings.HasSuffix(text, "because no trial has the 1,000 requests that a p99 needs"),
-		strings.Contains(text, ": no trial is in ") && strings.Contains(text, "_p99_ms"):
-		err = errFewRequests
-	case strings.Contains(text, ": no trial is in "):
-		err = errNoTrial
-	}
-	reason := strings.TrimPrefix(err.Error(), verdict.ErrAbsent.Error()+": ")
+	reason, clause := explain(err)
 	i := slices.IndexFunc(*all, func(g gap) bool { return g.reason == reason && g.measures[0] == measure })
 	if i < 0 {
-		i, *all = len(*all), append(*all, gap{reason: reason, measures: []string{measure}})
+		i, *all = len(*all), append(*all, gap{reason: reason, clause: clause, measures: []string{measure}})
 	}
 	g := &(*all)[i]
 	if place != "" && len(g.places) <= mostPlaces {
@@ -85,22 +101,11 @@ func (all gaps) sentences() (sentences []string) {
 	return sentences
 }
 
-var needsMore = regexp.MustCompile(`needs (\d+) (requests|trials), and there are`)
-
-// clauses returns the reasons for a reader who does not see the scenario. They have no expressions and no remedies.
+// clauses returns the reasons for a caption.
 func (all gaps) clauses() (clauses []string) {
 	for _, g := range all {
-		is := func(err error) bool { return strings.HasSuffix(err.Error(), g.reason) }
-		switch m := needsMore.FindStringSubmatch(g.reason); {
-		case m != nil:
-			least := number.Count(int(number.Parse(m[1])))
-			clauses = appendNew(clauses, fmt.Sprintf("a percentile lacks the %s %s that it needs", least, m[2]))
-		case is(errFewRequests):
-			clauses = appendNew(clauses, "no trial has the 1,000 requests that a p99 needs")
-		case is(errBeyondLimit):
-			clauses = appendNew(clauses, g.reason)
-		case is(errNoTrial):
-			clauses = appendNew(clauses, "no trial has the measurement")
+		if g.clause != "" {
+			clauses = appendNew(clauses, g.clause)
 		}
 	}
 	return clauses

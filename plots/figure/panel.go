@@ -345,7 +345,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 	panel := Panel{Title: title, Axis: m.labels[0], Milliseconds: isMilliseconds(first.text, m.labels[0]), Neutral: neutralOf(first.Measure)}
 	panel.Derived = plainNeutralOf(first.Measure) == nil
 	if f.Labels == nil && !f.sharesPanel() && f.Mark != Phases {
-		panel.FullAxis = axisInWords(panel.Axis)
+		panel.FullAxis = s.axisInWords(panel.Axis)
 	}
 	for _, x := range m.numbers {
 		panel.Expressions = append(panel.Expressions, x.text)
@@ -353,7 +353,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 	}
 	switch {
 	case f.measuresX():
-		panel.XAxis, panel.Along = axisInWords(m.x.label), m.l.x
+		panel.XAxis, panel.Along = s.axisInWords(m.x.label), m.l.x
 		panel.XExpression = m.x.text
 		panel.XIsShare = estimate.IsShare(m.x.Measure)
 	case f.Mark == Line || f.Mark == CDF:

@@ -109,8 +109,8 @@ func (s *Source) LabelOf(f *Figure, key, value string) string {
 var percentileOfLatency = regexp.MustCompile(`^(p[\d.]+) of ((?:write|read) latency)`)
 
 // axisInWords returns the label of a measure as an axis has it.
-func axisInWords(label string) string {
-	if label == "operations per second" {
+func (s *Source) axisInWords(label string) string {
+	if label == s.Words().Column("throughput_ops_s") {
 		return "throughput (operations/s)"
 	}
 	return percentileOfLatency.ReplaceAllString(label, "$1 $2")

@@ -3,7 +3,6 @@ package marks
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -11,6 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis/confidence"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -164,7 +164,7 @@ func (b *builder) drawVisibility() (_ drawing, reads int, ok bool) {
 		return drawing{}, 0, false
 	}
 	p.setPanels(panels)
-	p.remarks.Roles = strings.Replace(strings.Join(roles, " and "), " and ", ", ", max(0, len(roles)-2))
+	p.remarks.Roles = warning.JoinWords(roles)
 	xLimits, yLimits := p.f.Limits()
 	p.reportHidden(xLimits, times)
 	p.reportHidden(yLimits, shares)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/settings"
 	"raftzab/internal/study/store"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/describe"
@@ -49,19 +50,37 @@ func methodOf(main []*scenario, total int) string {
 			b.WriteString(" " + term.definition)
 		}
 	}
+	if anySettings(main, hasPartition) {
+		b.WriteString(" Partition groups list server IDs; if a fault says which server 1 is, " +
+			"the other numbers are the remaining voters in random order.")
+	}
+	if anySettings(main, hasDrift) {
+		b.WriteString(" A clock with positive drift runs fast.")
+	}
 	return b.String() + "\n\n" + lists.String()
 }
 
-// terms defines the words that the lists of settings can contain.
+func anySettings(all []*scenario, match func(*settings.Settings) bool) bool {
+	matches := func(c results.Cell) bool { return match(settings.Of(c.Settings)) }
+	return slices.ContainsFunc(all, func(s *scenario) bool { return slices.ContainsFunc(s.data.Manifest.Cells, matches) })
+}
+
+func hasPartition(s *settings.Settings) bool {
+	return slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Groups != nil })
+}
+
+func hasDrift(s *settings.Settings) bool {
+	return s.Raft.ClockDrift != 0 || slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Drift != 0 }) ||
+		slices.ContainsFunc(s.Nodes, func(n settings.Node) bool { return n.ClockDrift != 0 })
+}
+
+// terms defines the values of keys that the lists of settings can contain. The patterns have only words of a scenario file.
 var terms = []struct{ pattern, definition string }{
 	{`{timeouts}.*given`, `\emph{Given} timeouts are used as listed, without matching them across systems.`},
 	{`{timeouts}.*matched`, `With \emph{matched} timeouts, Zab's tick times syncLimit equals Raft's mean election timeout.`},
 	{`{timeouts}.*defaults`, `With \emph{defaults}, each system uses the default timeouts of its product.`},
 	{`{conditions}.*equal`, `\emph{Equal} conditions replace defaults that differ between the systems, ` +
 		`such as timeouts and writer placement; the resulting values are listed.`},
-	{`partitioned`, "Partition groups list server IDs; if a fault says which server 1 is, " +
-		"the other numbers are the remaining voters in random order."},
-	{`drift`, "A clock with positive drift runs fast."},
 }
 
 // writeSystems writes a paragraph on the simulated systems and one on the real ones.

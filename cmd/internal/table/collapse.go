@@ -1,9 +1,6 @@
 package table
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
 // collapse merges the rows that are equal for all systems. One section keeps its rows, so that the table names its cells.
 func (s *summary) collapse(all []section, groups []int) {
@@ -14,7 +11,7 @@ func (s *summary) collapse(all []section, groups []int) {
 		case k == naming:
 		case isUniform(part):
 			value := sharedValue(part.rows)
-			if !strings.HasPrefix(value, none) && part.rows[0].trials != "" {
+			if !part.rows[0].isNone && part.rows[0].trials != "" {
 				value += " (n = " + part.rows[0].trials + ")"
 			}
 			all[k] = section{heading: part.heading + ": " + value + ", the same for all"}

@@ -23,6 +23,7 @@ type row struct {
 	difference    difference
 	base          string // the name of the row from which it differs
 	isOpen        bool   // the value is not exactly known
+	isNone        bool   // the value says that no trial has the event, and names the number of trials
 	alsoFor       []int  // further cells that have the same value
 }
 

@@ -34,6 +34,11 @@ func measuresOf(required bool, expressions ...string) (all []measure) {
 	return all
 }
 
+// percentage returns a share that the table prints in per cent. The heading must say so.
+func percentage(share, heading string) measure {
+	return measure{expression: share, heading: heading, inPercent: true}
+}
+
 // allExpressions lists the measures of the verbose table, most important first.
 var allExpressions = []string{
 	"median(elect_ms)", longestWait, "median(outage_ms)", "median(join_ms)",

@@ -19,12 +19,12 @@ import (
 
 func (s *summary) addElection() {
 	s.addDefault(measuresOf(false, "median(elect_ms)")[0])
-	s.addDefault(measure{expression: "share(rounds > 1)", heading: "elections needing more than one round (%)"})
+	s.addDefault(percentage("share(rounds > 1)", "elections needing more than one round (%)"))
 	if s.anyTrial(func(t *results.Trial) bool { return t.FailedPreVotes > 0 }) { // PreVote turns many second rounds into these
-		s.addDefault(measure{expression: "share(failed_prevotes > 0)", heading: "elections with a failed pre-vote (%)"})
+		s.addDefault(percentage("share(failed_prevotes > 0)", "elections with a failed pre-vote (%)"))
 	}
 	if slices.ContainsFunc(s.Cells, rarelySplits) {
-		s.addDefault(measure{expression: "share(split_votes > 0)", heading: "elections with a split vote (%)"})
+		s.addDefault(percentage("share(split_votes > 0)", "elections with a split vote (%)"))
 	}
 	startsInTurn := func(c *run.Cell) bool { return c.Mode == run.Sim && !c.Settings.Cluster.StartsWithMajority() }
 	if slices.ContainsFunc(s.specs, startsInTurn) { // the order of the starts decides the election

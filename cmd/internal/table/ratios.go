@@ -83,7 +83,7 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 // measureLabel returns the label of a column, and says if each trial has a median in it.
 func measureLabel(column string) string {
 	label := analysis.Label(column)
-	if analysis.StatisticOfTrial(column) == "median" && !strings.Contains(label, "median") {
+	if analysis.HidesMedian(column) {
 		return "trials' median " + label
 	}
 	return label

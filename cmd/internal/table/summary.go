@@ -64,10 +64,7 @@ type summary struct {
 	values   [][]*verdict.Value // by row; nil if there is no estimate
 }
 
-const (
-	none          = "none in " // begins the text of an event that no trial has. Its interval only says what more trials could show
-	failedRequest = "too many failed"
-)
+const failedRequest = "too many failed"
 
 // add adds a measure, or the mean that replaces it. It skips a measure that the table has, or for which no row has a value.
 func (s *summary) add(x measure) {
@@ -80,7 +77,7 @@ func (s *summary) add(x measure) {
 		c.Texts = s.commonTexts(x.expression)
 	} else if compiled, err := verdict.CompileMeasure(x.expression, s.scope); err == nil {
 		x.compiled = compiled
-		x.inPercent = !s.Verbose && estimate.SaysPercent(x.heading) && estimate.IsShare(compiled)
+		x.inPercent = !s.Verbose && (x.inPercent || estimate.SaysPercent(x.heading)) && estimate.IsShare(compiled)
 		values = s.estimates(x, compiled)
 	}
 	if mean := x.asMean(); !mean.is(x) && (s.BuiltIn || x.isDefault) && s.prefersMean(values) {
@@ -99,10 +96,15 @@ func (s *summary) add(x measure) {
 	}
 }
 
+// showsNone reports whether the table says that no trial has an event. The interval would only say what more trials could show.
+func (s *summary) showsNone(x measure, v *verdict.Value) bool {
+	return !s.Verbose && estimate.NoneSeen(x.expression, *v)
+}
+
 func (s *summary) format(x measure, v *verdict.Value) string {
 	switch {
-	case !s.Verbose && estimate.NoneSeen(x.expression, *v):
-		return none + runner.FormatTrials(v.N)
+	case s.showsNone(x, v):
+		return "none in " + runner.FormatTrials(v.N)
 	case v.Bounds == nil && math.IsInf(v.X, 1) && v.Failed > 0:
 		return failedRequest
 	}
@@ -144,9 +146,10 @@ func (s *summary) sections(names []terminal.Column) (all []section) {
 				r.trials = formatTrials(v, s.Cells[i].Disturbed)
 				r.value += number.Incomplete(v.Censored, 0)
 				r.isOpen = v.Censored > 0 || math.IsInf(v.X, 0) || v.Provisional
+				r.isNone = s.showsNone(x, v)
 				if v.NotRecovered > 0 {
 					r.value += fmt.Sprintf(" (%d not recovered)", v.NotRecovered)
-				} else if estimate.AllEqual(x.expression, *v) && !strings.HasPrefix(text, none) {
+				} else if estimate.AllEqual(x.expression, *v) && !r.isNone {
 					r.value += fmt.Sprintf(" (all %d equal)", v.N)
 				}
 			}

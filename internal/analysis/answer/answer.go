@@ -33,6 +33,8 @@ type Answer struct {
 	Label    string // the statistic and the setting, in words
 	Rows     []Row
 	Warnings []string // each with its name and sentence
+
+	key string // of the statistic; empty if the file has only its label, as all files up to version 1.5 do
 }
 
 // A Row has the estimate of one system in one mode.
@@ -104,7 +106,7 @@ func Of(source *figure.Source) Answer { return parse(File(source)) }
 // ReadCurrent is like Read, but ignores a stored answer that answers.toml no longer names for these results.
 func ReadCurrent(dir string, m *results.Manifest) Answer {
 	a := Read(dir)
-	if x, ok := definitionOf(m); !ok || x.Label != a.Label {
+	if x, ok := definitionOf(m); !ok || a.key != x.key(m.Scenario) && a.Label != x.Label {
 		return Answer{}
 	}
 	return a
@@ -126,6 +128,9 @@ func parse(text []byte) (a Answer) {
 		return a // A user's figure can have the same name.
 	}
 	for _, row := range rows[1:] {
+		if len(row) > len(header) {
+			a.key = row[0]
+		}
 		copy(row[:len(labelHeader)], row[len(header):]) // labels, if any, replace the keys
 		a.Label = row[0]
 		a.Rows = append(a.Rows, Row{Name: row[1], Estimate: row[2], Disturbed: row[3] != "0"})

@@ -29,7 +29,7 @@ func (g groups) equalRemedy(key string) (remedy string) {
 
 // Merged returns the warnings for the terminal. Those that have the shorthand as their remedy become one.
 func Merged(all []Warning) []Warning {
-	isCured := func(w Warning) bool { return strings.HasPrefix(w.Remedy, writeEqual) }
+	isCured := func(w Warning) bool { return w.needsEqual }
 	var names, sentences []string
 	for _, w := range all {
 		if isCured(w) {

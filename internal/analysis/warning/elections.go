@@ -22,9 +22,10 @@ var heldPolicy = &kind{
 	when:    "A variant's timeouts ended while PreVote, CheckQuorum or leases made voters refuse candidates.",
 	columns: failover.and(stability),
 	class:   where(func(c *cell) bool { return c.hasRow(hasHeldTimeouts) }),
-	sentence: func(g groups) string {
+	count:   trialsWith(hasHeldTimeouts),
+	counted: func(g groups, n int) string {
 		return fmt.Sprintf("The timeout policy of %s was held back in %s, because voters still refused candidates",
-			g.names(g[0].class), trials(g.count(hasHeldTimeouts)))
+			g.names(g[0].class), trials(n))
 	},
 	remedy: "Let a RefusalPolicy return the shortest timeout. Leases ignore it, and need a shorter raft.election_timeout instead",
 }
@@ -45,8 +46,8 @@ var noLeader = &kind{
 	when:    "Trials never elected a leader, or had none for the fault to target.",
 	columns: allColumns,
 	class:   (*cell).whyNoLeader,
-	sentence: func(g groups) string {
-		n := g.sum(func(c *cell) int { return c.trials.Count(c.lacksLeader) })
+	count:   func(c *cell) int { return c.trials.Count(c.lacksLeader) },
+	counted: func(g groups, n int) string {
 		text, causes := trials(n)+" had no stable initial leader", distinct(g.all(), (*cell).whyNoLeader)
 		switch i := slices.Index(causes, otherCause); {
 		case i < 0:

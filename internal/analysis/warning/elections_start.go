@@ -37,8 +37,9 @@ var unmeasuredElection = &kind{
 	when:    "The leader was replaced after it seemed to have survived the faults, for example because its removal had to wait for a majority. Applies only if `longest_wait_ms` was not recorded.",
 	columns: failover.and(named("leader_stayed")),
 	class:   where(func(c *cell) bool { return !c.trials.HasWaits() && c.hasRow(MissesElection) }),
-	sentence: func(g groups) string {
-		return "In " + trials(g.count(MissesElection)) + ", the leader was replaced too long after a fault, so the election was not measured"
+	count:   trialsWith(MissesElection),
+	counted: func(_ groups, n int) string {
+		return "In " + trials(n) + ", the leader was replaced too long after a fault, so the election was not measured"
 	},
 	remedy: "Set the observe and probe.interval keys, and read longest_wait_ms. If a server was removed, also check change_ms",
 }

@@ -20,7 +20,11 @@
 // A [Finder] says which warnings a column of a cell has. A [Sheet] collects those of one output.
 package warning
 
-import "slices"
+import (
+	"slices"
+
+	"raftzab/results"
+)
 
 // A kind is one entry of the list.
 type kind struct {
@@ -57,6 +61,10 @@ type kind struct {
 	remedy    string
 	remedyFor func(g groups) string // optional; replaces the remedy, unless it returns ""
 	condition string                // optional; the key of settings.EqualConditions that does what remedy says
+
+	// A warning that states how many trials are affected has these instead of sentence. The argument n is the sum of the counts.
+	count   func(c *cell) int
+	counted func(g groups, n int) string
 }
 
 // A topic is a part of the list.
@@ -88,6 +96,11 @@ func where(applies func(c *cell) bool) func(*cell) string {
 		}
 		return ""
 	}
+}
+
+// trialsWith returns a function for the field count.
+func trialsWith(match func(*results.Trial) bool) func(*cell) int {
+	return func(c *cell) int { return c.trials.Count(match) }
 }
 
 // says returns a function for the field sentence.

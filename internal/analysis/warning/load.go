@@ -25,7 +25,7 @@ const (
 )
 
 var shortTimeout = &kind{
-	name:    "short-request-timeout",
+	name:    ShortRequestTimeout,
 	when:    "A round trip from a client to its server takes at least `workload.timeout`.",
 	columns: speed.and(named("writes_failed", "reads_failed")),
 	key:     "workload.timeout",

@@ -28,7 +28,8 @@ func TestEachWarningIsComplete(t *testing.T) {
 		if slices.IndexFunc(list, func(o *kind) bool { return o.name == k.name }) != i {
 			t.Errorf("the name %s occurs twice", k.name)
 		}
-		if k.remedy == "" || k.sentence == nil || k.columns == nil || (k.class == nil) == (k.statistic == "") {
+		if k.remedy == "" || (k.sentence == nil) == (k.counted == nil) || (k.count == nil) != (k.counted == nil) ||
+			k.columns == nil || (k.class == nil) == (k.statistic == "") {
 			t.Errorf("%s lacks its remedy, sentence, columns or condition", k.name)
 		}
 		for _, column := range k.columns {

@@ -10,7 +10,7 @@ import (
 )
 
 var clientTimeout = &kind{
-	name:     "client-timeout",
+	name:     ClientTimeout,
 	when:     "The leader loses power, pauses or is isolated, and its clients wait more than twice as long as the servers need to replace it.",
 	columns:  throughput.and(named("t_max_ms", "k_max")),
 	key:      "workload.timeout",
@@ -49,7 +49,7 @@ func (c *cell) writesAtLeader() bool {
 }
 
 var abandonedRequests = &kind{
-	name:     "abandoned-requests",
+	name:     AbandonedRequests,
 	when:     "A pause, a slow link or a slow disk can delay requests beyond `workload.timeout`. At least 1% fail, although the leader survives.",
 	columns:  throughput.and(named("writes_failed", "reads_failed")),
 	class:    where((*cell).abandonsRequests),

@@ -191,7 +191,12 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 			shown = append(shown, c)
 		}
 	}
-	w.Text = k.sentence(g)
+	if k.count == nil {
+		w.Text = k.sentence(g)
+	} else {
+		w.Trials = g.sum(k.count)
+		w.Text = k.counted(g, w.Trials)
+	}
 	if k.example != nil {
 		w.Text += ", " + k.example(g, h.columns)
 	}
@@ -199,7 +204,9 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 	if k.remedyFor != nil && k.remedyFor(g) != "" {
 		w.Remedy = k.remedyFor(g)
 	} else if k.condition != "" && !raisesRelaxedSessions(k, h.columns) {
-		w.Remedy = cmp.Or(g.equalRemedy(k.condition), w.Remedy)
+		remedy := g.equalRemedy(k.condition)
+		w.Remedy = cmp.Or(remedy, w.Remedy)
+		w.needsEqual = remedy != ""
 	}
 	if k.keyFor != nil {
 		w.Key = k.keyFor(affected[0])
@@ -225,7 +232,7 @@ func (w *Warning) setScope(affected, shown []*cell) {
 		}
 	}
 	narrow("", (*cell).Title)
-	narrow("", func(c *cell) string { return map[string]string{"sim": "simulated", "live": "real processes"}[c.Mode] })
+	narrow("", func(c *cell) string { return map[string]string{"sim": Simulated, "live": Real}[c.Mode] })
 	narrow("case", func(c *cell) string { return c.Case })
 	for i, swept := range affected[0].Swept {
 		narrow(swept.Key, func(c *cell) string {

@@ -22,8 +22,9 @@ var unreadServers = &kind{
 	when:    "A server that a fault had affected could answer local reads, but its clients had left, or it never had any.",
 	columns: staleness,
 	class:   where(func(c *cell) bool { return c.hasRow(hasUnreadServer) }),
-	sentence: func(g groups) string {
-		return "In " + trials(g.count(hasUnreadServer)) + ", a server had no readers after a fault affected it, " +
+	count:   trialsWith(hasUnreadServer),
+	counted: func(_ groups, n int) string {
+		return "In " + trials(n) + ", a server had no readers after a fault affected it, " +
 			"so the numbers may miss the stalest data"
 	},
 	remedy: "Set workload.stay = true, or add a new server as the only observer and read there",
@@ -80,8 +81,9 @@ var growingStaleness = &kind{
 	when:    "A server that answers reads was [still falling behind](../measurement.md#unbounded-staleness) when a trial ended.",
 	columns: readAges,
 	class:   where(func(c *cell) bool { return c.hasRow(endsBehind) }),
-	sentence: func(g groups) string {
-		return "A server was still falling behind at the end of " + trials(g.count(endsBehind)) + ", so staleness depends on the trial length"
+	count:   trialsWith(endsBehind),
+	counted: func(_ groups, n int) string {
+		return "A server was still falling behind at the end of " + trials(n) + ", so staleness depends on the trial length"
 	},
 	remedy: "For an exact value, end the fault or lower the load, and observe until the server has caught up",
 	needless: func(c, _ *cell, column string) bool { // the number is already marked as a lower bound

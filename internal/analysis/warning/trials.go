@@ -27,6 +27,10 @@ const (
 	Backoff         = "tcp-backoff"
 	ShortWarmup     = "short-warmup"
 	LateServers     = "late-servers"
+
+	ShortRequestTimeout = "short-request-timeout"
+	ClientTimeout       = "client-timeout"
+	AbandonedRequests   = "abandoned-requests"
 )
 
 var disturbed = &kind{
@@ -34,9 +38,10 @@ var disturbed = &kind{
 	when:    "Live trials were [disturbed](../live.md#disturbed-trials) in all their attempts.",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.trials.Disturbed > 0 }),
-	sentence: func(g groups) string {
-		n := g.sum(func(c *cell) int { return c.trials.Disturbed })
-		return fmt.Sprintf("Background load on the host disturbed %s of %s (%s), which may inflate the times", trials(n), g.names(g[0].class), number.DisturbedSign)
+	count:   func(c *cell) int { return c.trials.Disturbed },
+	counted: func(g groups, n int) string {
+		return fmt.Sprintf("Background load on the host disturbed %s of %s (%s), which may inflate the times",
+			trials(n), g.names(g[0].class), number.DisturbedSign)
 	},
 	remedy: "Run again when the machine is quieter",
 }
@@ -87,8 +92,9 @@ var shortWarmup = &kind{
 	when:    "Clients or faults began before all servers followed a leader.",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasShortWarmup) }),
-	sentence: func(g groups) string {
-		return "In " + trials(g.count(hasShortWarmup)) + ", the workload or faults started before all servers had joined the leader"
+	count:   trialsWith(hasShortWarmup),
+	counted: func(_ groups, n int) string {
+		return "In " + trials(n) + ", the workload or faults started before all servers had joined the leader"
 	},
 	remedy: "Use a longer warmup, or remove the key so that each trial waits",
 }
@@ -100,9 +106,9 @@ var lateServers = &kind{
 	when:    "Trials [began without a server](../measurement.md#the-start-of-a-trial).",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasLateServers) }),
-	sentence: func(g groups) string {
-		return fmt.Sprintf("%s of %s began before every server had joined the leader",
-			trials(g.count(hasLateServers)), g.names(g[0].class))
+	count:   trialsWith(hasLateServers),
+	counted: func(g groups, n int) string {
+		return fmt.Sprintf("%s of %s began before every server had joined the leader", trials(n), g.names(g[0].class))
 	},
 	remedy: "Check the links and the timeouts, including zab.init_limit for Zab. See the column late_servers",
 }
@@ -114,9 +120,10 @@ var idleFaults = &kind{
 	when:    "A fault found no target, other faults masked it, the trial ended before it, or a live disk delayed no sync.",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.hasRow(hasIdleFault) }),
-	sentence: func(g groups) string {
+	count:   trialsWith(hasIdleFault),
+	counted: func(g groups, n int) string {
 		return fmt.Sprintf("A fault had no effect in %s of %s",
-			number.Count(g.count(hasIdleFault)), trials(g.sum(func(c *cell) int { return c.trials.Trials() })))
+			number.Count(n), trials(g.sum(func(c *cell) int { return c.trials.Trials() })))
 	},
 	remedy: "Check the faults in the column idle_faults",
 	remedyFor: func(g groups) string {
@@ -165,10 +172,10 @@ var notRecovered = &kind{
 			return (isOpened || isOfRoles) && c.hadNotRecovered(t)
 		})
 	},
-	sentence: func(g groups) string {
+	count: func(c *cell) int { return c.trials.Count(c.hadNotRecovered) },
+	counted: func(_ groups, n int) string {
 		return fmt.Sprintf("The cluster had not recovered when the observation ended in %s, "+
-			"so these values depend on its length and give no ratio",
-			trials(g.sum(func(c *cell) int { return c.trials.Count(c.hadNotRecovered) })))
+			"so these values depend on its length and give no ratio", trials(n))
 	},
 	remedy: `Compare share(settled == "stable"), which needs probes, or use a longer observe`,
 }
@@ -202,11 +209,6 @@ var sparseWindows = &kind{
 	statistic: analysis.SparseWindow,
 	sentence:  says("In some windows, the percentile depends on very few requests"),
 	remedy:    "Run more trials, or increase workload.window",
-}
-
-// count returns the number of trials that meet a condition.
-func (g groups) count(match func(*results.Trial) bool) int {
-	return g.sum(func(c *cell) int { return c.trials.Count(match) })
 }
 
 func trials(n int) string {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench/fault"
@@ -157,7 +156,7 @@ var writers = &kind{
 			return "Followers of " + g.names("forwarded") + " forward writes, so writers are never redirected to the leader"
 		}
 		verb, owner := "does", "its"
-		if strings.Contains(subject, " and ") {
+		if len(distinct(g.cells(notForwarded), (*cell).Title)) > 1 {
 			verb, owner = "do", "their"
 		}
 		text := fmt.Sprintf("%s %s not forward writes, so %s writers", subject, verb, owner)

@@ -17,10 +17,11 @@ var violated = &kind{
 	when:    "A trial violated a [safety invariant](invariants.md).",
 	columns: allColumns,
 	class:   where(func(c *cell) bool { return c.trials.IsViolated() }),
-	sentence: func(g groups) string {
-		count := trials(g.count(isViolated))
+	count:   func(c *cell) int { return max(1, c.trials.Count(isViolated)) },
+	counted: func(g groups, n int) string {
+		count := trials(n)
 		if slices.ContainsFunc(g.all(), func(c *cell) bool { return !c.hasRow(isViolated) }) { // run.json has only examples
-			count = "at least " + trials(g.sum(func(c *cell) int { return max(1, c.trials.Count(isViolated)) }))
+			count = "at least " + count
 		}
 		return fmt.Sprintf("Safety was violated in %s of %s", count, g.names(g[0].class))
 	},

@@ -14,12 +14,14 @@ type Warning struct {
 	Columns []string `json:"columns"`
 	Cells   []string `json:"cells"`
 	Key     string   `json:"-"` // of the scenario; "" if only trials can show the condition
+	Trials  int      `json:"-"` // the number of affected trials if Text states it, or 0
 
 	Only   []Selection `json:"-"` // the affected cells have these values, and other cells of the output do not
 	Partly bool        `json:"-"` // not all cells with these values are affected
 
 	scope        string // the cells in words; "" for all cells of the output
 	ofAllColumns bool
+	needsEqual   bool // the remedy is conditions = "equal"
 }
 
 // A Selection has some values of a swept key or of "case". Without a key, the values are words for systems or modes.
@@ -27,6 +29,12 @@ type Selection struct {
 	Key    string
 	Values []string
 }
+
+// These are the words for the modes in a Selection.
+const (
+	Simulated = "simulated"
+	Real      = "real processes"
+)
 
 // Sentence returns the condition with its cells, for a caption. It has no full stop.
 func (w Warning) Sentence() string { return withDetails(w.Text, w.scope) }

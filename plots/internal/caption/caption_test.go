@@ -65,6 +65,16 @@ func TestCaptionsNameCellsWithOnlyLeftOutTrials(t *testing.T) {
 	}
 }
 
+func TestACountOfTrialsReplacesTheScopeOfAWarning(t *testing.T) {
+	for trials, want := range map[int]string{0: "In some configurations, 9 runs failed", 9: "A total of 9 runs failed"} {
+		w := warning.Warning{Text: "9 runs failed", Trials: trials, Partly: true}
+		got := draftOf("", results.Cell{System: "raft"}).sentenceOf(w)
+		if got != want {
+			t.Errorf("the sentence is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestAWarningHasTheLabelsOfTheFigure(t *testing.T) {
 	file := figure.File{Cases: []figure.Case{{Name: "nocache", Label: "no write cache"}}}
 	c := draft{Subject: Subject{Figure: &figure.Figure{}, Source: figure.NewSource(&results.Data{}, file)}}

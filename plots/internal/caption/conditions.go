@@ -92,11 +92,11 @@ var leaderCrash = regexp.MustCompile(`(?i)crash.*leader|leader.*crash`)
 // addFault describes the faults, unless the title or the scenario's own caption has the same words. A mere mention such as
 // "failures" does not say what failed.
 func (c *draft) addFault() {
-	f, text := c.Figure, c.setup.Faults()
-	isSaid := strings.Contains(strings.ToLower(c.Figure.Title+" "+f.Caption), strings.ToLower(text))
-	isInTitle := text == "the leader crashes" && leaderCrash.MatchString(c.Figure.Title)
-	c.addIf(!isSaid && !isInTitle, text)
-	c.addIf(strings.Contains(text, "are cut") && slices.ContainsFunc(c.cells, cutsOneWay),
+	faults := c.setup.Faults()
+	isSaid := strings.Contains(strings.ToLower(c.Figure.Title+" "+c.Figure.Caption), strings.ToLower(faults.Text))
+	isInTitle := faults.IsLeaderCrash() && leaderCrash.MatchString(c.Figure.Title)
+	c.addIf(!isSaid && !isInTitle, faults.Text)
+	c.addIf(faults.Describes(fault.Cut) && slices.ContainsFunc(c.cells, cutsOneWay),
 		"A one-way cut also blocks TCP acknowledgements, which soon stalls the other direction")
 	hasLinkFault := func(cell results.Cell) bool { return settings.HasLinkFault(settings.Of(cell.Settings)) }
 	showsClients := c.showsOnAnyAxis(dependsOnClients) || slices.ContainsFunc(c.columns(), isOfRequests)
@@ -144,7 +144,7 @@ func (c *draft) addList(heading string, parts []string) {
 // phrase formats the value that all cells share for a key. It returns "" if they differ, or if the value is zero.
 func (c *draft) phrase(key, format string) string {
 	value := c.setup.Shared(key)
-	if slices.Contains([]string{"", "0", "0%", "0 ms", "unlimited"}, value) {
+	if value == "" || c.setup.IsZero(key) {
 		return ""
 	}
 	return fmt.Sprintf(format, value)
@@ -161,11 +161,19 @@ func (c *draft) count(key, noun string) string {
 	}
 }
 
-func (c *draft) timeouts() string {
+// timeoutValues returns the timeouts that the setup states. Either can be "".
+func (c *draft) timeoutValues() (raft, zab string) {
 	const key = "raft.election_timeout"
-	raft := cmp.Or(sharedValue(c.cells, key, raftTimeout), bySystem(c.cells, key, raftTimeout))
-	switch zab := sharedValue(c.cells, "zab.tick", figure.ZabTimeout); {
-	case !c.dependsOnTimeouts() || raft+zab == "":
+	if !c.dependsOnTimeouts() {
+		return "", ""
+	}
+	raft = cmp.Or(sharedValue(c.cells, key, raftTimeout), bySystem(c.cells, key, raftTimeout))
+	return raft, sharedValue(c.cells, "zab.tick", figure.ZabTimeout)
+}
+
+func (c *draft) timeouts() string {
+	switch raft, zab := c.timeoutValues(); {
+	case raft+zab == "":
 		return ""
 	case raft == "":
 		return "Zab timeout " + zab

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/analysis"
+	"raftzab/plots/internal/describe"
 	"raftzab/results"
 )
 
@@ -50,7 +51,7 @@ func (c *draft) addUnsupported() {
 			continue
 		}
 		ran := slices.DeleteFunc(slices.Clone(c.Data.Manifest.Cells), func(o results.Cell) bool { return !isOwn(o) })
-		key, _, _ := strings.Cut(k.Reason, ":")
+		key := describe.UnsupportedKey(k)
 		if valuesIn(ran, k.Case, "case") == nil {
 			key = "case"
 		}

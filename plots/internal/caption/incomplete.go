@@ -98,7 +98,7 @@ func (c *draft) addLeaderless(n int, cells []*analysis.Cell) {
 		sheet.Add(cell.ID, "", "idle_faults") // this column has the warnings about whole trials
 	}
 	for _, w := range sheet.Warnings() {
-		if w.Name == warning.NoLeader && strings.HasPrefix(w.Text, number.Count(n)+" ") { // else it counts censored trials too
+		if w.Name == warning.NoLeader && w.Trials == n { // else it counts censored trials too
 			w.Text += "; such trials are excluded"
 			c.addWarning(w)
 			c.saidNoLeader = true

@@ -39,14 +39,15 @@ func (c *draft) addLoad() {
 	}
 	parts := []string{c.count("workload.clients", client), c.phrase("workload.rate", "%s operations/s"),
 		c.phrase("workload.reads", "%s reads")}
-	if c.setup.Shared("workload.reads") == "0%" {
+	if c.setup.IsZero("workload.reads") {
 		parts = append(parts, "writes only")
 	}
 	if showsStaleness {
 		parts = append(parts, c.count("workload.keys", "key"), c.phrase("workload.skew", "Zipf skew %s"))
 	}
-	if c.showsLoad() {
-		parts = append(parts, strings.Replace(c.phrase("workload.value_size", "%s values"), " bytes", "-byte", 1))
+	size, _, hasSize := strings.Cut(c.setup.Shared("workload.value_size"), " ")
+	if hasSize && c.showsLoad() {
+		parts = append(parts, size+"-byte values")
 	}
 	if !needsOnlyRate {
 		parts = slices.Concat(parts, c.clientDelays(), c.requestTimeout())
@@ -73,7 +74,7 @@ func (c *draft) clientDelays() (parts []string) {
 
 // requestTimeout names a timeout that the user has set, or that a warning refers to.
 func (c *draft) requestTimeout() []string {
-	if slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return strings.Contains(w.Text, "request timeout") }) {
+	if c.hasWarning(warning.ShortRequestTimeout, warning.ClientTimeout, warning.AbandonedRequests) {
 		return []string{c.phrase("workload.timeout", "request timeout %s")}
 	}
 	return c.setup.Options(func(k settings.Key) bool { return k.Name == "workload.timeout" })
@@ -103,7 +104,7 @@ func (c *draft) fsync() string {
 	writes := func(cell results.Cell) bool { return cell.Mode == "sim" && attachOf(&cell, true) != "" }
 	showsWrites := (c.showsThroughputOverTime() || c.showsOnAnyAxis(dependsOnDisk)) && slices.ContainsFunc(c.cells, writes)
 	switch value := c.setup.Shared("disk.fsync"); {
-	case value == "", value == "0 ms" && !showsWrites:
+	case value == "", c.setup.IsZero("disk.fsync") && !showsWrites:
 		return ""
 	case slices.ContainsFunc(c.cells, func(cell results.Cell) bool { return cell.Mode != "sim" }):
 		return "simulated fsync " + value

@@ -45,8 +45,8 @@ const noLimit = "the trials do not limit the interval on that side"
 
 // whyOpenEnd says why the interval of a value lacks an end.
 func whyOpenEnd(v verdict.Value) string {
-	switch {
-	case strings.HasPrefix(v.Needs, "more requests"):
+	switch x, _ := v.Inference(); {
+	case x.NeedsRequests:
 		return "a percentile has too few independent requests"
 	case v.Needs != "":
 		return "a two-sided interval needs " + v.Needs
@@ -83,7 +83,8 @@ func (c *draft) addFailures(t *tally) {
 
 // ofSeries returns words such as " for Raft and Zab". It returns "" for more than two series, for all, and for bare modes.
 func (t *tally) ofSeries(some labels) string {
-	isMode := slices.Contains(some, "simulated") || slices.Contains(some, "real")
+	words := new(figure.Source).Words() // those of all drawn figures
+	isMode := slices.Contains(some, words.Simulated) || slices.Contains(some, words.Live)
 	if len(some) > 2 || len(some) == t.series || isMode {
 		return ""
 	}
@@ -93,8 +94,8 @@ func (t *tally) ofSeries(some labels) string {
 // sizes returns the numbers of trials, and that of their requests if these are what is counted.
 func (t *tally) sizes() string {
 	text := t.trials.String() + " trials"
-	if text == "1 simulated trials" || text == "1 trials" {
-		text = strings.TrimSuffix(text, "s")
+	if t.trials.isOne() {
+		text = t.trials.String() + " trial"
 	}
 	if t.requests > 0 {
 		text += fmt.Sprintf(" and at least %s requests per value", number.Count(t.requests))
@@ -109,7 +110,7 @@ func (t *tally) arrowsMean() string {
 	switch {
 	case t.failed > 0, t.censored > 0: // Unfinished trials give bounds, and no infinite value.
 		return "Arrows: the value falls on a failed request"
-	case t.words == "means":
+	case t.words == statistics["mean"]:
 		return "Arrows: the mean is unknown, because a trial ended too early"
 	}
 	return "Arrows: not reached before the end of most trials"
@@ -126,7 +127,7 @@ func (t *tally) withIntervals() string {
 	return fmt.Sprintf("%s with 95%% confidence intervals%s, n = %s", t.words, t.exceptions(), t.sizes())
 }
 
-var extremes = regexp.MustCompile(`maxima|minima`)
+var extremes = regexp.MustCompile(statistics["max"] + "|" + statistics["min"])
 
 // exceptions names the statistics that have no interval.
 func (t *tally) exceptions() string {

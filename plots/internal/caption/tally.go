@@ -140,6 +140,15 @@ func (t trialCount) add(mode string, n int) {
 	t[mode] = [2]int{min(was[0], n), max(was[1], n)}
 }
 
+func (t trialCount) isOne() bool {
+	for _, n := range t {
+		if n != [2]int{1, 1} {
+			return false
+		}
+	}
+	return len(t) > 0
+}
+
 func (t trialCount) String() string {
 	text := func(mode string) string {
 		if n := t[mode]; n[0] < n[1] {

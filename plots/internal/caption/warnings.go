@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
@@ -16,8 +17,9 @@ import (
 
 // addWarnings states the condition of each warning. The remedies are for the terminal.
 func (c *draft) addWarnings() {
+	raft, zab := c.timeoutValues()
 	for _, w := range c.Warnings {
-		if w.Name == warning.UnequalTimeouts && strings.Contains(c.timeouts(), "(Zab") { // the setup has the values
+		if w.Name == warning.UnequalTimeouts && raft != "" && zab != "" { // the setup has the values
 			w.Text = "The timeouts differ between the systems"
 		}
 		isSaid := w.Name == warning.WithoutFailures || w.Name == warning.NoLeader && c.saidNoLeader // by other sentences
@@ -38,14 +40,12 @@ func (c *draft) addWarning(w warning.Warning) {
 
 var columnName = regexp.MustCompile(`\b[a-z]+(_[a-z0-9]+)+\b`)
 
-var startsWithCount = regexp.MustCompile(`^[\d,]+ trials `)
-
 var ordinaryWord = regexp.MustCompile(`^[A-Z][a-z-]* `)
 
 // sentenceOf is like Warning.Sentence, but it has the labels of the figure, because its readers do not see the scenario.
 func (c *draft) sentenceOf(w warning.Warning) string {
 	text, scope := columnName.ReplaceAllStringFunc(w.Text, analysis.Label), c.scopeOf(w)
-	if startsWithCount.MatchString(text) { // it covers all configurations, whereas n is that of one
+	if w.Trials > 1 && unicode.IsDigit(rune(text[0])) { // the count covers all configurations, whereas n is that of one
 		text = "A total of " + text
 	}
 	if scope == "" {
@@ -58,12 +58,10 @@ func (c *draft) sentenceOf(w warning.Warning) string {
 	return strings.ToUpper(scope[:1]) + scope[1:] + ", " + text
 }
 
-var countsTrials = regexp.MustCompile(`\d trials?\b`)
-
 // scopeOf returns words such as "for Zab with 3 servers", or "" if a warning concerns the whole figure.
 func (c *draft) scopeOf(w warning.Warning) string {
 	var parts, swept []string
-	if w.Partly && !countsTrials.MatchString(w.Text) { // a count already says that not all are affected
+	if w.Partly && w.Trials == 0 { // a count already says that not all are affected
 		parts = []string{"in some configurations"}
 	}
 	for _, only := range w.Only {
@@ -72,9 +70,9 @@ func (c *draft) scopeOf(w warning.Warning) string {
 			parts = append(parts, "in the case "+c.anyOf(only.Key, only.Values))
 		case only.Key != "":
 			swept = append(swept, c.anyOf(only.Key, only.Values))
-		case only.Values[0] == "simulated":
+		case only.Values[0] == warning.Simulated:
 			parts = append(parts, "in simulation")
-		case only.Values[0] == "real processes":
+		case only.Values[0] == warning.Real:
 			parts = append(parts, "on real servers")
 		default:
 			parts = append(parts, "for "+warning.JoinWords(only.Values))
@@ -108,6 +106,6 @@ func (c *draft) anyOf(key string, values []string) string {
 	return name + describe.Alternatives(all)
 }
 
-func (c *draft) hasWarning(name string) bool {
-	return slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return w.Name == name })
+func (c *draft) hasWarning(names ...string) bool {
+	return slices.ContainsFunc(c.Warnings, func(w warning.Warning) bool { return slices.Contains(names, w.Name) })
 }

@@ -61,8 +61,10 @@ func (c *cell) addUnstored() {
 	if c.Mode == "sim" && c.System == settings.CoresModel { // earlier releases lack the key, and had another default
 		c.values["zab.shared_cores"] = settings.SharesCores(&c.settings.Zab)
 	}
+	zeros := []string{format("", false), format("", 0), noTime}
 	for _, k := range settings.Keys {
-		if v := c.written[k.Name]; v != nil && c.values[k.Name] == nil && slices.Contains([]string{"off", "0", "0 ms"}, format("", v)) {
+		v := c.written[k.Name]
+		if v != nil && c.values[k.Name] == nil && slices.Contains(zeros, format("", v)) {
 			c.values[k.Name] = v
 		}
 	}
@@ -132,6 +134,12 @@ func (s *Setup) Shared(key string) string {
 		return ""
 	}
 	return brief(cells[0].text(key))
+}
+
+// IsZero reports whether the shared value of a key is zero.
+func (s *Setup) IsZero(key string) bool {
+	value := s.Shared(key)
+	return value == format(key, 0) || value == noTime
 }
 
 // Options returns a phrase such as "PreVote on" for each selected key that the user wrote, if each system has one value.

@@ -108,8 +108,31 @@ func TestCaptionsSummarizeTheFaultsOfAllCells(t *testing.T) {
 		for _, text := range faults {
 			cells = append(cells, results.Cell{Settings: []byte(`{"Cluster":{"Voters":3},"Faults":[` + text + `]}`)})
 		}
-		if got := Of(&results.Manifest{}, cells).Faults(); got != want {
+		if got := Of(&results.Manifest{}, cells).Faults().Text; got != want {
 			t.Errorf("the faults are %q, want %q", got, want)
+		}
+	}
+}
+
+func TestASummaryKnowsWhichFaultsItDescribes(t *testing.T) {
+	const crash, cut = `{"Kind":"crash","Target":"leader"}`, `{"Kind":"cut","From":"leader"}`
+	for _, c := range []struct {
+		faults                      []string
+		isLeaderCrash, describesCut bool
+	}{
+		{[]string{crash}, true, false},
+		{[]string{crash, ""}, false, false},
+		{[]string{crash, cut}, false, true},
+		{[]string{crash + "," + cut}, false, true},
+		{[]string{crash, crash + "," + cut}, false, false}, // it names only the kind of the cut
+	} {
+		var cells []results.Cell
+		for _, text := range c.faults {
+			cells = append(cells, results.Cell{Settings: []byte(`{"Faults":[` + text + `]}`)})
+		}
+		got := Of(&results.Manifest{}, cells).Faults()
+		if got.IsLeaderCrash() != c.isLeaderCrash || got.Describes(fault.Cut) != c.describesCut {
+			t.Errorf("%q: leader crash %t, cut %t", got.Text, got.IsLeaderCrash(), got.Describes(fault.Cut))
 		}
 	}
 }
@@ -133,7 +156,7 @@ func TestDifferentLinkFaultsReadDifferently(t *testing.T) {
 		"kind = 'cut', target = 'follower'":            "the links from a follower are cut",
 		"kind = 'cut', from = 'follower', both = true": "the links to and from a follower are cut",
 	} {
-		if got := setupOf(t, "fault = [{at = '2s', for = '5s', "+keys+"}]").Faults(); !strings.HasPrefix(got, want) {
+		if got := setupOf(t, "fault = [{at = '2s', for = '5s', "+keys+"}]").Faults().Text; !strings.HasPrefix(got, want) {
 			t.Errorf("%s is described as %q, want %q", keys, got, want)
 		}
 	}

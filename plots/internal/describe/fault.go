@@ -3,7 +3,6 @@ package describe
 import (
 	"cmp"
 	"maps"
-	"strings"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/settings"
@@ -59,7 +58,7 @@ func (e event) clause() clause {
 	c.subject, c.predicate = e.action(s)
 	length := "for $"
 	switch {
-	case e.Kind.Has(fault.Stops) && strings.HasPrefix(c.subject, "servers "):
+	case e.Kind.Has(fault.Stops) && e.Target.Who == fault.Listed:
 		length = "and restart $ later"
 	case e.Kind.Has(fault.Stops):
 		length = "and restarts $ later"
@@ -108,7 +107,7 @@ func (e event) action(s section) (subject, predicate string) {
 		return "the cluster", "undergoes a rolling restart"
 	}
 	subject = cmp.Or(s.take("target", "$"), "every server")
-	if strings.HasPrefix(subject, "servers ") {
+	if e.Target.Who == fault.Listed {
 		return subject, join(" ", kinds[e.Kind].many, predicate)
 	}
 	return subject, join(" ", kinds[e.Kind].one, predicate)

@@ -92,13 +92,18 @@ func (s *Setup) design() (rows []Row) {
 		}
 	}
 	add("skipped", strings.Join(distinct(s.manifest.Skipped, func(k results.Skipped) string {
-		key, _, _ := strings.Cut(k.Reason, ":")
-		return join(", ", modes[k.Mode]+" "+k.System, k.Case) + " (unsupported " + key + ")"
+		return join(", ", modes[k.Mode]+" "+k.System, k.Case) + " (unsupported " + UnsupportedKey(k) + ")"
 	}), "; "))
 	if files := slices.Sorted(maps.Keys(s.manifest.Tables)); files != nil {
 		add("input files", list(files, "and")+" (stored in manifest.json)")
 	}
 	return rows
+}
+
+// UnsupportedKey returns the key for which a cell was skipped. Manifests store it only as the start of "key: explanation".
+func UnsupportedKey(k results.Skipped) string {
+	key, _, _ := strings.Cut(k.Reason, ":")
+	return key
 }
 
 // keys returns the keys of all cells: the shorthands, then the sections in the order of the reference, then the others.

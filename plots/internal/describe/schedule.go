@@ -93,8 +93,25 @@ func (s *Setup) exactFaults(c *cell) string {
 	return cmp.Or(strings.Join(parts, "; "), "none")
 }
 
-// Faults summarizes the faults of all cells in one sentence for a caption, or returns "" if there are none.
-func (s *Setup) Faults() string {
+// A Summary words faults in one sentence for a caption.
+type Summary struct {
+	Text      string  // "" if there are no faults
+	described []event // Text only counts the other faults, or names their kinds
+}
+
+// Describes reports whether the text says what a fault of some kind does.
+func (s Summary) Describes(kind fault.Kind) bool {
+	return slices.ContainsFunc(s.described, func(e event) bool { return e.Kind == kind })
+}
+
+// IsLeaderCrash reports whether the text says nothing except that the leader crashes.
+func (s Summary) IsLeaderCrash() bool {
+	crash := event{FaultSpec: &settings.FaultSpec{Kind: fault.Crash}, words: section{"target": format("target", "leader")}}
+	return s.Text == crash.clause().String()
+}
+
+// Faults summarizes the faults of all cells.
+func (s *Setup) Faults() Summary {
 	var all, merged []schedule
 	for _, c := range s.cells {
 		if one := briefSchedule(c); one != nil {
@@ -105,16 +122,16 @@ func (s *Setup) Faults() string {
 	for _, shape := range shapes {
 		merged = append(merged, merge(groups[shape]))
 	}
-	text := either(merged)
+	summary := either(merged)
 	switch isOptional := len(all) < len(s.cells); {
 	case all == nil:
-		return ""
-	case text == "":
+		return Summary{}
+	case summary.Text == "":
 		return overview(merged, isOptional)
 	case isOptional:
-		return "in the cases with a fault, " + text
+		summary.Text = "in the cases with a fault, " + summary.Text
 	}
-	return text
+	return summary
 }
 
 func briefSchedule(c *cell) schedule {
@@ -187,15 +204,15 @@ func merge(all []schedule) schedule {
 	return merged
 }
 
-// either words alternative schedules, or returns "" if they do not fit into a sentence.
-func either(all []schedule) string {
-	if texts := distinct(all, schedule.String); len(texts) == 1 {
-		return texts[0]
+// either words alternative schedules, or returns no text if they do not fit into a sentence.
+func either(all []schedule) Summary {
+	if len(distinct(all, func(one schedule) string { return one.summary().Text })) == 1 {
+		return all[0].summary()
 	}
 	var clauses []clause
 	for _, one := range all {
 		if len(one) > 1 {
-			return ""
+			return Summary{}
 		}
 		delete(one[0].words, "order") // the labels of the cases tell such variants apart
 		delete(one[0].words, "handover")
@@ -210,61 +227,69 @@ func either(all []schedule) string {
 	})
 	text := strings.Join(distinct(predicates, func(p string) string { return Alternatives(byPredicate[p]) + " " + p }), ", or ")
 	if len(text) > mostLetters {
-		return ""
+		return Summary{}
 	}
-	return text
+	return Summary{text, slices.Concat(all...)}
 }
 
 // overview words a fault that all schedules share, and names the kinds of the others.
-func overview(all []schedule, isOptional bool) string {
-	var shared string
+func overview(all []schedule, isOptional bool) (s Summary) {
 	others := slices.Concat(all...)
 	for _, e := range all[0] {
 		isSame := func(o event) bool { return o.clause() == e.clause() }
 		if !isOptional && !slices.ContainsFunc(all, func(one schedule) bool { return !slices.ContainsFunc(one, isSame) }) {
-			shared, others = e.clause().String(), slices.DeleteFunc(others, isSame)
+			s = Summary{e.clause().String(), []event{e}}
+			others = slices.DeleteFunc(others, isSame)
 			break
 		}
 	}
 	nouns := list(distinct(others, func(e event) string { return kinds[e.Kind].noun }), "and")
 	switch {
-	case shared == "":
-		return "the injected faults (" + nouns + ") vary by case"
+	case s.Text == "":
+		s.Text = "the injected faults (" + nouns + ") vary by case"
 	case nouns == "":
-		return shared + " one or more times"
+		s.Text += " one or more times"
+	default:
+		s.Text += "; the other faults (" + nouns + ") vary by case"
 	}
-	return shared + "; the other faults (" + nouns + ") vary by case"
+	return s
 }
 
-// String words a schedule from briefSchedule.
-func (all schedule) String() string {
+// summary words a schedule from briefSchedule.
+func (all schedule) summary() Summary {
 	var parts []string
-	var previous event
+	var described []event
+	var saidLater bool // in the previous part
 	for len(all) > 0 {
 		if len(parts) >= mostClauses && len(all) > 1 {
 			verb := "follow"
 			if all[0].order > afterStart {
 				verb = "occur"
 			}
-			return fmt.Sprintf("%s; %d more faults %s", strings.Join(parts, "; "), len(all), verb)
+			parts = append(parts, fmt.Sprintf("%d more faults %s", len(all), verb))
+			break
 		}
 		text, n := all.series()
+		saysLater := all[0].Kind.Has(fault.Stops) && all[0].words["for"] != "" // of the restart
 		switch gap := all[0].words["at"]; {
 		case parts == nil:
 		case gap == "":
 			text = connectives[all[0].order] + text
-		case gap == "0 ms":
+		case gap == noTime:
 			text = "at the same time, " + text
-		case strings.Contains(parts[len(parts)-1], " later"): // else the gap would seem to count from the restart
+		case saidLater: // else the gap would seem to count from the restart
 			text = gap + " after that failure, " + text
-		case previous.For > 0: // or from its end
+		case described[len(described)-1].For > 0: // or from its end
 			text = gap + " after that fault begins, " + text
 		default:
 			text = gap + " later, " + text
+			saysLater = true
 		}
-		parts, previous, all = append(parts, text), all[n-1], all[n:]
+		parts = append(parts, text)
+		saidLater = saysLater
+		described, all = append(described, all[:n]...), all[n:]
 	}
-	return strings.Join(parts, "; ")
+	return Summary{strings.Join(parts, "; "), described}
 }
 
 // series words the first n faults together, if they differ in at most one amount.
@@ -296,7 +321,7 @@ func (all schedule) series() (text string, n int) {
 	}
 	switch gaps, _ := groupBy(all[1:n], func(e event) string { return e.words["at"] }); {
 	case len(gaps) > 1 || gaps[0] == "":
-	case gaps[0] == "0 ms":
+	case gaps[0] == noTime:
 		count = join(" ", count, "at once")
 	case count == "":
 		count = "one step every " + gaps[0]

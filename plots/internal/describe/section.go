@@ -45,7 +45,7 @@ func (c *cell) sections(name string) (all []section) {
 func (c *cell) withRegion(text string) string {
 	regions := c.settings.Cluster.Regions
 	ids := idsIn(text)
-	if !strings.HasPrefix(text, "server") || ids == nil || ids[0] < 1 || ids[0] > len(regions) {
+	if ids == nil || ids[0] < 1 || ids[0] > len(regions) {
 		return text
 	}
 	var members []int
@@ -95,7 +95,7 @@ func (s section) links() string {
 		return "the links between " + from + " and " + to
 	case both:
 		return "the links from " + from + " to " + to + " and back"
-	case from == to && strings.HasPrefix(from, "servers "):
+	case from == to && strings.HasPrefix(from, severalServers):
 		return "the links among " + from
 	}
 	return "the links from " + from + " to " + to

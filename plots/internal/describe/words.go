@@ -97,6 +97,9 @@ func format(key string, value any) string {
 		}
 		return strings.Join(parts, ", ")
 	case isTarget && target.UnmarshalText([]byte(text)) == nil:
+		if target.Who == fault.Fixed { // withRegion recognizes the words of servers
+			return servers([]int{int(target.Node)})
+		}
 		return figure.TargetName(target)
 	case key == "network.channel":
 		return cmp.Or(map[string]string{"stream": "TCP", settings.Datagram: "UDP"}[text], text)
@@ -156,6 +159,8 @@ func times(text string) string {
 	return duration(text)
 }
 
+var noTime = number.Duration(0)
+
 func duration(text string) string {
 	d, err := time.ParseDuration(strings.TrimSpace(text))
 	if err != nil || text == "0" {
@@ -194,11 +199,13 @@ func idsIn(text string) (ids []int) {
 	return ids
 }
 
+const severalServers = "servers "
+
 func servers(ids []int) string {
 	if len(ids) == 1 {
 		return fmt.Sprint("server ", ids[0])
 	}
-	return "servers " + list(number.Ranges(ids), "and")
+	return severalServers + list(number.Ranges(ids), "and")
 }
 
 // OneOf words a choice among the servers of a target, by their region if they share one.
