@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/limit"
@@ -79,12 +78,12 @@ func (c *Cell) waitBeforeTrial() (wait Time) {
 // machineCores returns the cores that live clusters may use. In a container, this can be a fraction.
 var machineCores = sync.OnceValue(schedstat.Cores)
 
-func newController(c *Cell) *admission.Controller {
+func newController(c *Cell) *pool.Controller {
 	fixed := max(c.LiveJobs, 1)
 	if c.LiveJobs == AutoJobs {
 		fixed = 0
 	}
-	return admission.New(fixed, machineCores(), limit.AvailableMemory())
+	return pool.NewController(fixed, machineCores(), limit.AvailableMemory())
 }
 
 // longWait is the least timeout with which a trial of ZooKeeper sleeps for longer than its JVMs need to restart.
@@ -114,11 +113,11 @@ func (c *Cell) class() pool.Class {
 }
 
 // trialPhase returns whether the trials of a cell of the class pool.JVM may overlap.
-func (c *Cell) trialPhase() admission.Phase {
+func (c *Cell) trialPhase() pool.Phase {
 	if c.LiveJobs > 1 || waitsForZabTimeout(&c.Settings) {
-		return admission.MeasuringTogether
+		return pool.MeasuringTogether
 	}
-	return admission.MeasuringAlone
+	return pool.MeasuringAlone
 }
 
 // canIdle reports whether a cluster may wait for the turns of other clusters before and after a trial. Its fault lasts for that
@@ -146,7 +145,7 @@ func waitsForZabTimeout(s *Settings) bool {
 }
 
 // serverDemands has what one idle server needs. The values were measured on two cores.
-var serverDemands = map[catalog.Runtime]admission.Demand{
+var serverDemands = map[catalog.Runtime]pool.Demand{
 	catalog.OwnProgram: {Cores: 0.002, Start: 20 * time.Millisecond, Memory: 30e6},
 	catalog.GoProgram:  {Cores: 0.02, Start: 200 * time.Millisecond, Memory: 200e6},
 	catalog.JVM:        {Cores: 0.01, Start: 100 * time.Millisecond, Memory: 300e6}, // their phases keep most of the start away from trials
@@ -156,7 +155,7 @@ var serverDemands = map[catalog.Runtime]admission.Demand{
 const packetTime = 140 * time.Microsecond
 
 // demand estimates what one cluster of the cell needs.
-func (c *Cell) demand() admission.Demand {
+func (c *Cell) demand() pool.Demand {
 	s, one := &c.Settings, serverDemands[c.runtime()]
 	servers := float64(s.Cluster.Servers())
 	requests, writes := s.Workload.Rate, s.Workload.Rate*(1-s.Workload.Reads)
@@ -175,7 +174,7 @@ func (c *Cell) demand() admission.Demand {
 	if s.Observe == 0 { // clients send only from the warm-up to the end of the failover
 		messages /= 2
 	}
-	return admission.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
+	return pool.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
 }
 
 // A firstState describes the keys that a product's servers have at their first start. It reaches them as a snapshot in the

@@ -11,7 +11,6 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/internal/panics"
 	"raftzab/bench/internal/pool"
@@ -93,7 +92,7 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 	}
 	w.handler.configure(cell, meter.System{Protocol: w.protocol})
 	w.handler.safety = cell.newSafetyMeter()
-	w.enter(admission.Preparing)
+	w.enter(pool.Preparing)
 	w.snapshot, err = w.statePath()
 	if err != nil {
 		return err
@@ -115,7 +114,7 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, at po
 }
 
 // enter waits until the worker may begin a phase.
-func (w *liveWorker) enter(phase admission.Phase) {
+func (w *liveWorker) enter(phase pool.Phase) {
 	w.leave()
 	if w.placement.Phases != nil {
 		w.leavePhase = w.placement.Phases.Enter(w.ctx, phase)
@@ -284,7 +283,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	if err := w.verifyAfterTrial(); err != nil {
 		return row, err
 	}
-	w.enter(admission.Preparing)
+	w.enter(pool.Preparing)
 	if err := w.inject(h.schedule.State.Repairs()); err != nil {
 		return row, err
 	}

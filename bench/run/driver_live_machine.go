@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/bench/internal/admission"
+	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/machine/schedstat"
@@ -156,7 +156,7 @@ func (w *liveWorker) watchMachine() (stop func() machineLoad) {
 			m.pressure = results.Number(after.Since(before))
 		}
 		atWork := m.clusters
-		if w.placement.Phases != nil && w.cell.trialPhase() == admission.MeasuringAlone {
+		if w.placement.Phases != nil && w.cell.trialPhase() == pool.MeasuringAlone {
 			atWork = 1
 		}
 		m.coreWait = results.Number(w.processes.Read().WaitSince(threads, atWork))

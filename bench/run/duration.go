@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/internal/admission"
 	"raftzab/bench/internal/pool"
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/stopwatch"
@@ -102,7 +101,7 @@ func estimateLive(cell *Cell) time.Duration {
 	}
 	clusters := newController(cell).Expected(cell.demand(), all/time.Duration(boots))
 	shared := time.Duration(float64(all) / min(clusters, float64(boots)))
-	if cell.class() == pool.JVM && cell.trialPhase() == admission.MeasuringAlone { // only starts and warm-ups overlap
+	if cell.class() == pool.JVM && cell.trialPhase() == pool.MeasuringAlone { // only starts and warm-ups overlap
 		return max(shared, all*2/3)
 	}
 	return shared

@@ -3,7 +3,6 @@ package pool
 import (
 	"time"
 
-	"raftzab/bench/internal/admission"
 	"raftzab/results"
 )
 
@@ -11,7 +10,7 @@ import (
 type batch struct {
 	attempts []attempt
 	class    Class
-	demand   admission.Demand
+	demand   Demand
 
 	pool         *pool
 	clusters     map[*Cell]*sharedCluster // a cell has nil if its boot has failed

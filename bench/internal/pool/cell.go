@@ -2,8 +2,6 @@ package pool
 
 import (
 	"time"
-
-	"raftzab/bench/internal/admission"
 )
 
 // A Cell is a number of trials with the same settings.
@@ -17,8 +15,8 @@ type Cell struct {
 	Quota *int
 
 	Class  Class
-	Demand admission.Demand // of one cluster
-	Group  int              // cells of one group can use the same cluster
+	Demand Demand // of one cluster
+	Group  int    // cells of one group can use the same cluster
 	Boot   func(Placement) (Cluster, error)
 
 	// Run sets Wall to the cell's share of the elapsed time.
@@ -46,14 +44,14 @@ type Class int
 
 const (
 	Light     Class = iota
-	JVM             // these clusters keep to admission.Phases
+	JVM             // these clusters keep to Phases
 	Exclusive       // each cluster runs alone
 )
 
 // A Placement describes one boot among the others of a run.
 type Placement struct {
-	FirstTrial int               // its number chooses the random streams of the boot
-	Phases     *admission.Phases // nil if the servers may start at any time
+	FirstTrial int     // its number chooses the random streams of the boot
+	Phases     *Phases // nil if the servers may start at any time
 
 	// CountClusters returns a function that returns the most clusters that have run at once since this call.
 	CountClusters func() (most func() int)

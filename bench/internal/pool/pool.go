@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"raftzab/bench/internal/admission"
 	"raftzab/internal/machine/schedstat"
 )
 
@@ -25,7 +24,7 @@ type Options struct {
 	// Overtime extends the Budget for the trials that a cell needs for a confidence interval.
 	Overtime time.Duration
 
-	Control *admission.Controller
+	Control *Controller
 
 	// IsDiskSlow reports whether the clusters slow each other's fsyncs. It is nil if their number does not follow the load.
 	IsDiskSlow func() bool
@@ -35,7 +34,7 @@ type Options struct {
 type pool struct {
 	Options
 	ctx      context.Context
-	phases   admission.Phases
+	phases   Phases
 	ended    chan *batch
 	deadline time.Time // end of the budget, or zero
 
@@ -132,7 +131,7 @@ func (p *pool) watchLoad(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(admission.Interval):
+		case <-time.After(observeEvery):
 		}
 		now := schedstat.ReadMachine()
 		busy := now.BusySince(before)

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"raftzab/bench/internal/admission"
 	"raftzab/results"
 )
 
@@ -55,7 +54,7 @@ func TestRepeatedTrialsLeaveEachBootAResult(t *testing.T) {
 					clusters[c] = disturb(c, rng)
 					cells = append(cells, c)
 				}
-				o.Control = admission.New(1, 2, 1<<30)
+				o.Control = NewController(1, 2, 1<<30)
 				if err := Run(t.Context(), cells, o); err != nil {
 					t.Fatal(err)
 				}
@@ -79,7 +78,7 @@ func TestOvertimeIsOnlyForTheTrialsOfAnInterval(t *testing.T) {
 		c := newCell(Exclusive, 20, 6)
 		cluster := &scriptedCluster{repeats: make([]int, c.Trials)}
 		c.Boot = func(Placement) (Cluster, error) { return cluster, nil }
-		if err := Run(t.Context(), []*Cell{c}, Options{Budget: 1, Overtime: overtime, Control: admission.New(1, 2, 1<<30)}); err != nil {
+		if err := Run(t.Context(), []*Cell{c}, Options{Budget: 1, Overtime: overtime, Control: NewController(1, 2, 1<<30)}); err != nil {
 			t.Fatal(err)
 		}
 		if cluster.results != want {

@@ -1,4 +1,4 @@
-package admission
+package pool
 
 import (
 	"context"
@@ -43,7 +43,7 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 		"demand was too high": {0, 2, 1e10, 0.04, 0, 19, 31},
 		"fixed number":        {12, 2, 1e10, 0.1, 1, 12, 12},
 	} {
-		if got := simulate(New(c.fixed, float64(c.cores), c.memory), d, c.real, c.other); got < c.least || got > c.most {
+		if got := simulate(NewController(c.fixed, float64(c.cores), c.memory), d, c.real, c.other); got < c.least || got > c.most {
 			t.Errorf("%s: %d clusters run, want %d to %d", name, got, c.least, c.most)
 		}
 	}
@@ -52,7 +52,7 @@ func TestTheNumberOfClustersFollowsTheMachine(t *testing.T) {
 // meanClusters returns how many of 12 possible clusters run on average, during 600 attempts.
 func meanClusters(seed uint64, disturbance func(clusters int) float64) float64 {
 	const attempts = 600
-	c, d, now := New(0, 2, 1e10), Demand{Cores: 2 * busyShare / 12.3}, time.Unix(1e9, 0)
+	c, d, now := NewController(0, 2, 1e10), Demand{Cores: 2 * busyShare / 12.3}, time.Unix(1e9, 0)
 	rng, sum := rand.New(rand.NewPCG(seed, 0)), 0
 	for range attempts {
 		for c.Admits(now, d) {

@@ -1,4 +1,4 @@
-package admission
+package pool
 
 // A tuner finds out whether fewer clusters have fewer disturbed trials. They do not if the cause is outside, for instance if the
 // host of a virtual machine stalls all processes. So the tuner halves the number of clusters as an experiment, and keeps the lower

@@ -1,6 +1,4 @@
-// Package admission decides how many live clusters run side by side. It sees the load of the machine and whether trials were
-// disturbed, but never the result of a trial.
-package admission
+package pool
 
 import (
 	"math"
@@ -24,7 +22,8 @@ const (
 // clustersPerCore limits the threads and open files of this process.
 const clustersPerCore = 16
 
-// A Controller admits clusters. It is not safe for concurrent use.
+// A Controller decides how many clusters run side by side. It sees the load of the machine and whether trials were disturbed,
+// but never the result of a trial. It is not safe for concurrent use.
 type Controller struct {
 	fixed  int // number of clusters, or 0 if it follows the load
 	cores  float64
@@ -39,9 +38,9 @@ type Controller struct {
 	tuner     tuner
 }
 
-// New returns a controller for a machine with some cores and bytes of free memory. If the argument fixed is positive, that many
+// NewController takes the cores and the bytes of free memory of the machine. If the argument fixed is positive, that many
 // clusters run whatever the load is.
-func New(fixed int, cores, memory float64) *Controller {
+func NewController(fixed int, cores, memory float64) *Controller {
 	return &Controller{fixed: fixed, cores: cores, memory: memory, budget: busyShare * cores,
 		tuner: newTuner(int(math.Ceil(clustersPerCore * cores)))}
 }
@@ -79,8 +78,8 @@ func (c *Controller) End(d Demand) {
 // Running returns the number of running clusters.
 func (c *Controller) Running() int { return c.running }
 
-// Interval is the time between two calls of Observe.
-const Interval = 500 * time.Millisecond
+// observeEvery is the time between two calls of Observe.
+const observeEvery = 500 * time.Millisecond
 
 // After the budget was lowered, the running clusters need some time to end. It grows again only after a longer time.
 const (
@@ -88,7 +87,7 @@ const (
 	growAfter  = 10 * time.Second
 )
 
-// Observe adapts the number of clusters to the number of cores that were busy in the last Interval, whatever has used them.
+// Observe adapts the number of clusters to the number of cores that were busy since the last call, whatever has used them.
 func (c *Controller) Observe(now time.Time, busy float64) {
 	if math.IsNaN(busy) {
 		return
