@@ -27,6 +27,16 @@ func lineKey(text string, style draw.LineStyle) legendEntry {
 	return legendEntry{text, 14, func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }}
 }
 
+// anyLineKey returns a key for the lines of all series. It shows a solid and a dashed line, because each system has its own dashes.
+func anyLineKey(text string) legendEntry {
+	dashed := keyLine
+	dashed.Dashes = []vg.Length{4, 1}
+	return legendEntry{text, 14, func(c draw.Canvas, left, right, y vg.Length) {
+		c.StrokeLine2(keyLine, left, y+1.5, right, y+1.5)
+		c.StrokeLine2(dashed, left, y-1.5, right, y-1.5)
+	}}
+}
+
 // fillKey returns the key for filled or for hollow markers. It shows two shapes, so that it resembles no system.
 func fillKey(text string, filled bool) legendEntry {
 	return markKey(text, 11, func(c draw.Canvas, at vg.Point) {
@@ -50,7 +60,7 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	switch {
 	case !sim || !live || named:
 	case p.f.Mark == figure.Line && p.hasLines():
-		keys = append(keys, lineKey("simulated", keyLine), fillKey("real", true))
+		keys = append(keys, anyLineKey("simulated"), fillKey("real", true))
 	case p.isHatched():
 		keys = append(keys, barFill{ink: darkGrey}.entry("simulated"), barFill{ink: darkGrey, solid: true}.entry("real"))
 	default:
