@@ -1,6 +1,8 @@
 package conclusion
 
 import (
+	"math"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +45,17 @@ func screenOf(t *testing.T, c *Conclusion) string {
 		t.Errorf("the summary does not fit the screen:\n%s", &out)
 	}
 	return out.String()
+}
+
+func TestTheReadmeShowsTheSummaryOfTheReference(t *testing.T) {
+	readme, err := os.ReadFile("../../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, _, _ := strings.Cut(screenOf(t, conclude(t, math.MaxInt)), "\n\n")
+	if !strings.Contains(string(readme), "```\n"+table+"\n```") {
+		t.Errorf("README.md lacks this summary:\n%s", table)
+	}
 }
 
 // without removes the real servers of some systems.
