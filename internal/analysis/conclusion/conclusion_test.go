@@ -135,7 +135,7 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 		{"few real trials", fewReal, []string{"(shown only in simulation); hashicorp/raft vs. ZooKeeper is undecided", "Too few trials"},
 			[]string{" sim ", "ties"}},
 		{"a disagreement", slowed("zab", 3), []string{"after a crash our Raft recovers faster than our Zab",
-			"DIFFERS from the reference in 1 of 16 values. Failover after a crash (ms): our Zab has 9", "instead of 3"},
+			"DIFFERS from the reference in 1 of 16 values. Failover after a crash (ms): our Zab has 10", "instead of 3"},
 			[]string{"Agrees"}},
 		{"a violation", only("failover", func(d *results.Data) { d.Run.Violated = 2 }),
 			[]string{"SAFETY WAS VIOLATED in 2 trials of failover."}, []string{"Safety Held"}},
