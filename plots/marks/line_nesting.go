@@ -16,7 +16,7 @@ func growthAt(depth int) vg.Length { return 1.8 * vg.Length(math.Pow(float64(dep
 
 // nestingDepths returns for each point of a panel how many layers of later series cover its marker.
 func (l lineChart) nestingDepths(all []figure.Series, at transform, ys scale) map[*figure.Point]int {
-	const covered = 1.1 * farthestShift // A marker that was only moved aside is still mostly hidden.
+	const covered = 1.25 * farthestShift // A marker that was only moved aside is still mostly hidden.
 	type layer struct {
 		centre vg.Point
 		depth  int
