@@ -168,7 +168,7 @@ func (l lineChart) legend() []legendEntry {
 	if l.separateTheory {
 		entries = append(entries, lineKey("theory"+l.theorySuffix(), theoryLine))
 	} else if slices.ContainsFunc(l.panels[0].Series, func(s figure.Series) bool { return hasTheory(&s) }) {
-		entries = append(entries, lineKey("lines: theory", keyLine))
+		entries = append(entries, anyLineKey("lines: theory"))
 	}
 	pale := false
 	l.forEachSeries(func(s *figure.Series) { pale = pale || s.Unforwarded })
