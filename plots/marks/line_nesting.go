@@ -16,7 +16,7 @@ func growthAt(depth int) vg.Length { return 1.8 * vg.Length(math.Pow(float64(dep
 
 // nestingDepths returns for each point of a panel how many layers of later series cover its marker.
 func (l lineChart) nestingDepths(all []figure.Series, at transform, ys scale) map[*figure.Point]int {
-	const covered = 1.25 * farthestShift // A marker that was only moved aside is still mostly hidden.
+	const covered = 1.1 // Markers that are farther apart are both recognisable.
 	type layer struct {
 		centre vg.Point
 		depth  int
@@ -30,9 +30,11 @@ func (l lineChart) nestingDepths(all []figure.Series, at transform, ys scale) ma
 			if s.Constant || math.IsNaN(v.X) || l.isLineOnly(&s) && !isOffLine(&s, k, ys) {
 				continue
 			}
-			own := layer{centre: at(x.X, placesOf(v)[0]).Add(vg.Point{X: l.shifts[&s.Points[k]]})}
+			shift := l.shifts[&s.Points[k]]
+			own := layer{centre: at(x.X, placesOf(v)[0]).Add(vg.Point{X: shift})}
 			for _, o := range above {
-				d, reach := o.centre.Sub(own.centre), covered+growthAt(o.depth)
+				d := o.centre.Sub(own.centre)
+				reach := covered + growthAt(o.depth) + max(shift, -shift) // Moving a marker aside leaves most of it hidden.
 				if d.Dot(d) < reach*reach {
 					own.depth = max(own.depth, o.depth+1)
 				}
