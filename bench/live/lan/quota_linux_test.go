@@ -113,8 +113,8 @@ func TestEachNetworkHasItsOwnQuotas(t *testing.T) {
 func TestGroupsAreThreadedOnlyIfTheKernelDemandsIt(t *testing.T) {
 	for kind, want := range map[string]string{"domain invalid\n": "threaded", "domain\n": "domain\n"} {
 		top := t.TempDir()
-		files := fstest.MapFS{"cgroup.subtree_control": {}, "run/cgroup.subtree_control": {}, "run/node1/cpu.max": {},
-			"run/cgroup.type": {Data: []byte(kind)}, "run/node1/cgroup.type": {Data: []byte(kind)}}
+		files := fstest.MapFS{"cgroup.subtree_control": {}, "run/cgroup.subtree_control": {}, "run/network0-node1/cpu.max": {},
+			"run/cgroup.type": {Data: []byte(kind)}, "run/network0-node1/cgroup.type": {Data: []byte(kind)}}
 		if err := os.CopyFS(top, files); err != nil {
 			t.Fatal(err)
 		}
