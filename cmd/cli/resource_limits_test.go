@@ -58,7 +58,7 @@ func TestResultsWithoutATrialAreNotCalledComplete(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "broken.toml")
-	writeFile(t, file, "run = [{mode = 'live', systems = ['broken'], trials = 1}]\ncluster = {voters = 3}\n"+
+	writeFile(t, file, "run = [{mode = 'live', systems = ['broken'], trials = 1, loopback = true}]\ncluster = {voters = 3}\n"+
 		"fault = [{at = '2s', kind = 'crash', target = 'leader'}]\n"+
 		"system = [{name = 'broken', client = 'etcd', command = ['false']}]\nprobe = {interval = '50ms'}\n")
 	var said []byte
