@@ -42,10 +42,13 @@ func Heading(text string) string {
 	return strings.Replace(heading, Label(column), fullLabel(column, s), 1)
 }
 
+// LatencyOfAll names the latency of the single requests of an operation, "read" or "write".
+func LatencyOfAll(operation string) string { return "latency of all " + operation + "s" }
+
 // fullLabel returns the label of the first column of a statistic, in the form that follows the words for the statistic.
 func fullLabel(column string, s expression.Statistic) string {
 	if operation, ok := strings.CutSuffix(column, "_latency_ms"); ok {
-		return "latency of all " + operation + "s (ms)"
+		return LatencyOfAll(operation) + " (ms)"
 	}
 	label := Label(column)
 	hasPrefix := s.Of.Names()[0] != column

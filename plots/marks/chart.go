@@ -3,7 +3,6 @@ package marks
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/plots/internal/caption"
@@ -143,8 +143,15 @@ type legendSampler func(s *figure.Series) (line, mark bool, mode string)
 func lineAndMark(s *figure.Series) (line, mark bool, mode string) { return true, true, s.Mode }
 func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false, true, s.Mode }
 
-// latencyOfAll matches the long name of a latency. CSV files and the key rename keep it, but a legend has no room for it.
-var latencyOfAll = regexp.MustCompile(`(?: of)? latency of all (read|write)s`)
+// withShortLatency shortens the name of a latency. CSV files and the key rename keep the long name, but a legend has no room.
+func withShortLatency(label string) string {
+	for _, operation := range []string{"read", "write"} {
+		long := " " + analysis.LatencyOfAll(operation)
+		short := " " + operation + " latency"
+		label = strings.NewReplacer(" of"+long, short, long, short).Replace(label)
+	}
+	return label
+}
 
 // legend returns one entry per series. A live series and its simulated counterpart share one entry. A single entry
 // is left out, unless only the legend can name the system, other series are missing, or the style asks for it.
@@ -154,7 +161,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	slices.SortStableFunc(all, func(a, b *figure.Series) int { return slices.Compare(a.Rank, b.Rank) })
 	looks, alike := map[string]string{}, "" // labels by look, and two labels with the same look
 	for _, s := range all {
-		label := latencyOfAll.ReplaceAllString(s.Label, " $1 latency")
+		label := withShortLatency(s.Label)
 		for i := 0; p.sharedLegend && i < len(p.panels); i++ {
 			label = strings.TrimPrefix(label, p.panels[i].Title+", ")
 		}
