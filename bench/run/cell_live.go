@@ -174,7 +174,11 @@ func (c *Cell) demand() pool.Demand {
 	if s.Observe == 0 { // clients send only from the warm-up to the end of the failover
 		messages /= 2
 	}
-	return pool.Demand{Cores: servers*one.Cores + messages*packetTime.Seconds(), Start: time.Duration(servers) * one.Start, Memory: servers * one.Memory}
+	return pool.Demand{
+		Cores:  servers*one.Cores + messages*packetTime.Seconds(),
+		Start:  time.Duration(servers) * one.Start,
+		Memory: servers * one.Memory,
+	}
 }
 
 // A firstState describes the keys that a product's servers have at their first start. It reaches them as a snapshot in the

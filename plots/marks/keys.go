@@ -27,7 +27,7 @@ func lineKey(text string, style draw.LineStyle) legendEntry {
 	return legendEntry{text, 14, func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }}
 }
 
-// anyLineKey returns a key for the lines of all series. It shows a solid and a dashed line, because each system has its own dashes.
+// anyLineKey returns a key with a solid and a dashed line, because each series has its own dashes.
 func anyLineKey(text string) legendEntry {
 	dashed := keyLine
 	dashed.Dashes = []vg.Length{4, 1}

@@ -307,7 +307,8 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		e.fail(e.outOfMemory(inc.server.id, x.at))
 	case x.exited:
 		inc.killed = true
-		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v\nits log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
+		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v\nits log ends\n%s",
+			inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
 	case x.record.kind == kindSetting:
 		inc.settings[x.record.name] = x.record.state
 	default:
