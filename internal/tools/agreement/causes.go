@@ -11,5 +11,5 @@ var causes = map[string]string{
 		"Clients resume in half of the simulated trials, and in 2 of 10 on newly started servers.",
 	"cell-37": "Linux delays acknowledgements, and the model does not. " +
 		"With `quickack` on each route, real servers take 66 ms (15 trials).",
-	"test-02": "Machine noise: a repetition on the same servers gives 4.8 ms (five trials), but is not counted.",
+	"test-02": "The machine, not the model: a repetition on the same servers gives 4.8 ms (five trials), but is not counted.",
 }
