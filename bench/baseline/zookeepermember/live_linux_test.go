@@ -206,8 +206,15 @@ func TestMemberInAZooKeeperEnsemble(t *testing.T) {
 	}
 	c.writeAndRead(other)
 
+	// Before 3.9.3, a follower that loses its leader drops the transactions that it has yet to log (ZOOKEEPER-4409).
+	// Without server 3, writes need the restarted server's acknowledgement, which shows that its log is complete.
 	c.do(fault.Restart, leader)
 	c.awaitLeader()
+	c.do(fault.Crash, 3)
+	c.writeAndRead(other)
+	c.do(fault.Restart, 3)
+	c.awaitLeader()
+
 	c.do(fault.Crash, other)
 	if got := c.awaitLeader(); got != 3 {
 		t.Fatalf("server %d leads; expected 3: the logs are equal, and it has the greatest number", got)
