@@ -8,6 +8,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
 	"raftzab/internal/scenario/headline"
 	"raftzab/results"
 )
@@ -47,12 +49,27 @@ func screenOf(t *testing.T, c *Conclusion) string {
 	return out.String()
 }
 
+// atFirstRunSettings keeps the live trials at the swept values that make experiments measures.
+func atFirstRunSettings(t *testing.T) func(*results.Data) {
+	return func(d *results.Data) {
+		file := "../../../experiments/" + d.Manifest.Scenario + ".toml"
+		loaded, err := scenario.Load([]string{file}, scenario.Options{Tier: scenario.Quick, Mode: live})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool {
+			hasItsValues := func(c run.Cell) bool { return slices.Equal(c.Swept, row.Swept) }
+			return row.Mode == live && !slices.ContainsFunc(loaded[0].Cells, hasItsValues)
+		})
+	}
+}
+
 func TestTheReadmeShowsTheSummaryOfTheReference(t *testing.T) {
 	readme, err := os.ReadFile("../../../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	table, _, _ := strings.Cut(screenOf(t, conclude(t, math.MaxInt)), "\n\n")
+	table, _, _ := strings.Cut(screenOf(t, conclude(t, math.MaxInt, atFirstRunSettings(t))), "\n\n")
 	if !strings.Contains(string(readme), "```\n"+table+"\n```") {
 		t.Errorf("README.md lacks this summary:\n%s", table)
 	}
