@@ -8,7 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis/conclusion"
-	"raftzab/internal/analysis/winner"
+	"raftzab/internal/analysis/difference"
 	"raftzab/internal/scenario"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -152,11 +152,11 @@ func compareProtocols(p *conclusion.Panel, positions []float64) string {
 		}
 		finding := "neither is clearly better"
 		switch p.RaftAgainstZab(string(run.Sim), x) {
-		case winner.NotCompared:
+		case difference.NotCompared:
 			finding = "censored trials prevent a ranking"
-		case winner.Better:
+		case difference.Lower:
 			finding = "Raft is better"
-		case winner.Worse:
+		case difference.Higher:
 			finding = "Zab is better"
 		}
 		if values[finding] == nil {

@@ -28,7 +28,7 @@ type Facts struct {
 	Bursts  bool // the value is 0 in most trials of a healthy cluster, and can have any size in the others
 	Repeats bool // each further round of an election adds about the same amount again
 	Elects  bool // the time includes an election, so a further round adds about a timeout
-	Good    bool // a higher value is better
+	Good    bool // most trials have a high value, so the tail is below
 
 	// Outside is true if a declared program has the column, although it is seen only from outside. That is the exception
 	// among the columns that a scenario must ask for, and among those that can outlast an election.

@@ -11,7 +11,6 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
-	"raftzab/internal/analysis/winner"
 )
 
 // A measurer evaluates the expressions of a panel.
@@ -26,9 +25,6 @@ type measurer struct {
 	columns     []term     // the values of the key across
 	numbers     []quantity // what is computed for each point
 	x, expected *quantity  // a measurement on the horizontal axis, and the theoretical value; nil if there is none
-
-	findings []winner.Finding // of the cells of a heat map that are not tied
-	unranked string           // see Panel.Unranked
 }
 
 // A quantity is a compiled expression.

@@ -5,13 +5,13 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/difference"
 	"raftzab/internal/analysis/expression"
-	"raftzab/internal/analysis/winner"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
-// This file applies package winner to heat maps, so that they name no winner that the terminal denies.
+// This file applies package difference to heat maps, so that they show no difference that the terminal denies.
 
 // rivalsOf returns the two sides of a measure that compares one statistic, or nil.
 func rivalsOf(m *verdict.Measure) []verdict.Operand {
@@ -36,19 +36,12 @@ func (m *measurer) judge(point *Point, p placement) {
 		return
 	}
 	measure := expression.Parse(rivals[0].Statistic)
-	r := winner.Compare(measure, a, b)
-	point.Tied = r.NearlyEqual || r.Finding == winner.NoDifference || r.Finding == winner.NotCompared
-	if point.Tied {
-		return
-	}
-	m.findings = append(m.findings, r.Finding)
-	if m.unranked == "" && measure.Direction() != 0 {
-		m.unranked = r.Reason
-	}
+	r := difference.Compare(measure, a, b)
+	point.Tied = r.NearlyEqual || r.Finding == difference.None || r.Finding == difference.NotCompared
 }
 
 // sideOf evaluates one operand in the place of a series.
-func (s *Source) sideOf(o verdict.Operand, series verdict.Series) (winner.Side, bool) {
+func (s *Source) sideOf(o verdict.Operand, series verdict.Series) (difference.Side, bool) {
 	series.Settings = slices.DeleteFunc(slices.Clone(series.Settings), func(x results.Setting) bool { return o.Fixed[x.Key] != "" })
 	i := slices.IndexFunc(s.scope.Cells, func(c verdict.Cell) bool {
 		differs := func(x results.Setting) bool {
@@ -59,12 +52,11 @@ func (s *Source) sideOf(o verdict.Operand, series verdict.Series) (winner.Side, 
 	})
 	measure, err := s.compile(o.Text)
 	if i < 0 || err != nil {
-		return winner.Side{}, false
+		return difference.Side{}, false
 	}
 	v, err := measure.Value(s.rows, &series, 0)
 	cell := &s.scope.Cells[i]
-	return winner.Side{Value: v, Cell: analysis.ID(*cell), Settings: settings.Of(s.cells[cell].Settings),
-		Failures: winner.FailuresOf(analysis.CellOf(s.Data, s.cells[cell]).Rows)}, err == nil
+	return difference.Side{Value: v, Cell: analysis.ID(*cell), Settings: settings.Of(s.cells[cell].Settings)}, err == nil
 }
 
 // nameWinners words the ends of the colour scale. One legend serves all cells, so each difference must be a fair win.
@@ -72,9 +64,7 @@ func (m *measurer) nameWinners(panels []Panel) {
 	if m.f.Mark != Heatmap {
 		return
 	}
-	isScore := m.findings != nil && !slices.Contains(m.findings, winner.Higher) && !slices.Contains(m.findings, winner.Lower)
 	for i := range panels {
-		panels[i].Winners = m.s.winnersOf(m.f, m.numbers[0].Measure, isScore)
-		panels[i].Unranked = m.unranked
+		panels[i].Winners = m.s.winnersOf(m.f, m.numbers[0].Measure, false)
 	}
 }

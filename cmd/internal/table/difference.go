@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	winner "raftzab/internal/analysis/difference"
 	"raftzab/internal/analysis/expression"
-	"raftzab/internal/analysis/winner"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/number"
 )
@@ -47,9 +47,9 @@ func (s *summary) compare(k, row, base int) difference {
 	switch {
 	case r.Finding == winner.NotCompared:
 		return difference{d.finding, "with", ": " + r.Reason}
-	case r.Finding == winner.NoDifference && r.Reason != "":
+	case r.Finding == winner.None && r.Reason != "":
 		return difference{d.finding, "from", ": " + r.Reason}
-	case r.Finding == winner.NoDifference:
+	case r.Finding == winner.None:
 		d.link = "from"
 		if brackets := x.inUnit(r.Difference).Texts().Brackets(); brackets != "" && !size.HasOpenEnd() && (a.X != 0 || b.X != 0) {
 			d.amount = " " + brackets + unit
@@ -75,8 +75,7 @@ func (s *summary) compare(k, row, base int) difference {
 }
 
 func (s *summary) side(k, row int) winner.Side {
-	return winner.Side{Value: *s.values[k][row], Cell: runner.IDOf(s.specs[row]), Settings: &s.specs[row].Settings,
-		Failures: winner.FailuresOf(s.Cells[row].Rows)}
+	return winner.Side{Value: *s.values[k][row], Cell: runner.IDOf(s.specs[row]), Settings: &s.specs[row].Settings}
 }
 
 // affected returns the fraction of a row's trials in which a column is above 0, or the zero Value.

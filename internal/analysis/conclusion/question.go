@@ -9,7 +9,6 @@ import (
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/published"
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/analysis/winner"
 	"raftzab/internal/scenario/headline"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -52,12 +51,8 @@ func QuestionOf(d *results.Data) *Question {
 	}
 	isDisturbed := func(w warning.Warning) bool { return w.Name == warning.Disturbed }
 	q := &Question{Warnings: slices.DeleteFunc(sheet.Warnings(), isDisturbed)}
-	failures := map[pointKey]winner.Failures{}
-	for i, c := range analysis.Cells(d) {
-		failures[pointKey{c.System, c.Mode, string(d.Manifest.Cells[i].Settings)}] = winner.FailuresOf(c.Rows)
-	}
 	for _, p := range panels {
-		q.Panels = append(q.Panels, Panel{Panel: p, scenario: name, declared: f, failures: failures})
+		q.Panels = append(q.Panels, Panel{Panel: p, scenario: name, declared: f})
 	}
 	return q
 }
@@ -97,11 +92,7 @@ type Panel struct {
 	figure.Panel
 	scenario string
 	declared *figure.Figure
-	failures map[pointKey]winner.Failures
 }
-
-// A pointKey identifies a cell by what a point of a figure knows of it.
-type pointKey struct{ system, mode, settings string }
 
 // Heading says what the numbers are.
 func (p *Panel) Heading() string {

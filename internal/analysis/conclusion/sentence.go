@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/difference"
 	"raftzab/internal/analysis/expression"
-	"raftzab/internal/analysis/winner"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -36,21 +36,20 @@ func (s Sentence) String() (text string) {
 func HasInterval(p *figure.Point) bool { return p != nil && p.Values[0].Interval != nil }
 
 // RaftAgainstZab compares our two implementations in a mode at a position.
-func (p *Panel) RaftAgainstZab(mode string, x float64) winner.Finding {
+func (p *Panel) RaftAgainstZab(mode string, x float64) difference.Finding {
 	return p.against("raft", "zab", mode, x).Finding
 }
 
-func (p *Panel) against(system, baseline, mode string, x float64) winner.Result {
+func (p *Panel) against(system, baseline, mode string, x float64) difference.Result {
 	a, b := p.Point(system, mode, x), p.Point(baseline, mode, x)
 	if a == nil || b == nil {
-		return winner.Result{Finding: winner.NotCompared}
+		return difference.Result{Finding: difference.NotCompared}
 	}
-	return winner.Compare(expression.Parse(p.Expressions[0]), p.side(system, mode, a), p.side(baseline, mode, b))
+	return difference.Compare(expression.Parse(p.Expressions[0]), p.side(system, mode, a), p.side(baseline, mode, b))
 }
 
-func (p *Panel) side(system, mode string, point *figure.Point) winner.Side {
-	return winner.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode, System: system}, Settings: settings.Of(point.Cell),
-		Failures: p.failures[pointKey{system, mode, string(point.Cell)}]}
+func (p *Panel) side(system, mode string, point *figure.Point) difference.Side {
+	return difference.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode, System: system}, Settings: settings.Of(point.Cell)}
 }
 
 // An order ranks two systems. It is empty if neither wins.
@@ -67,9 +66,9 @@ func (p *Panel) rank(a, b string) order {
 	}
 	for _, mode := range []string{live, simulated} {
 		switch p.against(a, b, mode, p.RealPosition()).Finding {
-		case winner.Better:
+		case difference.Lower:
 			return order{a, b, sources[mode]}
-		case winner.Worse:
+		case difference.Higher:
 			return order{b, a, sources[mode]}
 		}
 	}
@@ -84,11 +83,11 @@ const widestTie = 0.25
 // tie returns the most by which the real servers of two systems can differ, if that is little. Trials that merely fail to show
 // a difference are no tie.
 func (p *Panel) tie(a, b string) (margin float64, ok bool) {
-	difference := p.against(a, b, live, p.RealPosition()).Difference.Interval
-	if difference == nil {
+	gap := p.against(a, b, live, p.RealPosition()).Difference.Interval
+	if gap == nil {
 		return 0, false
 	}
-	margin = max(-difference.Low, difference.High)
+	margin = max(-gap.Low, gap.High)
 	return margin, margin <= widestTie*max(p.shown(a, live).Values[0].X, p.shown(b, live).Values[0].X)
 }
 
@@ -152,7 +151,7 @@ func (m Measurement) unranked(x, y, undecided string) Sentence {
 func (p *Panel) reversal(o order, mode string) (x float64, ok bool) {
 	here := p.RealPosition()
 	all := slices.DeleteFunc(p.Positions(mode), func(x float64) bool {
-		return x == here || p.against(o.worse, o.better, mode, x).Finding != winner.Better
+		return x == here || p.against(o.worse, o.better, mode, x).Finding != difference.Lower
 	})
 	if len(all) == 0 {
 		return 0, false

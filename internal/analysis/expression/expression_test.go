@@ -23,15 +23,14 @@ func TestTextsAndSweptKeysAreNoColumns(t *testing.T) {
 	}
 }
 
-func TestOnlyAMeasureThatRisesWithOneColumnHasADirection(t *testing.T) {
-	for text, want := range map[string]int{
-		"median(throughput_ops_s)": 1, "mean(up)": 1, "quantile(write_latency_ms, 0.99)": -1, "share(rounds>1)": -1,
-		"24 * mean(leader_changes)": -1, "mean(elect_ms) / 1000": -1, "mean(where(elect_ms, rounds == 1))": -1,
-		"share(leader_changes == 0)": 0, "mean(best_leader)": 0, "mean(level)": 0, "mean(elect_ms - vote_ms)": 0,
-		"1 - mean(up)": 0, "mean(votes) / mean(rounds)": 0, "-1 * mean(up)": 0, "1 / mean(up)": 0, "n(up)": 0,
+func TestAMeasureRisesWithAtMostOneColumn(t *testing.T) {
+	for text, want := range map[string]string{
+		"mean(up)": "up", "share(rounds>1)": "rounds", "24 * mean(terms)": "terms", "mean(where(elect_ms, rounds == 1))": "elect_ms",
+		"share(leader_changes == 0)": "", "mean(elect_ms - vote_ms)": "", "1 - mean(up)": "", "mean(votes) / mean(rounds)": "",
+		"-1 * mean(up)": "", "1 / mean(up)": "", "n(up)": "",
 	} {
-		if got := Parse(text).Direction(); got != want {
-			t.Errorf("%s has the direction %d, want %d", text, got, want)
+		if got := Parse(text).RisesWith(); got != want {
+			t.Errorf("%s rises with %q, want %q", text, got, want)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/column"
 	"raftzab/results"
 )
 
@@ -181,20 +180,4 @@ func (t *Tree) RisesWith() string {
 		return s.Of.args[0].Statistic().Column
 	}
 	return s.Column
-}
-
-// explanatory lists the columns that explain a result, but are no merit themselves.
-var explanatory = []string{"leader", "best_leader", "winner_votes", "votes_refused", "detect_ms", "vote_ms", "activate_ms"}
-
-// Direction returns 1 if a higher value is better, -1 if a lower value is, and 0 if the expression leaves a doubt.
-func (t *Tree) Direction() int {
-	c := FactsOf(t.RisesWith())
-	isCost := c.Bursts || (c.Kind == column.Amount && c.Unit == "") // failures, or hops and messages per request
-	switch {
-	case c.Family == "" && !isCost, c.Kind == column.Difference, c.Unit == "bytes", slices.Contains(explanatory, c.Name):
-		return 0
-	case c.Good || c.Family == column.Throughput:
-		return 1
-	}
-	return -1
 }

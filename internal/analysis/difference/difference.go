@@ -1,7 +1,8 @@
-// Package winner has the one rule by which the terminal, the first-run summary and the report call a result better than
-// another. [Compare] decides whether two values differ. A difference is a merit only if both cells had the same task
-// (conditions.go), the leading one did the work (work.go), and the measure means what it says (fair.go).
-package winner
+// Package difference has the one rule by which tables, heat maps and the first run's answers say that two values differ.
+// It never says which is better, because the settings cannot decide whether a lower number is a merit.
+//
+// [Compare] gives the direction and the amount. [Doubts] and [OtherConditions] give the facts that belong beside them.
+package difference
 
 import (
 	"math"
@@ -21,7 +22,6 @@ type Side struct {
 	verdict.Value
 	Cell     analysis.ID
 	Settings *settings.Settings
-	Failures Failures
 
 	// Affected is the fraction of trials in which the measure's column is above 0. It is optional; see Result.ByTrials.
 	Affected verdict.Value
@@ -31,18 +31,16 @@ type Side struct {
 type Finding string
 
 const (
-	Better       Finding = "better"
-	Worse        Finding = "worse"
-	Higher       Finding = "higher" // the values differ, but neither side wins
-	Lower        Finding = "lower"
-	NoDifference Finding = "no difference shown"
-	NotCompared  Finding = "not compared"
+	Higher      Finding = "higher"
+	Lower       Finding = "lower"
+	None        Finding = "no difference shown"
+	NotCompared Finding = "not compared"
 )
 
 // A Result says how a side differs from its baseline.
 type Result struct {
 	Finding    Finding
-	Reason     string          // why nobody wins, unless the values say so themselves
+	Reason     string          // for None and NotCompared, unless the interval says it
 	Difference number.Estimate // the side minus the baseline
 
 	AtLeast     bool // a value is only a bound, so Difference is the gap between the intervals
@@ -53,7 +51,7 @@ type Result struct {
 	ByTrials bool
 }
 
-// negligible is the relative difference below which nobody wins. Paired trials can prove much smaller ones.
+// negligible is the relative difference below which two values are nearly equal. Paired trials can prove much smaller ones.
 const negligible = 0.01
 
 // Compare compares a with the baseline b. Swapping them mirrors the result.
@@ -75,21 +73,11 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 	case isUnresolved && r.AtLeast:
 		return onlyBound
 	case isUnresolved:
-		return Result{Finding: NoDifference, Reason: "within one probe interval"}
+		return Result{Finding: None, Reason: "within one probe interval"}
 	case gap <= lower.unseenLoss(measure):
-		return Result{Finding: NoDifference, Reason: "a rare packet loss can close the gap"}
-	case !r.AtLeast && !isShare && gap < negligible*lower.X:
-		r.NearlyEqual = true
-		return r
+		return Result{Finding: None, Reason: "a rare packet loss can close the gap"}
 	}
-	leading, rank := b, Worse
-	if r.Difference.Value*float64(measure.Direction()) > 0 {
-		leading, rank = a, Better
-	}
-	r.Reason = whyUnranked(measure, a, b, leading, gap)
-	if r.Reason == "" {
-		r.Finding = rank
-	}
+	r.NearlyEqual = !r.AtLeast && !isShare && gap < negligible*lower.X
 	return r
 }
 
@@ -107,7 +95,7 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 	case a.isUnbounded() || b.isUnbounded():
 		return "too few independent trials"
 	case a.countsRejections(measure) || b.countsRejections(measure):
-		return "needs workload.rate"
+		return "a closed loop retries failed requests at once; set workload.rate"
 	case a.N != b.N && growsWithTrials(measure):
 		return "totals over unequal numbers of trials"
 	}
@@ -121,12 +109,22 @@ func growsWithTrials(measure *expression.Tree) bool {
 	return len(others) < len(all) && (len(others) > 0 || !measure.IsRatio())
 }
 
+// countsRejections reports whether the measure counts failures in a closed loop. There each failure triggers the next
+// request, so the count shows how fast a system rejects requests, and not for how long.
+func (s Side) countsRejections(measure *expression.Tree) bool {
+	isFailure := func(column string) bool {
+		return slices.Contains([]string{"writes_failed", "reads_failed", "refused", "unanswered"}, column)
+	}
+	counts := func(x expression.Statistic) bool { return slices.ContainsFunc(x.Of.Columns(), isFailure) }
+	return settings.HasClosedLoop(s.Settings) && slices.ContainsFunc(measure.Statistics(), counts)
+}
+
 // isUnbounded reports whether an exact value has no interval ends, as with live trials from few server starts.
 func (s Side) isUnbounded() bool {
 	return s.Bounds == nil && math.IsInf(s.Interval.Low, -1) && math.IsInf(s.Interval.High, 1)
 }
 
-// differenceOf does the statistics of a comparison. It never finds Better or Worse.
+// differenceOf does the statistics of a comparison.
 func differenceOf(measure *expression.Tree, a, b Side) Result {
 	if a.Bounds != nil || b.Bounds != nil {
 		// An interval holds wherever the unfinished values lie, so that of a lower bound has no upper end. Such a bound
@@ -142,9 +140,9 @@ func differenceOf(measure *expression.Tree, a, b Side) Result {
 	}
 	paired := a.Cell.Mode == "sim" && b.Cell.Mode == "sim" // trials with the same number share their random numbers
 	r := subtract(a.Value, b.Value, paired)
-	if text := measure.String(); r.Finding == NoDifference && estimate.NoneSeen(text, a.Value) != estimate.NoneSeen(text, b.Value) {
+	if text := measure.String(); r.Finding == None && estimate.NoneSeen(text, a.Value) != estimate.NoneSeen(text, b.Value) {
 		trials := subtract(a.Affected, b.Affected, paired)
-		if trials.Finding != NoDifference && trials.Difference.Value*r.Difference.Value > 0 {
+		if trials.Finding != None && trials.Difference.Value*r.Difference.Value > 0 {
 			return Result{Finding: trials.Finding, Difference: number.Estimate{Value: r.Difference.Value}, ByTrials: true}
 		}
 	}
@@ -155,7 +153,7 @@ func differenceOf(measure *expression.Tree, a, b Side) Result {
 const noise = 1e-9
 
 func subtract(a, b verdict.Value, paired bool) Result {
-	r := Result{Finding: NoDifference}
+	r := Result{Finding: None}
 	x, okA := a.Inference()
 	y, okB := b.Inference()
 	if !okA || !okB {
