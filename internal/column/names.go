@@ -19,3 +19,6 @@ const Changing = "changing_ms"
 
 // UnreadServers is the column that lists the servers whose stale data no client would have seen.
 const UnreadServers = "unread_servers"
+
+// NoMajority is the column with the time in which the faults left no majority.
+const NoMajority = "no_majority_ms"

@@ -26,6 +26,7 @@ func (s *Set) newMeters() []meter {
 		&s.Changes,
 		&waitMeter{},
 		&heldTimeoutMeter{},
+		&majorityMeter{},
 	}
 }
 

@@ -32,6 +32,10 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 		undone := s.undoneWork(rows)
 		add(undone != "", "measured while requests failed or stalled", undone)
 	}
+	if c.Family == column.Election && c.Unit == "ms" || c.Family == column.Outage || c.Family == column.Resumption || c.Name == "down_ms" {
+		lost := meanOf(rows, column.NoMajority)
+		add(lost > 0, "the faults left no majority running and connected", "for "+number.Format(lost)+" ms per trial")
+	}
 	add(isOfRequests && hasFault && settings.HasClosedLoop(s.Settings),
 		"a closed loop hides stalls, because a client sends nothing while it waits; workload.rate avoids this", "")
 	add(c.Family == column.Visibility && s.Settings.Cluster.Observers > 0, "replication lag covers followers, and omits observers", "")
@@ -80,16 +84,21 @@ func (s Side) undoneWork(rows []*results.Trial) string {
 	if parts != nil {
 		return strings.Join(parts, " and ")
 	}
-	var stall float64 // patient clients sit out an outage without a failure
-	for _, t := range rows {
-		if least := t.State("commit_p99_ms").Low; least < math.Inf(1) { // few requests give only a bound
-			stall += least / float64(len(rows))
-		}
-	}
+	stall := meanOf(rows, "commit_p99_ms") // patient clients sit out an outage without a failure
 	if s.Settings.Observe > 0 && stall > leastStalled*settings.Milliseconds(s.Settings.Observe) {
 		return "writes waited for " + number.Format(stall) + " ms"
 	}
 	return ""
+}
+
+// meanOf returns the mean of a column's values or lower bounds. A row without a finite one counts as 0.
+func meanOf(rows []*results.Trial, name string) (mean float64) {
+	for _, t := range rows {
+		if least := t.State(name).Low; least < math.Inf(1) {
+			mean += least / float64(len(rows))
+		}
+	}
+	return mean
 }
 
 // healthyStall returns the longest stall that needs no outage: a probe interval, and a write that a follower forwards.
