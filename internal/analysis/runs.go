@@ -22,7 +22,7 @@ func (c *Cell) HasWaits() bool { return slices.ContainsFunc(c.Rows, HasWait) }
 func (c *Cell) RanTwice() bool { return c.probed && c.unprobed }
 
 // A RunChoice says from which of its two runs a simulated trial gives the columns of its election. The probes' writes reset
-// timers and make logs differ, so the two runs can have quite different elections. Figures and the terminal both ask here.
+// timers and make logs differ, so the two runs can have quite different elections.
 type RunChoice struct {
 	always bool
 	live   map[string]bool // the systems that have live trials with probes
@@ -33,6 +33,9 @@ type RunChoice struct {
 func ChooseRuns(isDefaultOutput bool, added []string) *RunChoice {
 	return &RunChoice{always: isDefaultOutput && slices.Contains(added, LongestWait), live: map[string]bool{}}
 }
+
+// WithProbes returns the choice of the terminal's table, which no figure and no other cell can change.
+func WithProbes() *RunChoice { return &RunChoice{always: true} }
 
 // Add must get each trial of the results.
 func (r *RunChoice) Add(t *results.Trial) {

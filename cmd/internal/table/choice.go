@@ -1,95 +1,191 @@
 package table
 
 import (
+	"cmp"
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/column"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/runner"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
+// A rank orders the quantities of the table. A long table loses them from the end, except for the essential ones.
+type rank int
+
 const (
-	longestWait = "median(" + analysis.LongestWait + ")"
-	stalestRead = "median(t_max_ms)"
-	failedReads = "mean(reads_failed)"
+	ofMission rank = iota // election latency, rounds and staleness
+	ofStall
+	ofFirstFigure
+	ofFile // the key columns, and the other figures
+	ofRequests
+	ofEvents
+	ofVerbose
 )
 
-// chooseMeasures fills the table in a fixed order. A measure without any value is left out, and none appears twice.
-func (s *summary) chooseMeasures() {
-	file, _ := figure.Read(string(s.Scenario.Text)) // the scenario has been checked
-	s.drawn = figureMeasures(file.Figures, s.scope)
-	if s.BuiltIn && !s.Verbose && len(s.drawn) > 0 { // it asks one question about many cells, and chooses its own columns
-		s.addAll(s.drawn)
-		s.addEssentials()
-		return
+func (r rank) isEssential() bool { return r == ofMission || r == ofFirstFigure }
+
+// chooseQuantities fills the table. The figures come last, so they can add a quantity or name it, but change no number.
+func (s *summary) chooseQuantities() {
+	for _, f := range s.file.Figures {
+		s.drawn = append(s.drawn, figureMeasures(f, s.scope))
 	}
-	// The election explains the outage only if the leader stops at once. Otherwise clients can wait long before it begins.
-	s.addIf(s.anyCell(hasOtherFault), longestWait)
-	s.addElection()
-	s.addStaleness()
-	s.addIf(true, longestWait)
-	s.addIf(slices.ContainsFunc(s.Cells, s.hasOnlyOutage), "median(outage_ms)")
-	s.addAll(s.drawn)
+	s.addMission()
+	s.addDefault(ofStall, "median("+analysis.LongestWait+")", true)
+	s.addDefault(ofStall, "median(outage_ms)", slices.ContainsFunc(s.Cells, s.hasOnlyOutage))
 	for _, x := range requestedMeasures(s.Scenario) {
-		if s.Verbose || !s.shows(x.column()) {
-			s.add(x)
+		if !s.shows(x.column()) && !s.weDraw(func(o measure) bool { return o.column() == x.column() }) {
+			s.add(ofFile, s.estimate(x))
 		}
 	}
-	if len(s.drawn) == 0 || s.Verbose {
-		s.addDefaults()
-	}
+	s.addRequests()
+	s.addEvents()
+	s.addFigures()
 	if s.Verbose {
-		s.addAll(measuresOf(false, allExpressions...))
+		s.addVerbose()
 	}
-	s.addEssentials()
+	slices.SortStableFunc(s.quantities, func(a, b *quantity) int { return cmp.Compare(a.rank, b.rank) })
 }
 
-func (s *summary) shows(name string) bool { return slices.Contains(s.shownColumns(), name) }
+// add adds a quantity, unless it is nil, and returns it. If the table has it already, that one takes the better rank.
+func (s *summary) add(r rank, q *quantity) *quantity {
+	if q == nil {
+		return nil
+	}
+	if known := s.find(q.measure); known != nil {
+		q, r = known, min(known.rank, r)
+	} else {
+		s.quantities = append(s.quantities, q)
+	}
+	q.rank = r
+	return q
+}
 
-func (s *summary) addAll(measures []measure) {
-	for _, x := range measures {
-		s.add(x)
+func (s *summary) find(x measure) *quantity {
+	if i := slices.IndexFunc(s.quantities, func(q *quantity) bool { return q.is(x) }); i >= 0 {
+		return s.quantities[i]
+	}
+	return nil
+}
+
+func (s *summary) addFigures() {
+	r := ofFirstFigure
+	for _, measures := range s.drawn {
+		for _, x := range measures {
+			q := s.estimate(x)
+			if known := s.add(r, q); q != nil && known.inPercent == q.inPercent && x.heading != analysis.Heading(x.expression) {
+				known.heading = x.heading
+			}
+		}
+		r = ofFile
 	}
 }
 
-// addIf adds statistics that the user has not chosen.
-func (s *summary) addIf(wanted bool, expressions ...string) {
-	for _, x := range measuresOf(true, expressions...) {
-		if wanted {
-			s.addDefault(x)
+// weDraw reports whether a figure of a built-in scenario has a matching measure. Nobody adds a figure there, so its statistics
+// can replace the default ones.
+func (s *summary) weDraw(match func(measure) bool) bool {
+	return s.BuiltIn && slices.ContainsFunc(slices.Concat(s.drawn...), match)
+}
+
+func (s *summary) addVerbose() {
+	for _, x := range requestedMeasures(s.Scenario) {
+		s.add(ofFile, s.estimate(x))
+	}
+	for _, text := range allExpressions {
+		x := newMeasure(text)
+		x.optional = true
+		s.add(ofVerbose, s.estimate(x))
+	}
+}
+
+// addDefault adds a statistic that the user has not chosen, if it is wanted.
+func (s *summary) addDefault(r rank, text string, wanted bool) {
+	if wanted {
+		s.addTypical(r, newMeasure(text))
+	}
+}
+
+// addTypical adds a measure. A median between two modes gives way to the mean, unless censored trials leave that open.
+func (s *summary) addTypical(r rank, x measure) {
+	if s.weDraw(x.asMean().is) && !s.weDraw(x.is) {
+		x = x.asMean()
+	}
+	q := s.estimate(x)
+	if q != nil && x.tree().Function() == "median" && s.Data != nil {
+		isBetweenModes := func(v *verdict.Value) bool { return v != nil && v.Warning == analysis.BetweenModes }
+		isCensored := func(v *verdict.Value) bool { return v != nil && v.Censored+v.Unfinished > 0 }
+		q.mean = s.estimate(x.asMean())
+		if slices.ContainsFunc(q.values, isBetweenModes) && !slices.ContainsFunc(q.values, isCensored) {
+			q = q.mean
 		}
 	}
+	s.add(r, q)
 }
 
-// addDefault adds a statistic that the user has not chosen. A median gives way to a figure's mean of the same column.
-func (s *summary) addDefault(x measure) {
-	replaces := func(m measure) bool { return x.tree().Function() == "median" && (m.is(x) || m.is(x.asMean())) }
-	x.isDefault = true
-	if i := slices.IndexFunc(s.drawn, replaces); i >= 0 {
-		x = s.drawn[i]
+// addMission adds the three quantities that raftzab exists to measure.
+func (s *summary) addMission() {
+	ofElection := func(r rank, text, heading string, wanted bool) {
+		if wanted {
+			s.addTypical(r, measure{expression: text, heading: heading, optional: true})
+		}
 	}
-	s.add(x)
+	ofElection(ofMission, "median(elect_ms)", analysis.Heading("median(elect_ms)"), true)
+	ofElection(ofMission, "share(rounds > 1)", "elections needing more than one round (%)", true)
+	ofElection(ofMission, "share(split_votes > 0)", "elections with a split vote (%)", slices.ContainsFunc(s.Cells, rarelySplits))
+	ofElection(ofEvents, "share(failed_prevotes > 0)", "elections with a failed pre-vote (%)",
+		s.anyTrial(func(t *results.Trial) bool { return t.FailedPreVotes > 0 })) // PreVote turns many second rounds into these
+	startsInTurn := func(c runner.Cell) bool {
+		return c.Spec.Mode == run.Sim && !c.Spec.Settings.Cluster.StartsWithMajority()
+	}
+	ofElection(ofFile, "leader", "leading server", slices.ContainsFunc(s.Cells, startsInTurn)) // the order of the starts decides
+
+	// Under a fault, the mean window falls with the length of the healthy time, so the maximum replaces it.
+	hasWindow := func(c runner.Cell) bool { return !hasFault(c) && c.Sample(column.StalenessWindow).N() > 0 }
+	needsMaximum := func(c runner.Cell) bool { return c.Spec.Settings.Workload.Reads > 0 && !hasWindow(c) }
+	s.addDefault(ofMission, "mean("+column.StalenessWindow+")", slices.ContainsFunc(s.Cells, hasWindow))
+	s.addDefault(ofMission, "median(t_max_ms)", slices.ContainsFunc(s.Cells, needsMaximum))
 }
 
-// addDefaults describes the service, in a scenario whose figures do not say what matters.
-func (s *summary) addDefaults() {
-	hasFault := s.anyCell(func(c *run.Settings) bool { return len(c.Faults) > 0 })
-	hasWorkload := s.anyCell(func(c *run.Settings) bool { return c.Workload.Clients > 0 })
+// addRequests describes the workload.
+func (s *summary) addRequests() {
+	isClosed := func(c runner.Cell) bool { return settings.HasClosedLoop(&c.Spec.Settings) }
+	s.addDefault(ofRequests, "median(throughput_ops_s)", slices.ContainsFunc(s.Cells, isClosed))
+	s.addDefault(ofRequests, "median(read_p50_ms)", true)
+	s.addDefault(ofRequests, "median(commit_p50_ms)", true)
+	// A fault that hits few clients leaves a median as it is. Failed writes leave the tail unknown, and speak for themselves.
+	needsTail := slices.ContainsFunc(s.Cells, hasFault) || !s.scope.Reads
+	s.addDefault(ofRequests, "quantile(write_latency_ms, 0.99)", needsTail && !s.anyTrial(hasFailedWrite))
+	s.addDefault(ofRequests, "max(write_latency_ms)", slices.ContainsFunc(s.Cells, canStallUnseen))
+}
 
-	s.addIf(s.anyTrial(hasStaleRead) && !s.shows(column.StalenessWindow), stalestRead)
-	s.addIf(s.anyCell(settings.HasClosedLoop), "median(throughput_ops_s)")
-	// A fault that hits few clients leaves a median as it is.
-	s.addIf(!hasFault, "median(read_p50_ms)", "median(commit_p50_ms)")
-	// Failed writes leave the tail latency unknown.
-	s.addIf((hasFault || !s.scope.Reads) && !s.anyTrial(hasFailedWrite), "quantile(write_latency_ms, 0.99)")
-	// With slow disks, down_ms would count the gaps between batches.
-	s.addIf(!hasWorkload && !s.anyCell(settings.SlowsDisks), "mean(down_ms)")
-	s.addIf(!hasWorkload, "mean(leader_changes)")
-	s.addIf(s.anyTrial(endsUnstable), "share(settled != 'stable')")
+// addEvents adds what has happened to the cluster, unless the other quantities say it.
+func (s *summary) addEvents() {
+	if slices.ContainsFunc(s.Cells, hasRareOutage) {
+		s.addTypical(ofEvents, measure{expression: "max(" + analysis.LongestWait + ")", heading: "longest write stall of all trials (ms)"})
+	}
+	s.addDefault(ofEvents, "mean(down_ms)", slices.ContainsFunc(s.Cells, hasOtherDowntime))
+	s.addDefault(ofEvents, "mean(stale)", s.anyTrial(func(t *results.Trial) bool { return t.Stale > 0 }))
+	s.addDefault(ofEvents, "mean(reads_failed)", s.anyTrial(func(t *results.Trial) bool { return t.ReadsFailed > 0 }))
+	s.addDefault(ofEvents, "mean(writes_failed)", s.anyTrial(hasFailedWrite))
+
+	// A cluster to which nothing happened would have no table at all.
+	s.addDefault(ofEvents, "mean(leader_changes)", s.quantities == nil || slices.ContainsFunc(s.Cells, hasOtherChanges))
+	if !s.shows("leader_changes") && (s.quantities == nil || slices.ContainsFunc(s.Cells, sometimesKeepsLeader)) {
+		s.addTypical(ofEvents, measure{expression: "share(leader_stayed == 0)", heading: "trials with a leader change (%)"})
+	}
+	s.addDefault(ofEvents, "share(settled != 'stable')",
+		s.anyTrial(func(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }))
+}
+
+func (s *summary) shows(name string) bool {
+	return slices.ContainsFunc(s.quantities, func(q *quantity) bool { return slices.Contains(q.tree().Columns(), name) })
+}
+
+func (s *summary) anyTrial(match func(*results.Trial) bool) bool {
+	return slices.ContainsFunc(s.Cells, func(c runner.Cell) bool { return slices.ContainsFunc(c.Select(true), match) })
 }
 
 // hasOnlyOutage reports whether a cell has the outage but not the longest wait, as the trials of version 1.4 do.
@@ -101,14 +197,44 @@ func (s *summary) hasOnlyOutage(c runner.Cell) bool {
 	return has("outage_ms") && !has(analysis.LongestWait)
 }
 
-func (s *summary) anyCell(match func(*run.Settings) bool) bool {
-	return slices.ContainsFunc(s.specs, func(c *run.Cell) bool { return match(&c.Settings) })
+func hasFault(c runner.Cell) bool          { return len(c.Spec.Settings.Faults) > 0 }
+func hasFailedWrite(t *results.Trial) bool { return t.WritesFailed > 0 }
+
+// hasOtherChanges reports whether a cell has leader changes that its election latency does not tell.
+func hasOtherChanges(c runner.Cell) bool {
+	isFurther := func(t *results.Trial) bool { return t.LeaderChanges > 1 || t.LeaderChanges > 0 && !hasFault(c) }
+	return c.Count(isFurther) > 0 || sometimesKeepsLeader(c)
 }
 
-func (s *summary) anyTrial(match func(*results.Trial) bool) bool {
-	return slices.ContainsFunc(s.Cells, func(c runner.Cell) bool { return slices.ContainsFunc(c.Rows, match) })
+func sometimesKeepsLeader(c runner.Cell) bool {
+	stayed := func(n results.Number) int { return c.Count(func(t *results.Trial) bool { return t.LeaderStayed == n }) }
+	return stayed(0) > 0 && stayed(1) > 0
 }
 
-func hasOtherFault(c *run.Settings) bool { return len(c.Faults) > 0 && !settings.OnlyKillsLeader(c) }
-func hasStaleRead(t *results.Trial) bool { return t.Stale > 0 }
-func endsUnstable(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }
+// rarelySplits reports whether most elections with several rounds had no split vote. Their candidates were rejected instead,
+// as a server with an old log is when it returns from a partition.
+func rarelySplits(c runner.Cell) bool {
+	rejected := c.Count(func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes == 0 })
+	return rejected > c.Count(func(t *results.Trial) bool { return t.SplitVotes > 0 })
+}
+
+// hasOtherDowntime reports whether the longest wait misses most of a trial's downtime, as it does with many short outages.
+func hasOtherDowntime(c runner.Cell) bool {
+	return slices.ContainsFunc(c.Rows, func(t *results.Trial) bool {
+		if !hasFault(c) {
+			return t.DownMS > 0
+		}
+		return float64(t.DownMS) > 2*analysis.RangeOf(t, analysis.LongestWait).Low
+	})
+}
+
+// hasRareOutage reports whether the median hides a trial with a much longer wait.
+func hasRareOutage(c runner.Cell) bool {
+	waits := c.Sample(analysis.LongestWait).Lower.Sample
+	return len(waits) > 0 && slices.Max(waits) > 3*waits.Median()+settings.Milliseconds(c.Spec.Settings.Probe.Interval)
+}
+
+// canStallUnseen reports whether neither probes nor failed writes would reveal an outage, because the clients sat it out.
+func canStallUnseen(c runner.Cell) bool {
+	return hasFault(c) && c.Spec.Settings.Probe.Interval == 0 && c.Count(hasFailedWrite) == 0
+}

@@ -5,122 +5,104 @@ import (
 	"math"
 	"strings"
 
-	"raftzab/bench/verdict"
-	winner "raftzab/internal/analysis/difference"
-	"raftzab/internal/analysis/expression"
-	"raftzab/internal/study/runner"
+	"raftzab/internal/analysis/difference"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
+	"raftzab/results"
 )
 
-// A difference says how a row differs from its base. Its text is the finding, the name of the base, and the amount.
-type difference struct {
-	finding string // such as "better"; empty if the row is not compared
-	link    string // the word before the name of the base
-	amount  string // with a leading space or punctuation
-}
+const (
+	noDifference = "~"
+	notCompared  = "?"
+	points       = "pt"
+)
 
-// text returns the difference in words. The name of the base is empty if the header has it.
-func (d difference) text(base string) string {
-	if d.finding == "" || base == "" {
-		return d.finding + d.amount
+// compare returns how a quantity differs between a cell and its baseline. The Finding is empty if one lacks a number.
+func (s *summary) compare(q *quantity, cell, base int) difference.Result {
+	lacks := func(i int) bool { return q.values[i] == nil || whyNoValue(q, i, s.Cells[i]) != "" }
+	if s.Data == nil || lacks(cell) || lacks(base) {
+		return difference.Result{}
 	}
-	return d.finding + " " + d.link + " " + base + d.amount
-}
-
-// compare returns how the k-th measure of a row differs from that of its base.
-func (s *summary) compare(k, row, base int) difference {
-	if s.values[k][row] == nil || s.values[k][base] == nil || s.Data == nil {
-		return difference{}
-	}
-	x, a, b := s.measures[k], s.side(k, row), s.side(k, base)
-	if of := x.tree().Statistic(); of.Column != "" && !of.Filtered && (a.X == 0) != (b.X == 0) {
-		a.Affected, b.Affected = s.affected(of.Of, row), s.affected(of.Of, base)
-	}
-	r := winner.Compare(x.tree(), a, b)
-	unit := ""
-	if x.inPercent {
-		unit = " points"
-	} else if x.tree().Unit() == "ms" {
-		unit = " ms"
-	}
-	d, size := difference{finding: string(r.Finding), link: "than"}, x.inUnit(magnitude(r.Difference))
-	switch {
-	case r.Finding == winner.NotCompared:
-		return difference{d.finding, "with", ": " + r.Reason}
-	case r.Finding == winner.None && r.Reason != "":
-		return difference{d.finding, "from", ": " + r.Reason}
-	case r.Finding == winner.None:
-		d.link = "from"
-		if brackets := x.inUnit(r.Difference).Texts().Brackets(); brackets != "" && !size.HasOpenEnd() && (a.X != 0 || b.X != 0) {
-			d.amount = " " + brackets + unit
+	a, b := s.side(q, cell), s.side(q, base)
+	if of := q.tree().Statistic(); of.Column != "" && !of.Filtered && (a.X == 0) != (b.X == 0) {
+		if affected := s.affected(of.Of.String()); affected != nil && affected.values[cell] != nil && affected.values[base] != nil {
+			a.Affected, b.Affected = *affected.values[cell], *affected.values[base]
 		}
-	case r.AtLeast:
-		d.amount = " by " + strings.Replace(number.Bounded(size.Value, math.Inf(1), 3), "≥", "at least", 1) + unit
-	case r.ByTrials:
-		count := func(v verdict.Value) float64 { return v.X * float64(v.N) }
-		d.amount = fmt.Sprintf(" by %s%s; %.0f vs. %.0f trials affected", size, unit, count(a.Affected), count(b.Affected))
-	case a.Provisional || b.Provisional: // a ratio would only measure the length of the observation
-		d.amount = " by " + size.String() + unit
-	default:
-		d.amount = " by " + size.String() + unit + relative(a.X, b.X)
 	}
-	if r.NearlyEqual {
-		d.finding = "nearly equal, " + d.finding
-	}
-	d.amount += signsOf(s.columns[k].Texts[row], s.columns[k].Texts[base])
-	if r.Reason != "" {
-		d.amount += "; " + r.Reason
-	}
-	return d
+	return difference.Compare(q.tree(), a, b)
 }
 
-func (s *summary) side(k, row int) winner.Side {
-	return winner.Side{Value: *s.values[k][row], Cell: runner.IDOf(s.specs[row]), Settings: &s.specs[row].Settings}
+func (s *summary) side(q *quantity, cell int) difference.Side {
+	return difference.Side{Value: *q.values[cell], Cell: s.Cells[cell].ID, Settings: &s.Cells[cell].Spec.Settings}
 }
 
-// affected returns the fraction of a row's trials in which a column is above 0, or the zero Value.
-func (s *summary) affected(column *expression.Tree, row int) (v verdict.Value) {
-	if m, err := verdict.CompileMeasure(fmt.Sprintf("share(%s > 0)", column), s.scope); err == nil {
-		v, _ = m.Value(s.Data, &s.series[row], s.Scenario.Seed)
+// affected returns the fraction of trials in which a column is above 0.
+func (s *summary) affected(column string) *quantity {
+	if _, isKnown := s.affectedBy[column]; !isKnown {
+		s.affectedBy[column] = s.estimate(newMeasure(fmt.Sprintf("share(%s > 0)", column)))
 	}
-	return v
+	return s.affectedBy[column]
 }
 
-// magnitude returns a difference without its sign.
-func magnitude(e number.Estimate) number.Estimate {
-	size := number.Estimate{Value: math.Abs(e.Value), Interval: e.Interval}
-	if e.Value < 0 && e.Interval != nil {
-		size.Interval = &number.Range{Low: -e.Interval.High, High: -e.Interval.Low}
-	}
-	return size
-}
-
-// relative returns a change in per cent of the base, or as a factor if it is large.
-func relative(x, base float64) string {
-	switch ratio := x / base; {
-	case base <= 0 || x <= 0:
+// change returns the text of a comparison: a percentage, a factor, or else a difference in the quantity's unit.
+func (p *page) change(q *quantity, cell, base int) string {
+	r := p.compare(q, cell, base)
+	isSingleTrial := q.rank >= ofRequests && q.tree().Function() == "max"
+	if r.Finding == "" || isSingleTrial || min(p.stated[cell], p.stated[base]) < results.LeastForInterval { // see legend
 		return ""
-	case ratio >= 2:
-		return " (" + number.Field(ratio, 2) + "×)"
-	case ratio < 1:
-		return " (-" + number.Share(1-ratio) + ")"
-	default:
-		return " (+" + number.Share(ratio-1) + ")"
 	}
-}
-
-// signsOf returns the signs of the warnings at the ends of some texts. A doubt about a number also concerns its difference.
-func signsOf(texts ...string) (signs string) {
-	for _, text := range texts {
-		for _, sign := range text[len(unsigned(text)):] {
-			if !strings.ContainsRune(signs, sign) {
-				signs += string(sign)
-			}
+	a, b, gap := q.values[cell], q.values[base], q.inUnit(r.Difference)
+	gap.Signed = true
+	unit := ""
+	if q.inPercent {
+		unit = points
+	}
+	text := signed(gap.Value, 2) + unit
+	switch {
+	case r.Finding == difference.NotCompared:
+		return withMarks(notCompared, p.notes.mark("not compared: "+r.Reason, "", ""))
+	case r.Finding == difference.None && r.Reason != "":
+		return withMarks(noDifference, p.notes.mark("no difference shown: "+r.Reason, "", ""))
+	case r.Finding == difference.None:
+		text = noDifference
+	case r.AtLeast && gap.Value > 0:
+		text = strings.Replace(number.Bounded(gap.Value, math.Inf(1), 3), " ", " +", 1) + unit
+	case r.AtLeast:
+		text = number.Bounded(math.Inf(-1), gap.Value, 3) + unit
+	case q.inPercent, b.X <= 0, a.X < 0, a.Provisional, b.Provisional: // for the last two, a ratio would only measure the observation
+	default:
+		text = relative(a.X / b.X)
+	}
+	p.hasTies = p.hasTies || text == noDifference
+	p.hasPoints = p.hasPoints || strings.HasSuffix(text, points)
+	if p.Verbose && gap.Interval != nil && !(estimate.NoneSeen(q.expression, *a) && estimate.NoneSeen(q.expression, *b)) {
+		text += " (" + gap.String() + ")"
+	}
+	if q.mean != nil && r.Finding != difference.None && p.find(q.mean.measure) == nil {
+		if other := p.compare(q.mean, cell, base); other.Reason == "" && other.Finding != difference.None && other.Difference.Value*gap.Value < 0 {
+			means := estimate.OfValue(*q.mean.values[cell]).Short() + " against " + estimate.OfValue(*q.mean.values[base]).Short()
+			text = withMarks(text, p.notes.mark("the "+q.mean.heading+" has the opposite order", means, p.nameOf(cell)))
 		}
 	}
-	return signs
+	return text
 }
 
-func unsigned(text string) string {
-	return strings.TrimRight(text, "*"+number.ModesSign+number.NotRecoveredSign)
+// relative returns a change in per cent, or as a factor if it is large.
+func relative(ratio float64) string {
+	switch percent := 100 * (ratio - 1); {
+	case ratio >= 2:
+		return number.Field(ratio, 2) + "×"
+	case math.Abs(percent) < 99: // only 0 gives -100%
+		return signed(percent, 1) + number.Percent
+	case ratio < 1:
+		return "-" + number.Share(1-ratio)
+	}
+	return "+" + number.Share(ratio-1)
+}
+
+func signed(x float64, digits int) string {
+	if x > 0 {
+		return "+" + number.Field(x, digits)
+	}
+	return number.Field(x, digits)
 }

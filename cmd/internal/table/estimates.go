@@ -1,6 +1,8 @@
 package table
 
 import (
+	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -9,28 +11,28 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/runner"
 	"raftzab/results"
 )
 
 // An estimator gets estimates from the trials of a scenario. If the data files are missing, it uses the summaries.
+//
+// Its Cells are those of the table. Only in the table of all partitions does one of them stand for several of the scenario.
 type estimator struct {
-	*runner.Measurement
+	runner.Measurement
 	scope  verdict.Scope
 	byCell map[string][]results.Summary
-	runs   *analysis.RunChoice // nil if the estimates come from summaries
-
-	// These describe the rows of the table. A row is one cell, except in the table of all partitions.
-	specs  []*run.Cell
-	series []verdict.Series
 }
 
 func newEstimator(m *runner.Measurement) *estimator {
+	s := m.Scenario
 	e := &estimator{
-		Measurement: m,
-		scope:       verdict.Scope{Columns: m.Scenario.Asked(), Reads: m.Scenario.Reads(), Regions: m.Scenario.Regions(), Latencies: m.Scenario.Latencies()},
+		Measurement: *m,
+		scope:       verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Regions: s.Regions(), Latencies: s.Latencies()},
 		byCell:      map[string][]results.Summary{},
 	}
 	for _, c := range m.Cells {
@@ -40,50 +42,97 @@ func newEstimator(m *runner.Measurement) *estimator {
 		key := analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Key()
 		e.byCell[key] = append(e.byCell[key], s)
 	}
-	e.chooseRuns()
+	if m.Data != nil && m.Warnings != nil {
+		m.Warnings.Finder().Runs = analysis.WithProbes()
+	}
 	return e
 }
 
-// addRow adds a row for the cells that have the system, the mode, the case and the swept values of spec.
-func (e *estimator) addRow(spec *run.Cell) {
-	e.specs = append(e.specs, spec)
-	e.series = append(e.series, verdict.Series{
-		System:   spec.System,
-		Settings: append([]results.Setting{{Key: "mode", Value: string(spec.Mode)}, {Key: "case", Value: spec.Case}}, spec.Swept...),
-		Probed:   e.runs.UsesProbes(spec.System),
+// seriesOf selects the trials of a cell. Of two runs it takes that with probes, so that the election explains the stall beside it.
+func seriesOf(id analysis.ID) *verdict.Series {
+	return &verdict.Series{
+		System:   id.System,
+		Settings: append([]results.Setting{{Key: "mode", Value: id.Mode}, {Key: "case", Value: id.Case}}, id.Swept...),
+		Probed:   true,
 		Where: func(c *verdict.Cell) bool { // the settings find the cells without a search, but only this excludes all others
 			lacks := func(s results.Setting) bool { return !slices.Contains(c.Swept, s) }
-			return c.System == spec.System && c.Mode == string(spec.Mode) && c.Case == spec.Case && !slices.ContainsFunc(spec.Swept, lacks)
+			return c.System == id.System && c.Mode == id.Mode && c.Case == id.Case && !slices.ContainsFunc(id.Swept, lacks)
 		},
-	})
+	}
 }
 
-// estimates returns the estimate of a measure for each row, with nil for a row that has none.
-func (e *estimator) estimates(x measure, compiled *verdict.Measure) []*verdict.Value {
-	skipsObserved := !x.required && !x.isObservable()
-	isTail := !x.required && x.tree().Function() == "quantile"
-	all := make([]*verdict.Value, len(e.specs))
-	for i, c := range e.specs {
-		if (skipsObserved && !settings.StudiesElection(&c.Settings)) || hasNoMeaning(x.tree().Columns(), &c.Settings.Workload) {
-			continue
+// A quantity is a measure with its estimates.
+type quantity struct {
+	measure
+	compiled *verdict.Measure // nil for a column with texts
+	values   []*verdict.Value // by cell; nil if there is no estimate
+	texts    []string         // by cell, for a column with texts
+	mean     *quantity        // for a median that the user has not chosen
+}
+
+// estimate returns nil if no cell has a value.
+func (e *estimator) estimate(x measure) *quantity {
+	q := &quantity{measure: x, values: make([]*verdict.Value, len(e.Cells)), texts: make([]string, len(e.Cells))}
+	q.compiled, _ = verdict.CompileMeasure(x.expression, e.scope) // a default can name a column that the scenario lacks
+	isText, hasValue := results.ColumnOf(x.expression).Name != "", false
+	for i, c := range e.Cells {
+		if isText {
+			q.texts[i] = commonText(c, x.expression)
+		} else if q.compiled != nil {
+			q.values[i] = e.valueIn(c, q)
 		}
-		var v verdict.Value
-		var err error
-		id := runner.IDOf(c)
-		if e.Data != nil {
-			v, err = compiled.Value(e.Data, &e.series[i], e.Scenario.Seed)
-		} else {
-			v, err = storedMedian(x.expression, e.byCell[id.Key()])
-		}
-		if err != nil || v.N == 0 || (isTail && v.N < results.LeastForTails) { // too few trials have a value
-			continue
-		}
-		if e.Data == nil && e.Warnings != nil {
-			v.Warnings = strings.Join(e.Warnings.Finder().Sheet().Add(id, v.Warning, warning.ColumnsIn(x.expression)...), " ")
-		}
-		all[i] = &v
+		hasValue = hasValue || q.values[i] != nil || q.texts[i] != ""
 	}
-	return all
+	if !hasValue {
+		return nil
+	}
+	q.inPercent = !isText && estimate.SaysPercent(x.heading) && estimate.IsShare(q.compiled)
+	return q
+}
+
+func (e *estimator) valueIn(c runner.Cell, q *quantity) *verdict.Value {
+	x := &c.Spec.Settings
+	if q.optional && !q.isObservable() && !settings.StudiesElection(x) || hasNoMeaning(q.tree().Columns(), &x.Workload) {
+		return nil
+	}
+	var v verdict.Value
+	var err error
+	if e.Data != nil {
+		v, err = q.compiled.Value(e.Data, seriesOf(c.ID), e.Scenario.Seed)
+	} else {
+		v, err = storedMedian(q.expression, e.byCell[c.Key()])
+	}
+	if err != nil || v.N == 0 || q.optional && q.tree().Function() == "quantile" && v.N < results.LeastForTails {
+		return nil
+	}
+	if e.Data == nil && e.Warnings != nil {
+		v.Warnings = strings.Join(e.Warnings.Finder().Sheet().Add(c.ID, v.Warning, warning.ColumnsIn(q.expression)...), " ")
+	}
+	return &v
+}
+
+// commonText returns the most frequent value of a column with texts. If the cell has other values too, the frequency follows.
+func commonText(c runner.Cell, name string) string {
+	counts, common, n := map[string]int{}, "", 0
+	for _, row := range c.Select(true) {
+		switch reason := row.State(name).Reason; reason {
+		case "":
+			counts[fmt.Sprint(row.Value(name))]++
+			n++
+		case states.Unfinished:
+			counts[reason]++
+			n++
+		}
+	}
+	for _, text := range slices.Sorted(maps.Keys(counts)) {
+		if counts[text] > counts[common] {
+			common = text
+		}
+	}
+	if counts[common] < n {
+		common += fmt.Sprintf(" (%d of %d)", counts[common], n)
+	}
+	return common
 }
 
 // isObservable reports whether the measure describes no single election. Trials that only observe a healthy cluster show

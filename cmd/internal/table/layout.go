@@ -3,167 +3,276 @@ package table
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"raftzab/internal/text/terminal"
 )
 
-// A section has the rows of one measure. All sections share the columns of one table.
-type section struct {
+// A group is a heading above some columns.
+type group struct {
 	heading string
-	rows    []row
+	columns []terminal.Column
 }
 
-// A row has the texts of one measure in one cell.
-type row struct {
-	cell          int // position in the columns of names
-	trials, value string
-	difference    difference
-	base          string // the name of the row from which it differs
-	isOpen        bool   // the value is not exactly known
-	isNone        bool   // the value says that no trial has the event, and names the number of trials
-	alsoFor       []int  // further cells that have the same value
+// A quantityTexts has the finished texts of one quantity in a grid, by row and column.
+type quantityTexts struct {
+	heading          string
+	entries, changes [][]string
 }
 
-// nameIn returns the row's text in a column of names.
-func (r row) nameIn(c terminal.Column) string {
-	if slices.ContainsFunc(r.alsoFor, func(i int) bool { return c.Texts[i] != c.Texts[r.cell] }) {
-		return "all"
-	}
-	return c.Texts[r.cell]
+func (t quantityTexts) hasChanges() bool { return strings.Join(slices.Concat(t.changes...), "") != "" }
+
+// A style is one way to lay out a grid.
+type style struct {
+	hasLabels  bool // the cases have their labels, and not their names
+	sideBySide bool // otherwise each cell has its own line
 }
 
-// printSections prints a table. If its lines are too long, a system that all rows share moves above the table. The first cases
-// and swept keys can also leave their columns. Their values then stand in further rows.
-func printSections(out io.Writer, names []terminal.Column, sections []section) {
-	first := 0
-	for first < len(names) && (names[first].Header == "system" || names[first].Header == "mode") {
-		first++
+// layOut returns the lines of the grid in the first style that fits. If the settings alone are too wide, letters stand for them.
+func (g *grid) layOut(all []quantityTexts) (lines []string) {
+	for _, s := range []style{{true, true}, {false, true}, {true, false}, {false, false}} {
+		if lines = g.linesIn(s, all); terminal.Widest(lines) <= terminal.Width {
+			return lines
+		}
 	}
-	best, leastCost := formatSections(names, nil, sections)
-	if first > 0 && first < len(names) && leastCost > len(best) && len(slices.Compact(slices.Clone(names[0].Texts))) == 1 {
-		fmt.Fprintln(out, names[0].Header+": "+names[0].Texts[0])
-		printSections(out, names[1:], sections)
-		return
+	names, groups := g.columnsIn(style{}, all)
+	var key []string
+	for range names {
+		widest := &names[0]
+		for i := range names {
+			if terminal.Widest(names[i].Texts) > terminal.Widest(widest.Texts) {
+				widest = &names[i]
+			}
+		}
+		key = append(key, abbreviate(widest)...)
+		if lines = pack(names, groups); terminal.Widest(lines) <= terminal.Width {
+			break
+		}
 	}
-	for _, kept := range [][]terminal.Column{names, withShortKeys(names)} {
-		for end := first; end <= len(names); end++ {
-			if lines, cost := formatSections(slices.Concat(kept[:first], kept[end:]), names[first:end], sections); cost < leastCost {
-				best, leastCost = lines, cost
+	return append(lines, key...)
+}
+
+// abbreviate numbers the values of a column, and returns the lines that explain the numbers.
+func abbreviate(c *terminal.Column) (key []string) {
+	var values []string
+	for i, text := range c.Texts {
+		if !slices.Contains(values, text) {
+			values = append(values, text)
+			key = append(key, terminal.Wrap("", "  ", fmt.Sprintf("%s #%d: %s", c.Header, len(values), text), terminal.Width)...)
+		}
+		c.Texts[i] = fmt.Sprint("#", 1+slices.Index(values, text))
+	}
+	return key
+}
+
+// linesIn puts the quantities side by side if they fit, and otherwise takes the shorter arrangement. A single setting needs no
+// line of its own.
+func (g *grid) linesIn(s style, all []quantityTexts) []string {
+	names, groups := g.columnsIn(s, all)
+	packed := pack(names, groups)
+	if !s.sideBySide || len(g.rows) > 1 && !slices.Contains(packed[1:], "") {
+		return packed
+	}
+	stacked := stack(names, groups)
+	if len(g.rows) == 1 || terminal.Widest(stacked) <= terminal.Width && len(stacked) < len(packed) {
+		return stacked
+	}
+	return packed
+}
+
+// columnsIn returns the columns that name the lines, and a group for each quantity.
+func (g *grid) columnsIn(s style, all []quantityTexts) (names []terminal.Column, groups []group) {
+	textsOf := func(d *dimension) []string {
+		if s.hasLabels {
+			return d.labels
+		}
+		return d.names
+	}
+	type place struct{ row, column int }
+	var lines []place
+	for k, r := range g.rows {
+		for column, cell := range r {
+			if s.sideBySide && column == 0 || !s.sideBySide && cell != noCell {
+				lines = append(lines, place{k, column})
 			}
 		}
 	}
-	for _, line := range best {
-		fmt.Fprintln(out, line)
+	newColumn := func(header string, text func(place) string) terminal.Column {
+		c := terminal.Column{Header: header}
+		for _, at := range lines {
+			c.Texts = append(c.Texts, text(at))
+		}
+		return c
 	}
+	for _, d := range g.down {
+		names = append(names, newColumn(d.key, func(at place) string { return g.rows[at.row].textIn(textsOf(d)) }))
+	}
+	headers := []string{""}
+	if d := g.across; d != nil && s.sideBySide {
+		headers = nil
+		for _, cells := range g.columns {
+			headers = append(headers, d.headerOf(textsOf(d)[cells[0]]))
+		}
+	} else if d != nil {
+		names = append(names, newColumn(d.key, func(at place) string { return textsOf(d)[g.columns[at.column][0]] }))
+	}
+	for _, q := range all {
+		x := group{heading: q.heading}
+		for k, header := range headers {
+			x.columns = append(x.columns,
+				newColumn(header, func(at place) string { return q.entries[at.row][at.column+k] }),
+				newColumn("Δ", func(at place) string { return q.changes[at.row][at.column+k] }))
+		}
+		groups = append(groups, x)
+	}
+	return names, groups
 }
 
-// withShortKeys drops the section from the swept protocol options, whose values are usually narrower than their keys.
-func withShortKeys(names []terminal.Column) []terminal.Column {
-	short := slices.Clone(names)
-	for i, c := range names {
-		if strings.HasPrefix(c.Header, "raft.") || strings.HasPrefix(c.Header, "zab.") {
-			short[i].Header = shortKey(c.Header)
+// stack puts the groups below each other, with their headings on the left and one header for all.
+func stack(names []terminal.Column, groups []group) []string {
+	const narrowestHeading = 24
+	all := make([]terminal.Column, len(names)+len(groups[0].columns))
+	for _, x := range groups {
+		for k, c := range slices.Concat(names, x.columns) {
+			all[k] = terminal.Column{Header: c.Header, Texts: append(all[k].Texts, pick(c.Texts, linesWithValues(x), "")...)}
 		}
 	}
-	return short
-}
-
-func shortKey(key string) string { return key[strings.LastIndex(key, ".")+1:] }
-
-// formatSections returns the lines of a table. A difference that does not fit stands below its row. The cost is the number of
-// lines, plus a penalty for such rows, and a high one for lines that are still too long.
-func formatSections(names, moved []terminal.Column, sections []section) (lines []string, cost int) {
-	texts := tableTexts(names, sections)
-	widths := make([]int, len(texts[0])-1)
-	for _, cells := range texts {
-		for j := range widths {
-			widths[j] = max(widths[j], terminal.Widest(cells[j:j+1]))
-		}
-	}
-	addNext := func() {
-		line := "  "
-		for j, width := range widths {
-			line += fmt.Sprintf("%-*s  ", width, texts[0][j])
-		}
-		last := texts[0][len(widths)]
-		if whole := strings.TrimRight(line+last, " "); terminal.Widest([]string{whole}) <= terminal.Width {
-			lines = append(lines, whole)
+	body := block(all[:len(names)], []group{{columns: all[len(names):]}})[1:]
+	room, header := terminal.Width-3-terminal.Widest(body), len(body)-len(all[0].Texts)
+	left, right, body := make(box, header), box(slices.Clone(body[:header])), body[header:]
+	for _, x := range groups {
+		n := len(linesWithValues(x))
+		if room < narrowestHeading { // the heading takes its own line
+			right = slices.Concat(right, wrap(x.heading+":"), body[:n])
 		} else {
-			lines = append(lines, strings.TrimRight(line, " "))
-			for _, part := range terminal.Wrap("", "", last, terminal.Width) {
-				lines = append(lines, fmt.Sprintf("%*s", terminal.Width, part))
-			}
-			cost += 2 + 100*max(0, terminal.Widest([]string{line})-2-terminal.Width)
+			heading := terminal.Wrap("", "  ", x.heading, room)
+			height := max(n, len(heading))
+			left = slices.Concat(left, heading, make(box, height-len(heading)))
+			right = slices.Concat(right, body[:n], make(box, height-n))
 		}
-		texts = texts[1:]
+		body = body[n:]
 	}
-	if len(texts) > 1 {
-		addNext()
+	if room < narrowestHeading {
+		return append([]string{""}, right...)
 	}
-	for k, s := range sections {
-		if k == 0 || s.heading != sections[k-1].heading { // a figure can have one measure for each case
-			lines = append(lines, terminal.Wrap("", "    ", s.heading, terminal.Width)...)
-		}
-		previous := ""
-		for _, r := range s.rows {
-			if label := labelOf(moved, r); label != previous {
-				lines = append(lines, terminal.Wrap(" ", "    ", cmp.Or(label, "any setting")+":", terminal.Width)...)
-				previous = label
-			}
-			addNext()
-		}
-	}
-	return lines, cost + len(lines)
+	return append([]string{""}, beside(3, left, right)...)
 }
 
-// tableTexts returns the texts of the header and of all rows. If all rows have the same base, only the header names it.
-func tableTexts(names []terminal.Column, sections []section) [][]string {
-	var rows []row
-	var bases []string
-	for _, s := range sections {
-		rows = append(rows, s.rows...)
-	}
-	for _, r := range rows {
-		if r.difference.finding != "" && !slices.Contains(bases, r.base) {
-			bases = append(bases, r.base)
+// linesWithValues returns the positions of the lines in which one of some groups has a text.
+func linesWithValues(groups ...group) (lines []int) {
+	for i := range groups[0].columns[0].Texts {
+		hasText := func(c terminal.Column) bool { return c.Texts[i] != "" }
+		if slices.ContainsFunc(groups, func(x group) bool { return slices.ContainsFunc(x.columns, hasText) }) {
+			lines = append(lines, i)
 		}
 	}
-	var header []string
+	return lines
+}
+
+// pack puts as many groups into each block as fit. A group that does not even fit alone makes its lines too long.
+func pack(names []terminal.Column, groups []group) (lines []string) {
+	for len(groups) > 0 {
+		n := 1
+		for n < len(groups) && terminal.Widest(block(names, groups[:n+1])) <= terminal.Width {
+			n++
+		}
+		lines = append(lines, block(names, groups[:n])...)
+		groups = groups[n:]
+	}
+	return lines
+}
+
+// block returns an empty line, the headings, the headers, and each line that has a value.
+func block(names []terminal.Column, groups []group) []string {
+	shown := linesWithValues(groups...)
+	var left []box
 	for _, c := range names {
-		header = append(header, c.Header)
-	}
-	switch len(bases) {
-	case 0:
-		header = append(header, "n", "value", "")
-	case 1:
-		header = append(header, "n", "value", "compared with "+bases[0])
-	default:
-		header = append(header, "n", "value", "comparison")
-	}
-	all := [][]string{header}
-	for _, r := range rows {
-		var texts []string
-		for _, c := range names {
-			texts = append(texts, cmp.Or(r.nameIn(c), "-"))
+		section, key, isKey := strings.Cut(c.Header, ".")
+		texts := pick(c.Texts, shown, "-")
+		if isKey && len(c.Header) > terminal.Widest(texts) {
+			left = append(left, slices.Concat(box{section + ".", key}, texts))
+		} else {
+			left = append(left, slices.Concat(box{c.Header}, texts))
 		}
-		if len(bases) == 1 {
-			r.base = ""
+	}
+	parts := []box{beside(2, left...)}
+	for _, x := range groups {
+		parts = append(parts, x.box(shown))
+	}
+	lines := beside(3, slices.DeleteFunc(parts, func(b box) bool { return b == nil })...)
+	return append([]string{""}, lines...)
+}
+
+func pick(texts []string, rows []int, missing string) (some []string) {
+	for _, i := range rows {
+		some = append(some, cmp.Or(texts[i], missing))
+	}
+	return some
+}
+
+// A box is a rectangle of text, by line.
+type box []string
+
+// box returns some lines of the group's columns that have values, below their headers and the heading.
+func (x group) box(rows []int) box {
+	var columns []box
+	for _, c := range slices.DeleteFunc(slices.Clone(x.columns), terminal.Column.Empty) {
+		texts := pick(c.Texts, rows, "-")
+		if c.Header == "Δ" {
+			texts = pick(c.Texts, rows, "")
 		}
-		all = append(all, append(texts, cmp.Or(r.trials, "-"), r.value, r.difference.text(r.base)))
+		texts = alignNumbers(texts)
+		if c.Header != "" {
+			texts = append(fold(c.Header, terminal.Widest(texts), 2), texts...)
+		}
+		columns = append(columns, texts)
+	}
+	b := beside(2, columns...)
+	if x.heading == "" {
+		return b
+	}
+	return append(fold(x.heading, terminal.Widest(b), 3), b...)
+}
+
+// fold wraps a text to a width, or to the next greater one at which it needs at most some lines.
+func fold(text string, width, most int) []string {
+	for width = max(width, terminal.Widest(strings.Fields(text))); ; width++ {
+		if lines := terminal.Wrap("", "", text, width); len(lines) <= most {
+			return lines
+		}
+	}
+}
+
+// alignNumbers indents the texts that begin with a number, so that their units digits are below each other.
+func alignNumbers(texts []string) []string {
+	whole := func(text string) int { return len(text) - len(strings.TrimLeft(text, "+-~?0123456789")) }
+	most := 0
+	for _, text := range texts {
+		most = max(most, whole(text))
+	}
+	for i, text := range texts {
+		if n := whole(text); n > 0 {
+			texts[i] = strings.Repeat(" ", most-n) + text
+		}
+	}
+	return texts
+}
+
+// beside puts boxes side by side, with their last lines level.
+func beside(gap int, boxes ...box) (all box) {
+	for _, b := range boxes {
+		if missing := len(b) - len(all); missing > 0 {
+			all = append(make(box, missing), all...)
+		}
+	}
+	width := 0
+	for _, b := range boxes {
+		for i, line := range b {
+			k := len(all) - len(b) + i
+			all[k] = strings.TrimRight(fmt.Sprintf("%-*s%s", width, all[k], line), " ")
+		}
+		width += terminal.Widest(b) + gap
 	}
 	return all
-}
-
-// labelOf names the values that a row has in some columns.
-func labelOf(columns []terminal.Column, r row) string {
-	var parts []string
-	for _, c := range columns {
-		if text := r.nameIn(c); text != "" {
-			parts = append(parts, c.Header+" "+text)
-		}
-	}
-	return strings.Join(parts, ", ")
 }

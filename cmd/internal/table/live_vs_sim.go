@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
+	"strings"
 
-	"raftzab/bench/run"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/catalog"
@@ -16,29 +17,32 @@ import (
 
 // PrintLiveVsSim prints a table that compares live with simulated cells.
 func PrintLiveVsSim(out io.Writer, all []results.Comparison) {
-	var cells []*run.Cell
-	columns := newColumns("measure", "live ms", "simulated ms", "difference [95%]", "relative", "KS distance (5%)",
-		"n live", "n simulated")
+	var columns []terminal.Column
+	for _, header := range []string{"cell", "measure", "live ms", "simulated ms", "difference [95%]", "relative",
+		"KS distance (5%)", "n live", "n simulated"} {
+		columns = append(columns, terminal.Column{Header: header})
+	}
 	median := func(s results.Side) string {
 		return analysis.Warned(estimate.OfSide(s).String(), s.Warning)
 	}
 	trials := func(s results.Side) string {
-		return formatTrialCount(s.N, s.Kept) + number.Incomplete(s.Censored, s.LeftOut)
+		return strconv.Itoa(s.N) + strings.Repeat(number.DisturbedSign, min(1, s.Kept)) + number.Incomplete(s.Censored, s.LeftOut)
 	}
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {
-			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
-			texts := append([]string{m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
-			texts = append(texts, trials(m.Live), trials(m.Simulated))
-			addRow(columns, texts...)
+			name := strings.Join(strings.Fields(analysis.ID{System: c.Live, Case: c.Case, Swept: c.Swept}.String()), " ")
+			texts := append([]string{name, m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
+			for k, text := range append(texts, trials(m.Live), trials(m.Simulated)) {
+				columns[k].Texts = append(columns[k].Texts, text)
+			}
 		}
 	}
-	if len(cells) == 0 {
+	if columns[0].Empty() {
 		return
 	}
 	fmt.Fprintln(out)
-	terminal.PrintTable(out, append(cellColumns(cells, true), columns[0]), columns[1:])
+	terminal.PrintTable(out, columns[:2], columns[2:])
 	if slices.ContainsFunc(all, func(c results.Comparison) bool {
 		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
 	}) {

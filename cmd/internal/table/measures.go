@@ -20,28 +20,18 @@ import (
 type measure struct {
 	expression string // in its canonical spelling; for a column with texts, its name
 	heading    string // the same in words, with the unit
-	required   bool   // it is printed even for the first election of an observed cluster, and for few trials
-	isDefault  bool   // the user has not chosen its statistic
-
-	compiled  *verdict.Measure // nil for a column with texts, and for a default that the summary has not added
-	inPercent bool             // the heading says so, and the expression is a share
+	rank       rank
+	optional   bool // it is left out for the first election of an observed cluster, and for few trials
+	inPercent  bool // the heading says so, and the expression is a share
 }
 
-func measuresOf(required bool, expressions ...string) (all []measure) {
-	for _, text := range expressions {
-		all = append(all, measure{expression: expression.Parse(text).String(), heading: analysis.Heading(text), required: required})
-	}
-	return all
-}
-
-// percentage returns a share that the table prints in per cent. The heading must say so.
-func percentage(share, heading string) measure {
-	return measure{expression: share, heading: heading, inPercent: true}
+func newMeasure(text string) measure {
+	return measure{expression: expression.Parse(text).String(), heading: analysis.Heading(text)}
 }
 
 // allExpressions lists the measures of the verbose table, most important first.
 var allExpressions = []string{
-	"median(elect_ms)", longestWait, "median(outage_ms)", "median(join_ms)",
+	"median(elect_ms)", "median(longest_wait_ms)", "median(outage_ms)", "median(join_ms)",
 	"median(throughput_ops_s)", "mean(own_write_missed)", "mean(stale)",
 	"median(up)", "median(down_ms)", "median(leader_changes)", "median(overlap_ms)",
 	"median(commit_p50_ms)", "median(read_p50_ms)",
@@ -55,17 +45,6 @@ var allExpressions = []string{
 	"mean(up)", "mean(down_ms)", "share(failed_prevotes > 0)",
 }
 
-// withDistinctHeadings adds the name of its column to each heading that a measure of another column also has.
-func withDistinctHeadings(all []measure) []measure {
-	distinct := slices.Clone(all)
-	for i, m := range all {
-		if slices.ContainsFunc(all, func(o measure) bool { return o.heading == m.heading && o.column() != m.column() }) {
-			distinct[i].heading += ", " + m.column()
-		}
-	}
-	return distinct
-}
-
 // column returns the first column that the measure names.
 func (m measure) column() string {
 	for _, name := range m.tree().Columns() {
@@ -76,11 +55,12 @@ func (m measure) column() string {
 	return m.expression
 }
 
-// is reports whether two measures differ at most in where their factor is written.
+// is reports whether two measures differ at most in where their factor is written, which can be the heading's per cent.
 func (m measure) is(other measure) bool {
 	a, factorA := m.tree().Unscaled()
 	b, factorB := other.tree().Unscaled()
-	return factorA == factorB && a.String() == b.String()
+	isScaled := m.inPercent && factorB == 100*factorA || other.inPercent && factorA == 100*factorB
+	return (factorA == factorB || isScaled) && a.String() == b.String()
 }
 
 // asMean returns the measure with the mean in place of the median.
@@ -134,7 +114,7 @@ func requestedMeasures(s *scenario.Scenario) (all []measure) {
 		case c.Numeric: // the median of a count hides rare events
 			text = "mean(" + name + ")"
 		}
-		all = append(all, measuresOf(true, text)...)
+		all = append(all, newMeasure(text))
 	}
 	return all
 }
@@ -146,38 +126,36 @@ var (
 	repeatsTheRow = []string{"n", "low", "high"}
 )
 
-// figureMeasures returns the statistics that some figures show.
-func figureMeasures(figures []figure.Figure, scope verdict.Scope) (all []measure) {
-	for _, f := range figures {
-		texts := f.Measures
-		if f.Y != "" {
-			texts = []string{f.Y}
-		}
-		isSame := func(text, phase string) bool { return expression.Parse(text).String() == phase }
-		if f.Mark == figure.Phases && slices.EqualFunc(texts, phases, isSame) {
-			all = append(all, measuresOf(true, "mean(elect_ms)")...)
-		}
-		if expression.Parse(f.X).Statistics() != nil {
-			texts = append(slices.Clip(texts), f.X)
-		}
-		for i, text := range texts {
-			text = expression.Parse(text).String()
-			for _, m := range measuresOfCell(text, f.Mark, scope) {
-				// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
-				// Over time it may say "per second", whereas the table describes whole trials.
-				isAboutAll := f.Where == "" && !f.ShowsColumnsOverTime() && (m.expression == text || m.expression == "median("+text+")")
-				if isAboutAll && i < len(f.Labels) && (f.Y != "" || len(m.compiled.Operands()) > 1) {
-					m.heading = analysis.LabelledHeading(m.expression, f.Labels[i])
-				}
-				all = append(all, m)
+// figureMeasures returns the statistics that a figure shows.
+func figureMeasures(f figure.Figure, scope verdict.Scope) (all []measure) {
+	texts := f.Measures
+	if f.Y != "" {
+		texts = []string{f.Y}
+	}
+	isSame := func(text, phase string) bool { return expression.Parse(text).String() == phase }
+	if f.Mark == figure.Phases && slices.EqualFunc(texts, phases, isSame) {
+		all = append(all, newMeasure("mean(elect_ms)"))
+	}
+	if expression.Parse(f.X).Statistics() != nil {
+		texts = append(slices.Clip(texts), f.X)
+	}
+	for i, text := range texts {
+		text = expression.Parse(text).String()
+		for _, m := range measuresOfCell(text, f.Mark, scope) {
+			// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
+			// Over time it may say "per second", whereas the table describes whole trials.
+			isAboutAll := f.Where == "" && !f.ShowsColumnsOverTime() && (m.expression == text || m.expression == "median("+text+")")
+			if isAboutAll && i < len(f.Labels) && (f.Y != "" || len(m.tree().Statistics()) > 1) {
+				m.heading = analysis.LabelledHeading(m.expression, f.Labels[i])
 			}
+			all = append(all, m)
 		}
 	}
 	return all
 }
 
 // measuresOfCell returns the numbers that a single cell has for an expression of a figure. An expression that compares cells,
-// such as a ratio of two systems, gives its operands.
+// such as a ratio of two systems, gives its operands. The results name no system or case, because the table's grid does.
 func measuresOfCell(text, mark string, scope verdict.Scope) (all []measure) {
 	text = expression.Parse(text).String()
 	m, err := verdict.CompileMeasure(text, scope)
@@ -192,16 +170,17 @@ func measuresOfCell(text, mark string, scope verdict.Scope) (all []measure) {
 	default:
 		return measuresOfCell("median("+text+")", "", scope)
 	}
-	first := m.Operands()[0]
-	if slices.ContainsFunc(m.Operands(), func(o verdict.Operand) bool { return !maps.Equal(o.Fixed, first.Fixed) }) {
-		for _, o := range m.Operands() {
-			all = append(all, measuresOfCell(o.Statistic, "", scope)...)
-		}
+	var replacements []string
+	first, compares := m.Operands()[0], false
+	for _, o := range m.Operands() {
+		all, replacements = append(all, newMeasure(o.Statistic)), append(replacements, o.Text, o.Statistic)
+		compares = compares || !maps.Equal(o.Fixed, first.Fixed)
+	}
+	switch {
+	case compares:
 		return all
+	case len(first.Fixed) > 0:
+		text = strings.NewReplacer(replacements...).Replace(m.Formula())
 	}
-	x := measure{expression: text, heading: analysis.Heading(text), required: true, compiled: m}
-	if len(first.Fixed) > 0 && m.Formula() == first.Text { // the rows name the cells
-		x.heading = analysis.Heading(first.Statistic)
-	}
-	return []measure{x}
+	return []measure{newMeasure(text)}
 }

@@ -1,53 +1,171 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis/estimate"
+	"raftzab/internal/analysis/difference"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
+	"raftzab/internal/column"
+	"raftzab/internal/scenario"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/terminal"
 	"raftzab/results"
 )
 
-// BoundsNote explains the texts of number.Bounded.
-const BoundsNote = `≥, "to", unknown: unfinished (open) trials can change the number, so only its bounds are shown. ` +
-	"Raising the limit or observe setting can make it exact"
-
-// printSigns explains the table in at most three lines.
-func (s *summary) printSigns(out io.Writer) {
-	has := func(match func(*verdict.Value) bool) bool {
-		return slices.ContainsFunc(slices.Concat(s.values...), func(v *verdict.Value) bool { return v != nil && match(v) })
+// noteLines returns all that stands below the table.
+func (p *page) noteLines() (lines []string) {
+	most := 3 // lines of a note
+	if p.Verbose {
+		most = math.MaxInt32
 	}
-	text := "n: trials. In brackets: 95% intervals, unless zero-width"
-	if has(func(v *verdict.Value) bool { return v.N < results.LeastForInterval }) {
-		text += fmt.Sprintf("; intervals need n = %d", results.LeastForInterval)
-	} else if !s.Verbose {
-		text += ". --verbose prints all numbers"
+	for i, n := range p.notes {
+		lines = append(lines, n.lines(superscript(i+1)+" ", most)...)
 	}
-	fmt.Fprintln(out, text)
-	if has(func(v *verdict.Value) bool { return v.Censored > 0 }) {
-		fmt.Fprintln(out, "censored: trials in n that ended before the measurement did, or whose value is a failed request")
+	for _, n := range p.countNotes() {
+		lines = append(lines, n.lines("", most)...)
 	}
-	if has(func(v *verdict.Value) bool { return v.Bounds != nil }) {
-		fmt.Fprintln(out, `≥, "to", unknown: censored trials give only bounds; a longer limit or observe setting may fix this`)
+	for _, text := range slices.Concat(p.conditionNotes(), p.legend(), p.quantityNotes(), modelNotes(p.Cells)) {
+		lines = append(lines, wrap(text)...)
 	}
+	return lines
 }
 
-// printColumnDocs describes the columns of a verbose table.
-func (s *summary) printColumnDocs(out io.Writer) {
-	shown := s.shownColumns()
+// legend explains the signs that the page has.
+func (p *page) legend() (texts []string) {
+	signs := "±, [ ]: 95% interval."
+	if p.hasTies {
+		signs += " " + noDifference + ": no difference shown."
+	}
+	if p.hasPoints {
+		signs += " " + points + ": percentage points."
+	}
+	if !p.Verbose {
+		signs += " All numbers: --verbose"
+	}
+	texts = append(texts, signs)
+	if slices.Min(p.stated) < results.LeastForInterval {
+		texts = append(texts, fmt.Sprintf("fewer than %d trials give no interval, and are not compared", results.LeastForInterval))
+	}
+	if p.hasBounds {
+		texts = append(texts, `≥, "to", unknown: bounds, as the trials ended first (censored); a longer limit or observe may help`)
+	}
 	for _, c := range results.Columns {
-		if s.Verbose && slices.Contains(shown, c.Name) {
-			terminal.PrintWrapped(out, c.Name+": "+c.Doc)
+		if p.Verbose && p.shows(c.Name) {
+			texts = append(texts, c.Name+": "+c.Doc)
 		}
 	}
+	return texts
+}
+
+// countNotes returns a note for each way in which trials did not go as planned.
+func (s *summary) countNotes() (all []*note) {
+	add := func(text string, count func(runner.Cell) int) {
+		n := &note{text: text}
+		for i, c := range s.Cells {
+			if k := count(c); k > 0 {
+				n.add(fmt.Sprintf("%d of %d", k, c.Trials()+c.Failed), s.nameOf(i))
+			}
+		}
+		if n.details != nil {
+			all = append(all, n)
+		}
+	}
+	add("trials that violated an invariant, included above", func(c runner.Cell) int {
+		return c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
+	})
+	add("trials that failed with an error, such as a server exiting, excluded above", func(c runner.Cell) int { return c.Failed })
+	add("trials with no leader before the fault or workload began, excluded above", func(c runner.Cell) int {
+		noLeader, _ := c.LeftOut()
+		return noLeader
+	})
+	add("trials with no fault, excluded above (check the fault's target, or raise the limit setting)", func(c runner.Cell) int {
+		_, noFault := c.LeftOut()
+		return noFault
+	})
+	add("trials in which a running server neither led nor followed in the last third of observe time", func(c runner.Cell) int {
+		return c.Count(func(t *results.Trial) bool { return t.Outside > 0 })
+	})
+	if s.quantities == nil && all == nil {
+		add("trials that measured nothing (add a fault or a workload)", func(c runner.Cell) int { return c.Trials() })
+	}
+	return all
+}
+
+// conditionNotes names the keys in which compared cells differ although the table does not show them.
+func (s *summary) conditionNotes() (texts []string) {
+	side := func(i int) difference.Side {
+		return difference.Side{Cell: s.Cells[i].ID, Settings: &s.Cells[i].Spec.Settings}
+	}
+	for _, g := range s.grids {
+		var keys []string
+		for cell, base := range g.comparisons() {
+			keys = warning.Union(keys, difference.OtherConditions(side(cell), side(base)))
+		}
+		switch list := strings.Join(keys, ", "); {
+		case keys == nil:
+		case g.across.key == systemKey:
+			texts = warning.Union(texts, []string{"the systems also differ in " + list})
+		case g.across.key != caseKey:
+			texts = warning.Union(texts, []string{g.across.key + " also changes " + list})
+		case len(keys) > 1: // a single key is what the cases stand for
+			texts = warning.Union(texts, []string{"the cases differ in " + list})
+		}
+	}
+	return texts
+}
+
+// quantityNotes says what the headings leave open.
+func (s *summary) quantityNotes() (texts []string) {
+	if s.BuiltIn {
+		return nil
+	}
+	add := func(text string, applies bool) {
+		if applies {
+			texts = warning.Union(texts, []string{text})
+		}
+	}
+	add("staleness window: how long followers return the old value after a write is acknowledged",
+		s.shows(column.StalenessWindow) && !s.Verbose)
+	for _, c := range s.Cells {
+		x := &c.Spec.Settings
+		add("without a fault, the election is the first one after all servers start",
+			s.shows("elect_ms") && !hasFault(c) && settings.StudiesElection(x))
+		add(`a surviving leader may have been unable to commit; to measure that, use probe.interval = "20ms"`, staysUntested(c))
+
+		isRequested := slices.Contains(x.Columns, column.StalenessWindow) // a warning explains its absence
+		if !hasFault(c) && !isRequested && c.Sample(column.StalenessWindow).N() == 0 && s.readsAtFollowers(c) {
+			add("the staleness window "+cmp.Or(scenario.WhyUnmeasured(c.Spec, column.StalenessWindow),
+				"needs reads of keys that are written; use fewer keys in [workload]"), true)
+		}
+	}
+	return texts
+}
+
+// readsAtFollowers reports whether followers or observers have answered reads.
+func (s *summary) readsAtFollowers(c runner.Cell) bool {
+	q := &quantity{measure: newMeasure(`sum(where(by_role.reads, role != "leader"))`)}
+	if q.compiled, _ = verdict.CompileMeasure(q.expression, s.scope); q.compiled == nil {
+		return false
+	}
+	v := s.valueIn(c, q)
+	return v != nil && v.X > 0
+}
+
+// staysUntested reports whether a leader has outlasted a fault during which no client tried to write.
+func staysUntested(c runner.Cell) bool {
+	x := &c.Spec.Settings
+	hasClients := x.Probe.Interval > 0 || x.Workload.Clients > 0 || len(x.Requests) > 0
+	hitsVoters := len(settings.AmongVoters(x).Faults) > 0
+	return !hasClients && hitsVoters && slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeaderStayed == 1 })
 }
 
 // printSkipped names the cells that unsupported = "skip" has excluded, in one line.
@@ -77,28 +195,18 @@ func printSkipped(out io.Writer, skipped []results.Skipped) {
 	}
 }
 
-func printNeeds(out io.Writer, needs estimate.Needs) {
-	for _, text := range needs.Sentences() {
-		terminal.PrintWrapped(out, text)
-	}
-}
-
-// printModelNote prints a note for each simulated model of a product.
-func printModelNote(out io.Writer, cells []runner.Cell) {
+// modelNotes returns a note for each simulated model of a product.
+func modelNotes(cells []runner.Cell) (texts []string) {
 	for _, s := range catalog.All() {
-		if slices.ContainsFunc(cells, func(c runner.Cell) bool { return c.System == s.Name && catalog.IsModel(c.System, c.Mode) }) {
-			terminal.PrintWrapped(out, catalog.ModelNote(s.Name)+coresNote(s.Name, cells))
+		var models []*settings.Settings
+		for _, c := range cells {
+			if c.System == s.Name && catalog.IsModel(c.System, c.Mode) {
+				models = append(models, &c.Spec.Settings)
+			}
+		}
+		if models != nil {
+			texts = append(texts, catalog.ModelNote(s.Name)+settings.CoresNote(s.Name, models...))
 		}
 	}
-}
-
-// coresNote returns the end of the note on a system's model.
-func coresNote(system string, cells []runner.Cell) string {
-	var models []*settings.Settings
-	for _, c := range cells {
-		if c.System == system && catalog.IsModel(c.System, c.Mode) {
-			models = append(models, &c.Spec.Settings)
-		}
-	}
-	return settings.CoresNote(system, models...)
+	return texts
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/states"
 	"raftzab/internal/study/runner"
@@ -29,51 +31,47 @@ func HasPartitions(m *runner.Measurement) bool {
 	})
 }
 
-// A partitionRow sums up the cells that differ only in the partition.
-type partitionRow struct {
-	cell                     run.Cell // the first cell, without the value of the partition
-	always, sometimes, never int      // partitions, by how many of their trials ended stable
-}
-
-// partitionRows returns the rows of the table, in the order of the cells.
-func partitionRows(m *runner.Measurement) (rows []*partitionRow) {
-	byName := map[string]*partitionRow{}
+// pooled returns a cell for each setting apart from the partition. The texts count its partitions by how many trials ended stable.
+func pooled(m *runner.Measurement) (cells []runner.Cell, texts []string) {
+	var counts [][3]int
+	positions := map[string]int{}
 	for _, c := range m.Cells {
-		cell := *c.Spec
-		cell.Swept = slices.DeleteFunc(slices.Clone(cell.Swept), func(s results.Setting) bool { return s.Key == m.Scenario.AllPartitions })
-		r := byName[cell.String()]
-		if r == nil {
-			r = &partitionRow{cell: cell}
-			byName[cell.String()], rows = r, append(rows, r)
+		id := c.ID
+		id.Swept = slices.DeleteFunc(slices.Clone(id.Swept), func(s results.Setting) bool { return s.Key == m.Scenario.AllPartitions })
+		i, isKnown := positions[id.Key()]
+		if !isKnown {
+			i = len(cells)
+			positions[id.Key()] = i
+			cells, counts = append(cells, runner.Cell{Spec: c.Spec, Cell: &analysis.Cell{ID: id}}), append(counts, [3]int{})
 		}
 		switch c.Count(func(t *results.Trial) bool { return t.Settled == results.Stable }) {
 		case len(c.Rows):
-			r.always++
+			counts[i][0]++
 		case 0:
-			r.never++
+			counts[i][2]++
 		default:
-			r.sometimes++
+			counts[i][1]++
 		}
 	}
-	return rows
+	for _, n := range counts {
+		texts = append(texts, fmt.Sprintf("%d/%d/%d", n[0], n[1], n[2]))
+	}
+	return cells, texts
 }
 
 // PrintPartitions prints the table of a sweep over all partitions, and how to open the worst trials.
 func PrintPartitions(out io.Writer, m *runner.Measurement) {
 	printHeading(out, m.Scenario)
-	s := &summary{estimator: newEstimator(m)}
-	stable := section{heading: "partitions in which all, some or no trials ended with a stable leader"}
-	for i, r := range partitionRows(m) {
-		s.addRow(&r.cell)
-		stable.rows = append(stable.rows, row{cell: i, value: fmt.Sprintf("all: %d, some: %d, no: %d", r.always, r.sometimes, r.never)})
-	}
-	for _, x := range measuresOf(true, "mean(up)", "mean(down_ms)") {
-		s.add(x)
-	}
-	names := cellColumns(s.specs, false)
-	printSections(out, names, append(s.sections(names), stable))
-	s.printSigns(out)
-	fmt.Fprintln(out, "the means and the trial count n cover all partitions")
+	e := newEstimator(m)
+	stable := &quantity{measure: measure{expression: "settled", heading: "partitions with a stable leader in all/some/no trials"}}
+	e.Cells, stable.texts = pooled(m)
+	stable.values = make([]*verdict.Value, len(e.Cells))
+	s := newSummary(e, Options{BuiltIn: true})
+	s.add(ofMission, e.estimate(newMeasure("mean(up)")))
+	s.add(ofMission, e.estimate(newMeasure("mean(down_ms)")))
+	s.add(ofMission, stable)
+	s.print(out)
+	fmt.Fprintln(out, "the means and the numbers of trials cover all partitions")
 	printSkipped(out, m.Scenario.Skipped())
 	if slices.ContainsFunc(m.Cells, hasFewNumberings) {
 		terminal.PrintWrapped(out, fmt.Sprintf("Zab's result depends on the server IDs, which each trial draws once for all "+
@@ -82,7 +80,6 @@ func PrintPartitions(out io.Writer, m *runner.Measurement) {
 	for _, c := range m.Cells {
 		m.Warnings.Add(c.ID, "", "settled", "up", "down_ms")
 	}
-	printModelNote(out, m.Cells)
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {
 			fmt.Fprintf(out, "the worst trial of %s has up = %.2f; to open it in the lab:\n  %s --trace lab --out worst-%s.html\n",

@@ -69,13 +69,16 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 			"They count towards n; left-out trials do not.")
 	}
 	if slices.ContainsFunc(all, lacksMedian) {
-		terminal.PrintWrapped(out, BoundsNote+".")
+		terminal.PrintWrapped(out, `≥, "to", unknown: unfinished (open) trials can change the number, so only its bounds are shown. `+
+			"Raising the limit or observe setting can make it exact.")
 	}
 	var needs estimate.Needs
 	for _, r := range all {
 		needs.Add(measureLabel(r.A.Measure), r.Needs)
 	}
-	printNeeds(out, needs)
+	for _, text := range needs.Sentences() {
+		terminal.PrintWrapped(out, text)
+	}
 	_, err := fmt.Fprintf(out, "Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
 	return err
 }

@@ -1,54 +1,32 @@
 package table
 
 import (
-	"cmp"
 	"io"
-	"slices"
-	"strings"
 
-	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
 )
 
-func isBetweenModes(v *verdict.Value) bool { return v != nil && v.Warning == analysis.BetweenModes }
-
-// markWarnings adds signs to the estimates. The column n marks disturbed trials.
-func (s *summary) markWarnings() {
-	needsNoSign := func(name string) bool { return name == warning.Disturbed }
-	for k, c := range s.columns {
-		for i, v := range s.values[k] {
-			if v != nil && v.N > 0 {
-				c.Texts[i] += number.Signs(slices.DeleteFunc(strings.Fields(v.Warnings), needsNoSign)...)
-			}
-		}
-	}
-}
-
-// recordWarnings adds the printed columns to the warnings of the measurement.
+// recordWarnings adds the numbers of the table to the warnings of the measurement, even those that a long table leaves out.
 func (s *summary) recordWarnings() {
-	for k, x := range s.measures {
-		columns := warning.ColumnsIn(x.expression)
-		for i, c := range s.Cells {
-			v, add := cmp.Or(s.values[k][i], new(verdict.Value)), s.Warnings.Add
-			if v.NotRecovered == 0 {
-				add = s.Warnings.AddRecovered
-			}
-			if s.columns[k].Texts[i] != "" {
-				add(c.ID, v.Warning, columns...)
+	for i, c := range s.Cells {
+		for _, q := range s.quantities {
+			columns := warning.ColumnsIn(q.expression)
+			switch v := q.values[i]; {
+			case q.texts[i] != "":
+				s.Warnings.AddRecovered(c.ID, "", columns...)
+			case v == nil || whyNoValue(q, i, c) == noElection:
+			case v.NotRecovered > 0:
+				s.Warnings.Add(c.ID, v.Warning, columns...)
+			default:
+				s.Warnings.AddRecovered(c.ID, v.Warning, columns...)
 			}
 		}
-	}
-}
-
-// recordStayed adds the column "stayed" to the warnings of the measurement. It can be the only result of a cell.
-func (s *summary) recordStayed() {
-	for _, c := range s.Cells {
-		if s.countStayed(c) > 0 || c.Count(warning.MissesElection) > 0 {
-			s.Warnings.Add(c.ID, "", "leader_stayed")
+		if len(c.Spec.Settings.Faults) > 0 && c.Count(hasNoElection) > 0 || c.Count(warning.MissesElection) > 0 {
+			s.Warnings.Add(c.ID, "", "leader_stayed") // it can be the only result of a cell
 		}
+		s.Warnings.AddEmpty(c.ID)
 	}
 }
 

@@ -39,7 +39,10 @@ func valuesOf(s *settings.Settings) map[string]any {
 	rest := *s
 	rest.Limit, rest.Columns = 0, nil
 	rest.Workload.From = cmp.Or(s.Workload.From, "warmup") // a default that manifests do not spell out
-	if s.Network.RTT != "" {                               // the file has become these links
+	if s.Workload.Reads == 0 {
+		rest.Workload.Monotonic = nil
+	}
+	if s.Network.RTT != "" { // the file has become these links
 		rest.Links = nil
 	}
 	text, _ := json.Marshal(rest) // manifests encode the same type

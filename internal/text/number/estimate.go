@@ -65,6 +65,29 @@ func (e Estimate) String() string {
 	return t.String()
 }
 
+// Short is like String, for a crowded table. It gives a narrow interval by its longer side, as in "271 ±4%", and rounds that up.
+// A percentage keeps its brackets, because per cent of a percentage would be ambiguous.
+func (e Estimate) Short() string {
+	const widest = 50 // per cent
+	t := e.Texts()
+	if !e.IsExact() || t.Brackets() == "" || e.HasOpenEnd() {
+		return e.String()
+	}
+	r := e.Interval
+	side := 100 * max(r.High-e.Value, e.Value-r.Low) / math.Abs(e.Value)
+	switch {
+	case e.Unit == Percent && r.High-r.Low >= 3 && shareDecimals(e.Value, 100) == 0:
+		return e.WithDecimals(0).String()
+	case e.Unit == Percent || side > widest:
+		return e.String()
+	case e.Value > 0.9 && e.Value < 1: // one per cent can be all that an availability lacks
+		return t.Value + " ±" + roundWith(math.Ceil, side, 1) + Percent
+	case e.decimals() > decimalsFor(e.Value, usualDigits):
+		t.Value = fixed(e.Value, decimalsFor(e.Value, usualDigits))
+	}
+	return t.Value + " ±" + fixed(math.Ceil(side), 0) + Percent
+}
+
 // Describe returns the whole estimate, as in "271 [262, 358] ms (n = 8, 12 left out; between two modes)".
 func (e Estimate) Describe() string {
 	trials := append([]string{fmt.Sprint("n = ", e.N)}, incomplete(e.Censored, e.LeftOut)...)

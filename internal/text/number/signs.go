@@ -8,7 +8,7 @@ import (
 // These warnings have their own signs.
 const (
 	Disturbed, DisturbedSign = "disturbed", "!"
-	BetweenModes, ModesSign  = "between-modes", "~"
+	BetweenModes, ModesSign  = "between-modes", "‡"
 
 	NotRecovered, NotRecoveredSign = "not-recovered", "†"
 )

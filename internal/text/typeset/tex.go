@@ -11,7 +11,7 @@ import (
 // isInEveryLaTeX reports whether pdfLaTeX can typeset r without packages, in each of the usual font encodings.
 func isInEveryLaTeX(r rune) bool {
 	const latinExtendedA = 0x17F // last character of this Unicode block
-	return r <= unicode.MaxASCII || strings.ContainsRune("\u00a0±×÷°µ§†©£·–—‘’“”", r) ||
+	return r <= unicode.MaxASCII || strings.ContainsRune("\u00a0±×÷°µ§†‡©£·–—‘’“”", r) ||
 		r >= 'À' && r <= latinExtendedA && !strings.ContainsRune("ÐðÞþĄąĐđĘęĦħĮįĲĳĸĿŀŉŊŋŦŧŲųſ", r)
 }
 

@@ -1,0 +1,159 @@
+package table
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/analysis/warning"
+	"raftzab/internal/study/runner"
+	"raftzab/internal/text/terminal"
+)
+
+// A page is one attempt to print the summary. It collects what its texts need explained.
+type page struct {
+	*summary
+	rows, mostRows                int // the limit for each quantity, and the most that one has
+	notes                         footnotes
+	hasBounds, hasTies, hasPoints bool
+	hasOtherN                     bool // in the current grid
+}
+
+// lines returns the table with some quantities, and with the first rows in which each has values.
+func (s *summary) lines(kept []*quantity, rows int) (lines []string) {
+	p := &page{summary: s, rows: rows}
+	for _, g := range s.grids {
+		lines = append(append(lines, p.gridLines(g, kept)...), "")
+	}
+	var cut []string
+	if p.mostRows > rows {
+		cut = append(cut, fmt.Sprintf("all but the first %d of %d settings", rows, p.mostRows))
+	}
+	for _, q := range s.quantities {
+		if !slices.Contains(kept, q) {
+			cut = append(cut, q.heading)
+		}
+	}
+	if cut != nil {
+		lines = append(lines, wrap("left out: "+strings.Join(cut, "; "))...)
+	}
+	return append(lines, p.noteLines()...)
+}
+
+// gridLines returns the title and the blocks of a grid. A quantity that is the same everywhere takes one line below them.
+func (p *page) gridLines(g *grid, kept []*quantity) []string {
+	var all []quantityTexts
+	var uniform []string
+	p.hasOtherN = false
+	for _, q := range kept {
+		t := p.textsOf(q, g)
+		var entries []string
+		for k, r := range g.rows {
+			for column, cell := range r {
+				if cell != noCell {
+					entries = warning.Union(entries, t.entries[k][column:column+1])
+				}
+			}
+		}
+		switch {
+		case len(entries) == 1 && entries[0] == "":
+		case len(entries) == 1 && all != nil && len(g.rows) > 1:
+			uniform = append(uniform, wrap(q.heading+": "+entries[0]+" everywhere")...)
+		default:
+			all = append(all, t)
+		}
+	}
+	title := p.title(g)
+	if p.hasOtherN {
+		title += " unless stated"
+	}
+	if slices.ContainsFunc(all, quantityTexts.hasChanges) {
+		var baselines []string
+		for _, base := range g.comparisons() {
+			baselines = warning.Union(baselines, []string{g.across.describe(base)})
+		}
+		title += "; Δ is the change from " + strings.Join(baselines, ", or else from ")
+	}
+	if all == nil {
+		return wrap(title)
+	}
+	return slices.Concat(wrap(title), g.layOut(all), uniform)
+}
+
+func (p *page) textsOf(q *quantity, g *grid) quantityTexts {
+	t, filled := quantityTexts{heading: q.heading}, 0
+	for _, r := range g.rows {
+		entries, changes, base := make([]string, len(r)), make([]string, len(r)), r.cells()[0]
+		if slices.ContainsFunc(r.cells(), func(i int) bool { return q.values[i] != nil || p.words(q, i) != "" }) {
+			filled++
+		}
+		for column, cell := range r {
+			if cell != noCell && filled <= p.rows {
+				entries[column] = p.entry(q, cell)
+			}
+			if entries[column] != "" && cell != base {
+				changes[column] = p.change(q, cell, base)
+			}
+		}
+		t.entries, t.changes = append(t.entries, entries), append(t.changes, changes)
+	}
+	p.mostRows = max(p.mostRows, filled)
+	return t
+}
+
+// title says what all cells of a grid have in common.
+func (s *summary) title(g *grid) string {
+	first := g.cells[0]
+	var parts, counts []string
+	for _, d := range g.fixed {
+		if text := d.describe(first); text != "" {
+			parts = append(parts, text)
+		}
+	}
+	parts = append(parts, s.modeOf(first)+s.whichRun(g))
+	trials := runner.FormatTrials(s.stated[first])
+	if len(g.cells) > 1 {
+		trials += " each"
+	}
+	for _, cells := range g.columns {
+		if cell := cells[0]; s.stated[cell] != s.stated[first] {
+			counts = append(counts, g.across.headerOf(g.across.names[cell])+": "+strconv.Itoa(s.stated[cell]))
+		}
+	}
+	if counts != nil {
+		trials += " (" + strings.Join(counts, ", ") + ")"
+	}
+	return strings.Join(append(parts, trials), ", ")
+}
+
+func (s *summary) modeOf(cell int) string {
+	return strings.Replace(s.Cells[cell].Mode, "sim", "simulated", 1)
+}
+
+// whichRun says from which of a trial's two runs the election comes. The stored summaries have the one without probes.
+func (s *summary) whichRun(g *grid) string {
+	switch {
+	case !slices.ContainsFunc(g.cells, func(i int) bool { return len(s.Cells[i].Spec.Passes()) > 1 }):
+		return ""
+	case s.Data == nil:
+		return " (elections without probes)"
+	}
+	return " with probes"
+}
+
+// nameOf names a cell in a note, by the dimensions that vary.
+func (s *summary) nameOf(cell int) string {
+	var parts []string
+	if slices.ContainsFunc(s.Cells, func(c runner.Cell) bool { return c.Mode != s.Cells[cell].Mode }) {
+		parts = append(parts, s.modeOf(cell))
+	}
+	for _, d := range s.dimensions {
+		if name := d.names[cell]; name != "" && name != "none" && slices.ContainsFunc(d.names, func(x string) bool { return x != name }) {
+			parts = append(parts, d.headerOf(name))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func wrap(text string) []string { return terminal.Wrap("", "  ", text, terminal.Width) }
