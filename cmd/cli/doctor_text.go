@@ -102,7 +102,7 @@ func printRemedies(out io.Writer, problems []lan.Fact) {
 // printZooKeeper names the ZooKeeper that live trials will use and its known data-loss bugs, or says why there is none.
 func printZooKeeper(out io.Writer) {
 	if found, err := zookeeper.Find(); err == nil {
-		fmt.Fprintln(out, zkinstall.Summary(found.ZooKeeperVersion, found.JavaVersion))
+		fmt.Fprintf(out, "ZooKeeper %s (Java %s) has %s\n", found.ZooKeeperVersion, found.JavaVersion, zkinstall.DescribeBugs(found.ZooKeeperVersion))
 	} else {
 		fmt.Fprintln(out, "ZooKeeper is skipped:", err)
 	}

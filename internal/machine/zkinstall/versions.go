@@ -61,11 +61,6 @@ func ExplainLoss(version string) string {
 		version, strings.Join(LossBugs(version), ", "))
 }
 
-// Summary returns the line with which a log names the versions in use.
-func Summary(zookeeper, java string) string {
-	return fmt.Sprintf("ZooKeeper %s (Java %s) has %s", zookeeper, java, DescribeBugs(zookeeper))
-}
-
 // CheckVersion returns an error if a ZooKeeper version is too old. It ignores a suffix, such as a package's revision.
 func CheckVersion(version string) error {
 	if before(version, oldest) {

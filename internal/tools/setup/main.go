@@ -72,7 +72,7 @@ func (s *setup) run(ctx context.Context) {
 	case err != nil:
 		fmt.Fprintf(s.log, "%v\ncontinuing without ZooKeeper\n", err)
 	default:
-		fmt.Fprintln(s.log, zkinstall.Summary(zookeeper.Version, java.Version))
+		fmt.Fprintf(s.log, "ZooKeeper %s (Java %s) is ready\n", zookeeper.Version, java.Version)
 	}
 }
 

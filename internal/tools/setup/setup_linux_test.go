@@ -131,6 +131,9 @@ func wantRun(ctx context.Context, t *testing.T, s setup, entries string, texts .
 	if got := strings.Join(names, " "); got != entries {
 		t.Errorf("the cache contains %q, want %q; log:\n%s", got, entries, &log)
 	}
+	if strings.Contains(log.String(), "data-loss") {
+		t.Errorf("the set-up lists ZooKeeper's bugs, which the first run then repeats:\n%s", &log)
+	}
 	for _, text := range texts {
 		if !strings.Contains(log.String(), text) {
 			t.Errorf("the log lacks %q:\n%s", text, &log)
@@ -141,9 +144,9 @@ func wantRun(ctx context.Context, t *testing.T, s setup, entries string, texts .
 func TestAnExistingZooKeeperIsUsedUntilApacheIsRequested(t *testing.T) {
 	s := newSetup(t, serving(release(t)))
 	writeFiles(t, s.places.SystemJars, debianJars(t, "", "3.9.3"))
-	wantRun(t.Context(), t, s, "", "ZooKeeper 3.9.3 (Java 17)", "ZOOKEEPER-4925")
+	wantRun(t.Context(), t, s, "", "ZooKeeper 3.9.3 (Java 17)")
 	for _, s.wantApache = range []bool{true, false} {
-		wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17) has known data-loss bugs: ZOOKEEPER-2846")
+		wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17) is ready\n")
 	}
 }
 
