@@ -8,7 +8,6 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis/conclusion"
-	"raftzab/internal/analysis/difference"
 	"raftzab/internal/scenario"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -43,7 +42,7 @@ const (
 	onlyReal
 )
 
-// print prints a few points of the figure, and which of Raft and Zab is better at these points.
+// print prints a few points of the figure, and how Raft and Zab differ at these points.
 func (a *answer) print(out io.Writer, parts answerParts) {
 	question := a.scenario.Question
 	fmt.Fprintf(out, "%s\n%s\n", question, strings.Repeat("=", len(question)))
@@ -70,7 +69,7 @@ const answerLegend = `
 Raft and Zab are our two implementations. hashicorp/raft also uses Raft, and ZooKeeper uses Zab.
 Lower is better. "real" means real processes on this machine, and "-" means not measured.
 Brackets give 95% confidence intervals, which need six trials; n is the number of trials.
-We call a protocol better only if the interval of the difference excludes 0.
+We state a difference only if its interval excludes 0.
 
 `
 
@@ -121,8 +120,14 @@ func printPanel(out io.Writer, p *conclusion.Panel, heading string, between floa
 	fmt.Fprintf(out, "\n%s\n", heading)
 	fmt.Fprintf(out, "%*s%s:\n", columns[0].Width(), "", strings.TrimSuffix(p.XAxis, " (ms)"))
 	terminal.PrintColumns(out, columns)
-	if text := compareProtocols(p, positions); text != "" {
-		terminal.PrintHanging(out, "=> ", text)
+	var findings []string
+	for _, x := range positions {
+		if finding := p.RaftAgainstZab(x); finding != "" {
+			findings = append(findings, "at "+number.Format(x)+" ms, "+finding)
+		}
+	}
+	if findings != nil {
+		terminal.PrintHanging(out, "=> ", "Our Raft vs. our Zab, simulated: "+strings.Join(findings, "; ")+".")
 	}
 }
 
@@ -138,41 +143,4 @@ func trialsAt(p *conclusion.Panel, x float64) string {
 		return fmt.Sprint(slices.Min(counts), " to ", slices.Max(counts))
 	}
 	return fmt.Sprint(counts[0])
-}
-
-// compareProtocols says at which simulated positions Raft or Zab has the lower number. It returns "" if no
-// such position has intervals for both.
-func compareProtocols(p *conclusion.Panel, positions []float64) string {
-	var findings []string
-	values := map[string][]string{} // by finding
-	for _, x := range positions {
-		raft, zab := p.Point("raft", string(run.Sim), x), p.Point("zab", string(run.Sim), x)
-		if !conclusion.HasInterval(raft) || !conclusion.HasInterval(zab) {
-			continue
-		}
-		finding := "neither is clearly better"
-		switch p.RaftAgainstZab(string(run.Sim), x) {
-		case difference.NotCompared:
-			finding = "censored trials prevent a ranking"
-		case difference.Lower:
-			finding = "Raft is better"
-		case difference.Higher:
-			finding = "Zab is better"
-		}
-		if values[finding] == nil {
-			findings = append(findings, finding)
-		}
-		values[finding] = append(values[finding], number.Format(x))
-	}
-	if findings == nil {
-		return ""
-	}
-	for i, finding := range findings {
-		at := values[finding]
-		if len(at) > 2 {
-			at = []string{strings.Join(at[:len(at)-1], ", "), at[len(at)-1]}
-		}
-		findings[i] += " at " + strings.Join(at, " and ") + " ms"
-	}
-	return "Our Raft vs. our Zab, simulated: " + strings.Join(findings, "; ") + "."
 }

@@ -17,7 +17,7 @@ import (
 	"raftzab/plots/report"
 )
 
-func TestAnAnswerCallsAProtocolBetterOnlyIfTheDifferenceExcludesZero(t *testing.T) {
+func TestAnAnswerStatesADifferenceOnlyIfItsIntervalExcludesZero(t *testing.T) {
 	point := func(x, y float64, n int) figure.Point {
 		v := verdict.Value{X: y, N: n}
 		if n > 5 {
@@ -40,8 +40,8 @@ system    100 ms, simulated  400 ms, simulated  900 ms, simulated
 Raft      150 [140, 160]     310 [300, 320]     990 [980, 1000]
 Zab       300 [290, 310]     300 [290, 310]     300 [290, 310]
 (trials)  50 to 90           50                 50
-=> Our Raft vs. our Zab, simulated: Raft is better at 100 ms; neither is clearly better at 400 ms;
-   Zab is better at 900 ms.
+=> Our Raft vs. our Zab, simulated: at 100 ms, our Raft is lower by 150 ms; at 400 ms, neither is
+   clearly lower; at 900 ms, our Zab is lower by 690 ms.
 `
 	if out.String() != want {
 		t.Errorf("got%swant%s", &out, want)
@@ -72,9 +72,9 @@ func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
 	code := execute(ctx, args, terminal, terminal)
 	first := terminal.text.String()
 	want := regexp.MustCompile(`(?s)^these flags select no trials from mixed-chaos, zookeeper-lost-writes\n4 scenarios, about .*` +
-		`leader fails\?\n.*Zab is better at (400 and )?1000 ms.*failover\.png\n.*` +
+		`leader fails\?\n.*1000\s+ms,\s+our\s+Zab\s+is\s+lower\s+by\s+\d.*failover\.png\n.*` +
 		`one round\?\n.*\(%\).*election-rounds\.png\n.*` +
-		`old value\?\n.* 100 times a second.*Zab is better.*stale-reads\.png\n.*` +
+		`old value\?\n.* 100 times a second.*Zab\s+is\s+lower\s+by\s+\d.*stale-reads\.png\n.*` +
 		`report\.html\n\nThe rest takes about `)
 	beforeTheRest, _, _ := strings.Cut(first, "The rest takes")
 	if code != exit.Interrupted || !want.MatchString(first) || regexp.MustCompile(`warning|_ms|writer at a follower`).MatchString(beforeTheRest) {

@@ -29,19 +29,12 @@ func hasCrash(s *settings.Settings) bool {
 
 func hasSilentFailure(s *settings.Settings) bool { return len(s.Faults) > 0 && !hasCrash(s) }
 
-func (q quantity) differenceUnit() string {
-	if q.Unit == "%" {
-		return "points"
-	}
-	return q.Unit
-}
-
 // A topic has the wording of a main question.
 type topic struct {
-	quantities []quantity
-	predicate  string // of the system with the lower value
-	ofHigher   bool   // the predicate describes the system with the higher value instead
-	condition  func(*settings.Settings) string
+	quantities        []quantity
+	verb, comparative string // of the system with the lower value; the amount stands between them
+	ofHigher          bool   // the words describe the system with the higher value instead
+	condition         func(*settings.Settings) string
 }
 
 var topics = map[string]topic{
@@ -50,20 +43,23 @@ var topics = map[string]topic{
 			{Name: "Failover after a crash", Unit: "ms", Heading: "crash", when: "after a crash ", selects: hasCrash},
 			{Name: "Failover, silent failure", Unit: "ms", Heading: "silent", when: "after a silent failure ", selects: hasSilentFailure},
 		},
-		predicate: "recovers faster",
-		condition: func(s *settings.Settings) string { return "a " + raftTimeout(s) + " timeout" },
+		verb:        "recovers",
+		comparative: "faster",
+		condition:   func(s *settings.Settings) string { return "a " + raftTimeout(s) + " timeout" },
 	},
 	"election-rounds": {
-		quantities: []quantity{{Name: "Elections with split votes", Unit: "%", Heading: "more than one round"}},
-		predicate:  "splits votes more often",
-		ofHigher:   true,
+		quantities:  []quantity{{Name: "Elections with split votes", Unit: "%", Heading: "more than one round"}},
+		verb:        "splits votes",
+		comparative: "more often",
+		ofHigher:    true,
 		condition: func(s *settings.Settings) string {
 			return "a " + raftTimeout(s) + " timeout and a " + delay(s) + " delay"
 		},
 	},
 	"stale-reads": {
-		quantities: []quantity{{Name: "Read staleness window", Unit: "ms", Heading: "staleness window"}},
-		predicate:  "serves fresher follower reads",
+		quantities:  []quantity{{Name: "Read staleness window", Unit: "ms", Heading: "staleness window"}},
+		verb:        "serves fresh follower reads",
+		comparative: "sooner",
 		condition: func(s *settings.Settings) string {
 			return fmt.Sprintf("%s writes/s at the leader and a %s delay", number.Format(s.Workload.Rate*(1-s.Workload.Reads)), delay(s))
 		},

@@ -132,11 +132,11 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 	}{
 		{"a slightly slower machine", slowed("zookeeper", 1.2), []string{
 			"means of real servers on this machine", "our Raft hashicorp/raft our Zab ZooKeeper Failover after a crash (ms)",
-			"With a 400-800 ms timeout, after a crash our Zab recovers faster than our Raft, and ZooKeeper than hashicorp/raft. " +
-				"After a silent failure our Raft recovers faster than our Zab, and hashicorp/raft than ZooKeeper.",
-			"With a 300-600 ms timeout and a 40 ms delay, our Raft splits votes more often than our Zab", " 0/60 0/60 ",
-			"With 100 writes/s at the leader and a 4-6 ms delay, our Zab serves fresher follower reads than our Raft, " +
-				"and ZooKeeper than hashicorp/raft.",
+			"With a 400-800 ms timeout, after a crash our Zab recovers 230 ms faster than our Raft, and ZooKeeper 323 ms faster than " +
+				"hashicorp/raft. After a silent failure our Raft recovers 365 ms faster than our Zab, and hashicorp/raft 183 ms faster",
+			"With a 300-600 ms timeout and a 40 ms delay, our Raft splits votes 27 points more often than our Zab", " 0/60 0/60 ",
+			"With 100 writes/s at the leader and a 4-6 ms delay, our Zab serves fresh follower reads 9.1 ms sooner than our Raft, " +
+				"and ZooKeeper 11.1 ms sooner than hashicorp/raft.",
 			"real ZooKeeper 3.", "in all 16 values", "2 confirmed, 1 consistent so far, 0 contradicted.", "Safety Held in",
 		}, []string{"[", "R1", " sim ", "Missing", "relay"}},
 		{"the relay", onRelay, []string{"; TCP relay."}, []string{"Missing"}},
@@ -144,14 +144,14 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 			[]string{"not run Failover", "Real ZooKeeper did NOT run. Reason: no Java; see raftzab doctor.", "in all 12 values"},
 			[]string{"ZooKeeper 3."}},
 		{"one question without real Zab", only("stale-reads", without("no memory", "zab")),
-			[]string{"or simulated (sim)", " sim ", "reads than our Raft (simulated), and", "real Zab are missing in stale-reads"},
+			[]string{"or simulated (sim)", " sim ", "sooner than our Raft (simulated), and", "real Zab are missing in stale-reads"},
 			[]string{"did NOT run"}},
 		{"no real servers", without("needs Linux", headline.Systems...),
 			[]string{"SIMULATED means", " sim not run", "all simulated", "our Raft (simulated). After", "Zab and ZooKeeper did NOT run"},
 			[]string{"means of real", "ZooKeeper 3."}},
 		{"few real trials", fewReal, []string{"(shown only in simulation); hashicorp/raft vs. ZooKeeper is undecided", "Too few trials"},
 			[]string{" sim ", "ties"}},
-		{"a disagreement", slowed("zab", 3), []string{"after a crash our Raft recovers faster than our Zab",
+		{"a disagreement", slowed("zab", 3), []string{"after a crash our Raft recovers 440 ms faster than our Zab",
 			"DIFFERS from the reference in 1 of 16 values. Failover after a crash (ms): our Zab has 10", "instead of 3"},
 			[]string{"Agrees"}},
 		{"a violation", only("failover", func(d *results.Data) { d.Run.Violated = 2 }),
@@ -177,8 +177,8 @@ func TestTheDetailsHaveWhatTheSummaryOmits(t *testing.T) {
 	c.PrintDetails(&out)
 	wantParts(t, out.String(), "Timeout 400-800 ms for Raft and 600 ms for Zab", "95% interval trials reference", "] 60 ",
 		"Confirmed: R1, R5. Consistent so far: D2.", "Optional servers that are missing: etcd and Consul.")
-	wantParts(t, c.Answers[0].Second.String(), "With a 150-300 ms timeout, however, after a crash our Raft beats our Zab.")
-	wantParts(t, conclude(t, 60, without("", "zab")).Answers[0].Second.String(), "our Raft beats our Zab (simulated).")
+	wantParts(t, c.Answers[0].Second.String(), "With a 150-300 ms timeout, however, after a crash our Raft recovers 66 ms faster than our Zab.")
+	wantParts(t, conclude(t, 60, without("", "zab")).Answers[0].Second.String(), "ms faster than our Zab (simulated).")
 }
 
 func TestFewTrialsNameNoWinner(t *testing.T) {
@@ -187,6 +187,20 @@ func TestFewTrialsNameNoWinner(t *testing.T) {
 	if strings.Contains(screen, "than") {
 		t.Errorf("five trials give a finding:\n%s", screen)
 	}
+}
+
+func TestANegligibleDifferenceNamesNoWinner(t *testing.T) {
+	barelySlower := only("failover", func(d *results.Data) {
+		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.Mode == live })
+		for i := range d.Trials { // simulated trials are paired, so they prove any difference
+			row := &d.Trials[i]
+			row.OutageMS = results.Number(20000 + row.Trial)
+			if row.System == "zab" {
+				row.OutageMS += 100
+			}
+		}
+	})
+	wantParts(t, conclude(t, 60, barelySlower).Answers[0].First.String(), "after a crash it is open whether")
 }
 
 func TestOnlyANarrowIntervalIsATie(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 // The summary is narrower than other output, so that it fits a terminal of the default size.
 const (
 	screenWidth = 80
+	screenLines = 22 // without the path of the report and the next prompt
 	factLabel   = "%-11s"
 )
 
@@ -20,9 +21,9 @@ func printHanging(out io.Writer, label, text string) {
 	fmt.Fprintln(out, strings.Join(terminal.Wrap(label, strings.Repeat(" ", len(label)), text, screenWidth), "\n"))
 }
 
-// Print prints the summary for a terminal.
-func (c *Conclusion) Print(out io.Writer) {
-	cells := cellsOf(c.Answers...)
+// Print prints the summary for a terminal. It omits the empty lines if the screen has no room for them.
+func (c *Conclusion) Print(screen io.Writer) {
+	out, cells := new(strings.Builder), cellsOf(c.Answers...)
 	source := "means of real servers on this machine"
 	switch {
 	case !slices.ContainsFunc(cells, Cell.IsReal):
@@ -43,6 +44,11 @@ func (c *Conclusion) Print(out io.Writer) {
 	for _, f := range c.Facts {
 		printHanging(out, fmt.Sprintf(factLabel, f.Label), f.Text)
 	}
+	text := out.String()
+	if strings.Count(text, "\n") > screenLines {
+		text = strings.ReplaceAll(text, "\n\n", "\n")
+	}
+	fmt.Fprint(screen, text)
 }
 
 // PrintReportPath prints the last line of the summary. It never wraps the path, which users copy.

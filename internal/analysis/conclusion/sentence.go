@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/difference"
@@ -32,64 +33,71 @@ func (s Sentence) String() (text string) {
 	return text
 }
 
-// HasInterval reports whether a point exists and has an interval.
-func HasInterval(p *figure.Point) bool { return p != nil && p.Values[0].Interval != nil }
-
-// RaftAgainstZab compares our two implementations in a mode at a position.
-func (p *Panel) RaftAgainstZab(mode string, x float64) difference.Finding {
-	return p.against("raft", "zab", mode, x).Finding
-}
-
+// against compares a system with a baseline in a mode at a position. A negligible difference counts as none.
 func (p *Panel) against(system, baseline, mode string, x float64) difference.Result {
 	a, b := p.Point(system, mode, x), p.Point(baseline, mode, x)
 	if a == nil || b == nil {
 		return difference.Result{Finding: difference.NotCompared}
 	}
-	return difference.Compare(expression.Parse(p.Expressions[0]), p.side(system, mode, a), p.side(baseline, mode, b))
+	side := func(system string, point *figure.Point) difference.Side {
+		return difference.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode, System: system}, Settings: settings.Of(point.Cell)}
+	}
+	r := difference.Compare(expression.Parse(p.Expressions[0]), side(system, a), side(baseline, b))
+	if r.NearlyEqual {
+		r.Finding = difference.None
+	}
+	return r
 }
 
-func (p *Panel) side(system, mode string, point *figure.Point) difference.Side {
-	return difference.Side{Value: point.Values[0], Cell: analysis.ID{Mode: mode, System: system}, Settings: settings.Of(point.Cell)}
+// An order says which of two systems has the lower value, and by how much. It is empty if no difference is shown.
+type order struct{ lower, higher, amount string }
+
+func (p *Panel) orderAt(a, b, mode string, x float64) order {
+	r := p.against(a, b, mode, x)
+	amount := p.amount(r.Difference)
+	if r.AtLeast {
+		amount = "at least " + amount
+	}
+	return map[difference.Finding]order{difference.Lower: {a, b, amount}, difference.Higher: {b, a, amount}}[r.Finding]
 }
 
-// An order ranks two systems. It is empty if neither wins.
-type order struct {
-	better, worse string
-	source        string // a remark after a space, unless real servers decided
+// amount returns the size of a difference, with its unit.
+func (p *Panel) amount(e number.Estimate) string {
+	size := strings.TrimLeft(p.inUnit(e).Texts().Value, "+-")
+	if p.Milliseconds {
+		return size + " ms"
+	}
+	return size + " points"
 }
 
-// rank orders two systems by their real servers if one of these wins, and otherwise by the simulator.
-func (p *Panel) rank(a, b string) order {
-	sources := map[string]string{simulated: " (simulated)"}
+// RaftAgainstZab says how our two simulated implementations differ at a position. It returns "" if one of them has no value.
+func (p *Panel) RaftAgainstZab(x float64) string {
+	if o := p.orderAt("raft", "zab", simulated, x); o.lower != "" {
+		return nameOf(o.lower) + " is lower by " + o.amount
+	}
+	r := p.against("raft", "zab", simulated, x)
+	if r.Finding == difference.NotCompared {
+		return r.Reason
+	}
+	return "neither is clearly lower"
+}
+
+// rank orders two systems by their real servers if these differ, and otherwise by the simulator, which a remark then says.
+func (p *Panel) rank(a, b string) (o order, remark string) {
+	if o := p.orderAt(a, b, live, p.RealPosition()); o.lower != "" {
+		return o, ""
+	}
+	remark = " (simulated)"
 	if p.hasReal(a, b) {
-		sources[simulated] = " (shown only in simulation)"
+		remark = " (shown only in simulation)"
 	}
-	for _, mode := range []string{live, simulated} {
-		switch p.against(a, b, mode, p.RealPosition()).Finding {
-		case difference.Lower:
-			return order{a, b, sources[mode]}
-		case difference.Higher:
-			return order{b, a, sources[mode]}
-		}
-	}
-	return order{}
+	return p.orderAt(a, b, simulated, p.RealPosition()), remark
 }
 
 func (p *Panel) hasReal(a, b string) bool { return p.shown(a, live) != nil && p.shown(b, live) != nil }
 
 // widestTie is the largest difference that a tie may leave open, as a fraction of the greater mean.
 const widestTie = 0.25
-
-// tie returns the most by which the real servers of two systems can differ, if that is little. Trials that merely fail to show
-// a difference are no tie.
-func (p *Panel) tie(a, b string) (margin float64, ok bool) {
-	gap := p.against(a, b, live, p.RealPosition()).Difference.Interval
-	if gap == nil {
-		return 0, false
-	}
-	margin = max(-gap.Low, gap.High)
-	return margin, margin <= widestTie*max(p.shown(a, live).Values[0].X, p.shown(b, live).Values[0].X)
-}
 
 // compare returns the rest of a sentence that ranks our implementations and then the products, and a further sentence for each
 // further measurement.
@@ -99,10 +107,11 @@ func (a *Answer) compare() (s Sentence) {
 		if i > 0 {
 			when = " " + capital(when)
 		}
-		ours := a.rankInWords(m, "raft", "zab", " "+a.topic.predicate)
+		o, remark := m.panel.rank("raft", "zab")
+		ours := a.topic.clause(o, a.topic.verb+" ", remark)
 		s = slices.Concat(s, plain(when), ours)
 		if ours == nil {
-			s = append(s, m.unranked("raft", "zab", "it is open whether our Raft or our Zab "+a.topic.predicate)...)
+			s = append(s, m.panel.tie("raft", "zab", "it is open whether our Raft or our Zab "+a.topic.verb+" "+a.topic.comparative)...)
 		}
 		if m.panel.hasReal("hashicorp", "zookeeper") { // otherwise the summary says which one is missing, and why
 			s = append(s, a.compareProducts(m, ours != nil)...)
@@ -112,62 +121,56 @@ func (a *Answer) compare() (s Sentence) {
 	return s
 }
 
-// compareProducts returns the clause on hashicorp/raft and ZooKeeper. It repeats no predicate of a ranking before it.
+// compareProducts returns the clause on hashicorp/raft and ZooKeeper. It does not repeat the verb of a ranking before it.
 func (a *Answer) compareProducts(m Measurement, followsRanking bool) Sentence {
-	joint, predicate := "; ", " "+a.topic.predicate
+	joint, verb := "; ", a.topic.verb+" "
 	if followsRanking {
-		joint, predicate = ", and ", ""
+		joint, verb = ", and ", ""
 	}
-	if ranked := a.rankInWords(m, "hashicorp", "zookeeper", predicate); ranked != nil {
-		return append(plain(joint), ranked...)
+	if o, remark := m.panel.rank("hashicorp", "zookeeper"); o.lower != "" {
+		return append(plain(joint), a.topic.clause(o, verb, remark)...)
 	}
-	return append(plain("; "), m.unranked("hashicorp", "zookeeper", "hashicorp/raft vs. ZooKeeper is undecided")...)
+	return append(plain("; "), m.panel.tie("hashicorp", "zookeeper", "hashicorp/raft vs. ZooKeeper is undecided")...)
 }
 
-// rankInWords returns a clause that orders two systems, or nil if neither wins.
-func (a *Answer) rankInWords(m Measurement, x, y, predicate string) Sentence {
-	o := m.panel.rank(x, y)
-	subject, other := o.better, o.worse
-	if a.topic.ofHigher {
+// clause puts an order into words. It returns nil for an empty order.
+func (t topic) clause(o order, verb, remark string) Sentence {
+	subject, other := o.lower, o.higher
+	if t.ofHigher {
 		subject, other = other, subject
 	}
 	if subject == "" {
 		return nil
 	}
-	return Sentence{{Text: nameOf(subject) + predicate, IsFinding: true}, {Text: " than " + nameOf(other) + o.source}}
+	finding := nameOf(subject) + " " + verb + o.amount + " " + t.comparative
+	return Sentence{{Text: finding, IsFinding: true}, {Text: " than " + nameOf(other) + remark}}
 }
 
-// unranked returns a clause that says how closely two systems tie, or else the given one.
-func (m Measurement) unranked(x, y, undecided string) Sentence {
-	margin, ok := m.panel.tie(x, y)
-	if !ok {
-		return plain(undecided)
+// tie returns a clause with the most by which the real servers of two systems can differ, if that is little, and otherwise the
+// given clause. Trials that merely fail to show a difference are no tie.
+func (p *Panel) tie(a, b, undecided string) Sentence {
+	gap := p.against(a, b, live, p.RealPosition()).Difference.Interval
+	if gap != nil {
+		if margin := max(-gap.Low, gap.High); margin <= widestTie*max(p.shown(a, live).Values[0].X, p.shown(b, live).Values[0].X) {
+			return Sentence{{Text: nameOf(a) + " ties with " + nameOf(b), IsFinding: true}, {Text: " to within " + p.amount(number.Estimate{Value: margin})}}
+		}
 	}
-	within := number.Format(m.panel.inUnit(number.Estimate{Value: margin}).Value) + " " + m.differenceUnit()
-	return Sentence{{Text: nameOf(x) + " ties with " + nameOf(y), IsFinding: true}, {Text: " to within " + within}}
+	return plain(undecided)
 }
 
-// reversal returns the nearest position at which the loser of an order wins in a mode.
-func (p *Panel) reversal(o order, mode string) (x float64, ok bool) {
-	here := p.RealPosition()
-	all := slices.DeleteFunc(p.Positions(mode), func(x float64) bool {
-		return x == here || p.against(o.worse, o.better, mode, x).Finding != difference.Lower
-	})
-	if len(all) == 0 {
-		return 0, false
-	}
-	return slices.MinFunc(all, func(x, y float64) int { return cmp.Compare(math.Abs(x-here), math.Abs(y-here)) }), true
-}
-
-// secondSentence bounds the first one: it names a setting at which our implementations have the opposite order, if there is one.
+// secondSentence bounds the first one: it names the nearest setting at which our implementations have the opposite order, if any.
 func (a *Answer) secondSentence() Sentence {
 	for _, m := range a.Measurements {
-		o := m.panel.rank("raft", "zab")
+		first, _ := m.panel.rank("raft", "zab")
+		here := m.panel.RealPosition()
 		for _, source := range []struct{ mode, remark string }{{live, ""}, {simulated, " (simulated)"}} {
-			if x, ok := m.panel.reversal(o, source.mode); ok {
-				condition := a.topic.condition(m.panel.settingsAt(x))
-				return plain(fmt.Sprintf("With %s, however, %s%s beats %s%s.",
-					condition, m.when, nameOf(o.worse), nameOf(o.better), source.remark))
+			positions := m.panel.Positions(source.mode)
+			slices.SortStableFunc(positions, func(x, y float64) int { return cmp.Compare(math.Abs(x-here), math.Abs(y-here)) })
+			for _, x := range positions {
+				if o := m.panel.orderAt("raft", "zab", source.mode, x); x != here && o.lower != "" && o.lower == first.higher {
+					return plain(fmt.Sprintf("With %s, however, %s%s.",
+						a.topic.condition(m.panel.settingsAt(x)), m.when, a.topic.clause(o, a.topic.verb+" ", source.remark)))
+				}
 			}
 		}
 	}
