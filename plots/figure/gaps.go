@@ -26,7 +26,7 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		if !shows(c) {
 			continue
 		}
-		rows := s.trials[c.String()].measured
+		rows := len(s.trials[c].Rows)
 		trials := min(rows, s.cells[c].Trials) // A simulated trial can have two rows.
 		isSampled := c.Mode != "conversation" && rows > 0
 		g.FewTrials = g.FewTrials || isPartial && isSampled && trials < results.LeastForInterval

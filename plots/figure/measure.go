@@ -25,6 +25,8 @@ type measurer struct {
 	columns     []term     // the values of the key across
 	numbers     []quantity // what is computed for each point
 	x, expected *quantity  // a measurement on the horizontal axis, and the theoretical value; nil if there is none
+
+	facts []string // see Panel.Unranked
 }
 
 // A quantity is a compiled expression.
@@ -145,7 +147,7 @@ func (m *measurer) measure(p placement, series *Series, name string) (point Poin
 		point.MeasuredX, point.Along = &x, p.x
 	}
 	if m.f.Mark == Heatmap {
-		m.judge(&point, p)
+		m.compareSides(&point, p)
 	}
 	if m.expected != nil {
 		point.Expected = m.expectedAt(p, name)

@@ -9,9 +9,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis/expression"
 	"raftzab/internal/text/number"
-	"raftzab/results"
 )
 
 // neutralOf returns the value that a measure has whenever the compared systems or settings are equal. It returns nil if
@@ -62,37 +60,29 @@ func valueWith(m *verdict.Measure, pairs ...string) float64 {
 	return math.NaN()
 }
 
-// winnersOf says in words what the values below and above the neutral one mean. The texts are empty unless the measure
-// compares one statistic between two systems or settings. Unless isScore is set, they only give the direction.
-func (s *Source) winnersOf(f *Figure, m *verdict.Measure, isScore bool) (winners [2]string) {
-	neutral, o := neutralOf(m), rivalsOf(m)
+// directionsOf says in words what the values below and above the neutral one mean, such as "Raft lower". The texts are empty
+// unless the measure compares one statistic between two systems or settings.
+func (s *Source) directionsOf(f *Figure, m *verdict.Measure) (ends [2]string) {
+	neutral, o := neutralOf(m), comparedIn(m)
 	if o == nil {
-		return winners
-	}
-	better, worse, good, bad := "lower", "higher", "1.5", "2.5"
-	switch x := expression.Parse(o[0].Statistic).Statistic(); {
-	case !x.Summarizes():
-	case isScore && expression.FactsOf(x.Column).Unit == "ms":
-		better, worse = "faster", "slower"
-	case results.ColumnOf(x.Column).Good:
-		better, worse, good, bad = worse, better, bad, good
+		return ends
 	}
 	keys := s.compare(o).keys
-	for _, pair := range [][2]verdict.Operand{{o[0], o[1]}, {o[1], o[0]}} {
-		winner, loser := pair[0], pair[1]
-		text := s.operandName(f, winner, keys) + " " + better
-		if !slices.ContainsFunc(keys, func(key string) bool { return winner.Fixed[key] != "" }) { // It stands for each series.
-			text = s.operandName(f, loser, keys) + " " + worse
+	for i, lower := range o {
+		higher := o[1-i]
+		text := s.operandName(f, lower, keys) + " lower"
+		if !slices.ContainsFunc(keys, func(key string) bool { return lower.Fixed[key] != "" }) { // It stands for each series.
+			text = s.operandName(f, higher, keys) + " higher"
 		}
-		switch x := valueWith(m, winner.Text, good, loser.Text, bad); {
+		switch x := valueWith(m, lower.Text, "1.5", higher.Text, "2.5"); {
 		case x < *neutral:
-			winners[0] = text
+			ends[0] = text
 		case x > *neutral:
-			winners[1] = text
+			ends[1] = text
 		}
 	}
-	if slices.Contains(winners[:], "") {
+	if slices.Contains(ends[:], "") {
 		return [2]string{}
 	}
-	return winners
+	return ends
 }

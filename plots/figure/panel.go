@@ -40,8 +40,8 @@ type Panel struct {
 	XIsShare bool   `json:"-"` // the same for Point.X
 
 	Columns  []string  `json:",omitempty"` // labels of the values of the key across, indexed by Series.Column
-	Winners  [2]string `json:"-"`          // what values below and above Neutral mean, such as "Raft faster"
-	Unranked string    `json:"-"`          // why one of these values is no win, or ""
+	Winners  [2]string `json:"-"`          // what values below and above Neutral mean, such as "Raft lower"
+	Unranked string    `json:"-"`          // sentences on why a difference in a heat map can mislead, or ""
 
 	Expressions []string `json:"-"` // of Point.Values
 	XExpression string   `json:"-"` // of Point.MeasuredX
@@ -85,7 +85,7 @@ type Point struct {
 
 	Wide bool `json:"-"` // The interval of a percentile of requests is much wider than the range of that percentile in the trials.
 
-	Tied bool `json:"-"` // In a heat map, package winner finds no relevant difference between the compared sides.
+	Tied bool `json:"-"` // In a heat map, package difference finds no relevant difference between the compared sides.
 
 	BandBounds [2]*metric.Interval `json:",omitzero"` // of the percentiles in Band that unfinished trials leave open
 
@@ -269,7 +269,9 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 			panel.Series[i].Points = append(panel.Series[i].Points, point)
 		}
 	}
-	m.nameWinners(panels)
+	for i := range panels {
+		panels[i].Unranked = strings.Join(m.facts, ". ")
+	}
 	return Numbers{Panels: panels, LeftOut: leftOut, Unmarked: unmarked.names()}, nil
 }
 
@@ -386,6 +388,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 			panel.Axis = s.sumLabel(f)
 		}
 	case Heatmap:
+		panel.Winners = s.directionsOf(f, first.Measure)
 		panel.PartColors = []*color.RGBA{f.colorOf(heatTerms[0]), f.colorOf(heatTerms[1])}
 		if len(m.l.by) == 1 {
 			panel.SeriesAxis = s.categoryName(m.l.by[0])

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -229,7 +230,7 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 				if _, seen := index[id]; !seen {
 					index[id], all = len(all), append(all, p)
 				}
-				all[index[id]].count(s.cells[c].Trials, s.trials[c.String()], len(l.pooled) > 0)
+				all[index[id]].count(s.cells[c].Trials, s.trials[c], len(l.pooled) > 0)
 				return
 			}
 			key := keys[0]
@@ -283,13 +284,15 @@ func (p *placement) role() string {
 }
 
 // count adds the trials of a cell. Unless the cells are pooled, a statistic reads only one of them.
-func (p *placement) count(planned int, t trialCount, pooled bool) {
+func (p *placement) count(planned int, t *analysis.Cell, pooled bool) {
 	if pooled || p.planned == 0 {
 		p.planned += planned
 	}
-	p.leftOut += t.leftOut
-	p.measured += t.measured
-	p.disturbed += t.disturbed
+	if t.IsLeftOut() {
+		p.leftOut += t.Trials() + t.Failed
+	}
+	p.measured += len(t.Rows)
+	p.disturbed += t.Disturbed
 }
 
 // seriesOf returns the selection of the cells that the expressions can read in the place of cell c.

@@ -20,9 +20,9 @@ type Source struct {
 	rows  *verdict.Data
 	looks map[string]results.Look // looks of the systems that are not built in
 
-	cells    map[*verdict.Cell]*results.Cell // the manifest's cell for each cell of the scope
-	trials   map[string]trialCount           // see countTrials
-	measures map[string]*verdict.Measure     // results of compile
+	cells    map[*verdict.Cell]*results.Cell  // the manifest's cell for each cell of the scope
+	trials   map[*verdict.Cell]*analysis.Cell // likewise its trials
+	measures map[string]*verdict.Measure      // results of compile
 
 	runs  *analysis.RunChoice
 	words *naming.Vocabulary // nil for the labels that people read
@@ -32,17 +32,17 @@ type Source struct {
 
 // NewSource returns a Source for d. The argument file provides the labels of the cases and the [style] section.
 func NewSource(d *results.Data, file File) *Source {
-	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells), rows: verdict.DataOf(d), trials: countTrials(d)}
+	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells), rows: verdict.DataOf(d)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
-	s.cells = map[*verdict.Cell]*results.Cell{}
+	s.cells, s.trials = map[*verdict.Cell]*results.Cell{}, map[*verdict.Cell]*analysis.Cell{}
 	s.runs = analysis.ChooseRuns(file.Figures == nil, d.Manifest.Added)
 	for i := range d.Trials {
 		s.runs.Add(&d.Trials[i])
 	}
 	s.rows.Warnings.Finder().Runs = s.runs
 	s.measures = map[string]*verdict.Measure{}
-	for i := range s.scope.Cells {
-		s.cells[&s.scope.Cells[i]] = &d.Manifest.Cells[i]
+	for i, trials := range analysis.Cells(d) {
+		s.cells[&s.scope.Cells[i]], s.trials[&s.scope.Cells[i]] = &d.Manifest.Cells[i], trials
 		s.scope.Reads = s.scope.Reads || settings.Of(d.Manifest.Cells[i].Settings).Workload.Reads > 0
 	}
 	return s

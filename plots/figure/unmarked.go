@@ -48,9 +48,12 @@ func (all unmarkedPoints) names() (names []string) {
 
 // NeverRanLive reports whether a live series has no trials at all, which Gaps reports. The system "" stands for any.
 func (s *Source) NeverRanLive(system, mode string) bool {
-	return mode == "live" && !slices.ContainsFunc(s.scope.Cells, func(c verdict.Cell) bool {
-		return c.Mode == mode && (system == "" || c.System == system) && s.trials[c.String()].measured > 0
-	})
+	for c, trials := range s.trials {
+		if c.Mode == mode && (system == "" || c.System == system) && len(trials.Rows) > 0 {
+			return false
+		}
+	}
+	return mode == "live"
 }
 
 // Unplaced names what a split by leader, role or region leaves without any place: cells that have no such values, and

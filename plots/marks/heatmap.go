@@ -173,7 +173,7 @@ func heatText(x figure.Point, panel *figure.Panel, decimals int) string {
 	v := inUnitOf(panel.Axis, panel, 0, x.Values[0])
 	label := fixedNumber(v.X, decimals)
 	switch {
-	case isOpen(v) && panel.Neutral != nil: // A bound would suggest a winner.
+	case isOpen(v) && panel.Neutral != nil: // A bound would suggest a direction.
 		label = number.Unknown
 	case isOpen(v), isBeyondAll(v):
 		label = tableText(v)

@@ -121,8 +121,14 @@ func (c *draft) addHeatmap(t *tally) {
 	if c.Remarks.Undecided != "" {
 		c.addf("Values in parentheses: the trials show no clear difference from %s", c.Remarks.Undecided)
 	}
-	if len(c.Panels) > 0 && c.Panels[0].Unranked != "" {
-		c.addf("Not every difference is a win (%s)", c.Panels[0].Unranked)
+	var facts labels
+	for _, panel := range c.Panels {
+		for fact := range strings.SplitSeq(panel.Unranked, ". ") {
+			facts.add(fact)
+		}
+	}
+	for _, fact := range facts {
+		c.addf("%s", fact)
 	}
 }
 
