@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -67,6 +68,30 @@ func (c *Cell) Select(probed bool) []*results.Trial {
 		}
 	}
 	return rows
+}
+
+// The names of the two runs of a simulated trial.
+const WithProbes, WithoutProbes = "with probes", "without probes"
+
+// RunOf names the run from which Select takes some columns, and reports whether its other argument gives other values.
+func (c *Cell) RunOf(probed bool, columns ...string) (run string, matters bool) {
+	if slices.ContainsFunc(columns, func(name string) bool { return results.ColumnOf(name).Probes }) {
+		return WithProbes, false
+	}
+	rows := c.Select(probed)
+	matters = c.RanTwice() && !slices.EqualFunc(rows, c.Select(!probed), func(a, b *results.Trial) bool {
+		return !slices.ContainsFunc(columns, func(name string) bool {
+			text, isText := a.Value(name).(string)
+			return isText && text != b.Value(name) || cmp.Compare(a.State(name).Low, b.State(name).Low) != 0
+		})
+	})
+	switch {
+	case !slices.ContainsFunc(rows, func(t *results.Trial) bool { return t.Probed }):
+		return WithoutProbes, matters
+	case slices.ContainsFunc(rows, func(t *results.Trial) bool { return !t.Probed }):
+		return WithoutProbes + " unless only they deposed the leader", matters
+	}
+	return WithProbes, matters
 }
 
 // Disagreeing returns the trials in which the leader stayed either only with probes or only without them. It maps the

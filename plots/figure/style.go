@@ -35,7 +35,7 @@ type Style struct {
 	PerRow   *int              `toml:"panels_per_row" example:"2" marks:"line,dots,bar,box,heatmap,phases,cdf,rate,visibility" doc:"number of panels per row; default: what fits the width"`
 
 	Legend string    `toml:"legend,omitempty" oneof:"top,bottom,right,top left,top right,bottom left,bottom right,none" doc:"legend position; the corners are inside the first panel; default: top"`
-	Footer *bool     `toml:"footer" marks:"all" doc:"false omits the versions below the figure; the caption has them too; default: true"`
+	Footer *bool     `toml:"footer" marks:"all" doc:"false omits the statistic, the use of probes and the versions below the figure; the caption has them too; default: true"`
 	Band   []float64 `toml:"band,omitempty" example:"[5, 95]" marks:"line,dots,box" doc:"two percentiles. line, dots: the range of the trials between them is shaded. box: the ends of the whiskers; default: [5, 95]"`
 	Shade  []float64 `toml:"shade,omitempty" example:"[200, 250]" marks:"line,dots,cdf" doc:"line, dots, cdf: a range of the horizontal axis that gets a grey background"`
 

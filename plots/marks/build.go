@@ -181,8 +181,7 @@ func withPanels(mark func(b *builder, published []cross) (drawn bool)) func(*bui
 		if err != nil || len(numbers.Panels) == 0 {
 			return false, err
 		}
-		b.chart.remarks.Pooled = numbers.Pooled
-		b.chart.remarks.Missing = numbers.Reasons
+		b.chart.remarks = caption.Remarks{Pooled: numbers.Pooled, Missing: numbers.Reasons, Runs: numbers.Runs, Unnamed: numbers.Unnamed}
 		b.chart.leftOut = numbers.LeftOut
 		if b.onlyCSV {
 			b.chart.setPanels(numbers.Panels)

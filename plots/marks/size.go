@@ -77,9 +77,10 @@ func (p *chart) panelWidth(legend []legendEntry) vg.Length {
 // sized returns the drawing with the height and the font size that the style asks for. If the panels would become
 // too low to be read, sized warns and keeps the smallest possible height.
 func (p *chart) sized(d drawing) drawing {
-	k := p.magnification()
+	k, least := p.magnification(), d.height-p.spareHeight
+	d.height = max(min(d.height, maxHeight), least) // The panels make room for the footer.
 	if _, height := p.f.Size(); height > 0 {
-		wanted, least := vg.Length(height)*vg.Inch/k, d.height-p.spareHeight
+		wanted := vg.Length(height) * vg.Inch / k
 		d.height = max(wanted, least)
 		if wanted < least {
 			p.warnf(`height = %q is too low for its panels and texts, so it was raised; use at least "%.0fmm", or a smaller font_size`,

@@ -45,6 +45,8 @@ type Remarks struct {
 	Pooled       []string // the dimensions that vary, but that the figure does not tell apart
 	Hidden       []string // for each end of an axis, how many values lie beyond it, such as "3 above"
 	Missing      []string // why values are missing, as in figure.Numbers.Reasons
+	Runs         string   // as in figure.Numbers
+	Unnamed      []string // likewise
 	FaultSpans   bool     // rate: the time of some fault is shaded
 	Unanimous    bool     // some values are the same in all trials, and their interval is not drawn
 	Undecided    string   // heat map: the neutral value, if some values are in parentheses

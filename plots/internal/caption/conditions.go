@@ -30,7 +30,7 @@ func (c *draft) addConditions() {
 	c.addRouting()
 	c.addClients()
 	c.addPeriod()
-	c.addRuns()
+	c.addProbes()
 	c.addBackoff()
 	c.addf("%s", figure.MatchedNote(c.Placed))
 	c.addIf(c.dependsOnTimeouts(), figure.EtcdNote(c.Placed))

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/analysis"
+	"raftzab/internal/analysis/expression"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
@@ -38,7 +40,7 @@ func (c *draft) coresNote(system string) string {
 	return settings.CoresNote(system, models...)
 }
 
-// footer returns the origin in short. The style can remove the footer, but not its notes on violations and signs.
+// footer returns the basis and the origin in short. The style can remove the footer, but not its notes on violations and signs.
 func (c *draft) footer() string {
 	var parts []string
 	if c.hasWarning(warning.Violated) {
@@ -51,6 +53,9 @@ func (c *draft) footer() string {
 		parts = append(parts, number.NotRecoveredSign+": not recovered when the observation ended")
 	}
 	if c.Figure.Footer == nil || *c.Figure.Footer {
+		if basis := c.basis(); basis != "" {
+			parts = append(parts, basis)
+		}
 		hasAsterisk := func(w warning.Warning) bool { return number.Signs(w.Name) == "*" }
 		if c.Figure.Mark == figure.Table && slices.ContainsFunc(c.Warnings, hasAsterisk) {
 			parts = append(parts, "*: see the caption")
@@ -70,6 +75,25 @@ func (c *draft) footer() string {
 		}
 	}
 	return strings.Join(parts, "; ")
+}
+
+// basis names the statistics and the runs that the labels leave open, as in "medians, without probes".
+func (c *draft) basis() string {
+	var words labels
+	for _, text := range c.Remarks.Unnamed {
+		if strings.Contains(statisticsOf(c.Figure), " and ") || c.shows(medianOfTrial) || c.Panels[0].XExpression != "" { // several
+			words.add(unitOfAxis.ReplaceAllString(analysis.Heading(text), ""))
+		} else {
+			words.add(statistics[expression.Parse(text).Statistic().Name])
+		}
+	}
+	runs, joint := c.Remarks.Runs, "; "
+	if c.Figure.Mark == figure.Table { // It has them in its headings.
+		runs = ""
+	} else if runs == analysis.WithProbes || runs == analysis.WithoutProbes {
+		joint = ", "
+	}
+	return strings.Trim(strings.Join(words, ", ")+joint+runs, joint)
 }
 
 // models returns the systems of the figure that are simulated models of products.

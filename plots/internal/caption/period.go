@@ -68,31 +68,12 @@ func isOfService(name string) bool {
 	return name == analysis.LongestWait || name == "down_ms" || name == "up"
 }
 
-// addRuns says which of the two runs of a simulated trial the values come from.
-func (c *draft) addRuns() {
-	needsProbes := func(name string) bool { return results.ColumnOf(name).Probes }
-	needsNone := func(name string) bool { return !needsProbes(name) }
-	ranTwice := func(p figure.Placed) bool {
-		return p.Cell.Mode == "sim" && settings.RunsTwice(settings.Of(p.Cell.Settings))
-	}
-	mixes := func(p figure.Placed) bool { return !p.Probed && ranTwice(p) }
-	columns := c.columns()
-	showsBoth := slices.ContainsFunc(columns, needsProbes) && slices.ContainsFunc(columns, needsNone)
-	c.addIf(showsBoth && slices.ContainsFunc(c.Placed, mixes),
-		"Each simulated trial ran twice: write times come from a run with clients, and the other values from a run without")
-	c.addProbes(ranTwice, slices.ContainsFunc(columns, needsProbes))
-}
-
-// addProbes states the write rate of the probes if the figure shows a failover, because their writes also act as heartbeats.
-func (c *draft) addProbes(ranTwice func(figure.Placed) bool, needsProbes bool) {
+// addProbes states the write rate of the probes if the figure shows a failover, because their writes also act as heartbeats. It
+// also says which values come from the run without them.
+func (c *draft) addProbes() {
 	var rates []float64
-	var idle labels
-	for _, p := range c.Placed {
-		switch interval := settings.Of(p.Cell.Settings).Probe.Interval; {
-		case interval == 0 || !c.showsFailover():
-		case ranTwice(p) && !p.Probed && !needsProbes:
-			idle.add(p.Cell.Title())
-		default:
+	for _, cell := range c.cells {
+		if interval := settings.Of(cell.Settings).Probe.Interval; interval > 0 && c.showsFailover() {
 			rates = append(rates, 1000/settings.Milliseconds(interval))
 		}
 	}
@@ -100,14 +81,14 @@ func (c *draft) addProbes(ranTwice func(figure.Placed) bool, needsProbes bool) {
 	for _, rate := range slices.Sorted(slices.Values(rates)) {
 		texts.add(number.Field(rate, 3))
 	}
-	switch {
-	case rates != nil && idle != nil:
-		c.addf("Probes send %s writes/s to each voter, except in %s", describe.Alternatives(texts), warning.JoinWords(idle))
-	case rates != nil:
-		c.addf("Probes send %s writes/s to each voter", describe.Alternatives(texts))
-	case idle != nil:
+	if c.Remarks.Runs == analysis.WithoutProbes {
 		c.add("No client writes")
+		return
 	}
+	if rates != nil {
+		c.addf("Probes send %s writes/s to each voter", describe.Alternatives(texts))
+	}
+	c.addIf(strings.Contains(c.Remarks.Runs, analysis.WithoutProbes), "Each simulated trial ran twice; shown: "+c.Remarks.Runs)
 }
 
 func (c *draft) showsFailover() bool {
