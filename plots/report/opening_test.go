@@ -39,7 +39,7 @@ func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 		`id="answer.election-rounds"`, "our Raft splits votes ", " points more often", "<img ", "Timeout 300-600 ms",
 		`id="answer.stale-reads"`, "our Zab serves fresh follower reads ", " ms sooner", "<img ", "Timeout 300-600 ms",
 		"Epochs and myid", "<img ", "Observers", "In the simulator, going from 0 to 16 observers", "<img ", `id="lab"`,
-		`id="elections"`, "Medians of simulated trials. Timeout: ", `class="spacetime"`, `id="claims"`, `id="scenarios"`)
+		`id="elections"`, "Medians of simulated trials without probes. Timeout: ", `class="spacetime"`, `id="claims"`, `id="scenarios"`)
 	if strings.Contains(page, "This run</small>") {
 		t.Error("the reference results are compared with themselves")
 	}
