@@ -38,7 +38,9 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 				}
 				r.checkConfirmation(t, folder)
 				r.checkRedraw(t, folder, r.matchingFiles(t, "results/"+name+"/figures/*"))
-				r.checkStoredNotes(t, filepath.Dir(original), folder)
+				if name != "failing" { // its only trial violated safety, so it has no figure and no notes
+					r.checkStoredNotes(t, filepath.Dir(original), folder)
+				}
 				compare := []string{"compare", folder, folder, "--format", "csv"}
 				if r.measures[name] != "" {
 					compare = append(compare, "--measures", r.measures[name])
@@ -62,9 +64,6 @@ func (r release) checkStoredNotes(t *testing.T, original, redrawn string) {
 	d, err := results.Describe(original)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if _, err := os.Stat(filepath.Join(original, "figures")); err != nil { // no figure could be drawn from these trials
-		return
 	}
 	rows, err := csv.NewReader(bytes.NewReader(clitest.Read(t, filepath.Join(redrawn, "figures", "notes.csv")))).ReadAll()
 	if err != nil {
