@@ -23,7 +23,8 @@ type Verdict struct {
 	N         int        `json:"n"`                    // minimum number of trials in each cell
 	Number    string     `json:"number,omitempty"`     // description of Numbers[0]
 	Numbers   []Evidence `json:"numbers,omitempty"`    // numbers that the rule used; in a main rule, the first one decides
-	Repeat    Repeat     `json:"reproducible"`         // reproducibility of the data that the rule used
+	Reordered bool       `json:"reordered,omitempty"`  // the paper's macros count Numbers in another order
+	Repeat    Repeat     `json:"reproducible"`         // reproducibility of the data that the rule refers to
 }
 
 // Evidence is a number on which a verdict is based.

@@ -70,3 +70,13 @@ func TestConfirmUsesOnlySimulatedTrials(t *testing.T) {
 		}
 	}
 }
+
+// The reproducibility decides which file stores a verdict, and so which position the rule has in the paper's macros.
+func TestReproducibilityDoesNotDependOnTheVerdict(t *testing.T) {
+	rule := mustCompile(t, Rule{Holds: "median(raft.elect_ms) > 0", Limited: "median(zookeeper.elect_ms) > 0", Limit: "live"})
+	for _, trials := range []int{1, 20} {
+		if v := rule.Judge(newTestData(trials, nil), 1); v.Repeat != results.Nothing {
+			t.Errorf("the verdict %q has the reproducibility %q, want %q", v.Verdict, v.Repeat, results.Nothing)
+		}
+	}
+}

@@ -79,6 +79,9 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		return analysis.Sample{}, err
 	}
 	cells := e.selectCells(r)
+	for _, c := range cells {
+		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
+	}
 	switch {
 	case len(cells) == 0:
 		reason := fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())
@@ -92,7 +95,6 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	withValue := 0
 	mostRounds, roundCost := results.Number(0), 0.0
 	for _, c := range cells {
-		e.repeat = e.repeat.Worse(results.RepeatOf(c.Mode, c.System))
 		cell := e.data.trialsOf(c)
 		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
 		left.absent += cell.Failed

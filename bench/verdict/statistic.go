@@ -98,10 +98,10 @@ func (e *evaluation) prefixCombination(text string) string {
 	return text
 }
 
-// recordEvidence adds a statistic to the evidence of the verdict.
+// recordEvidence adds a statistic to the evidence of the verdict. A dry evaluation records no value.
 func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if e.dry {
-		return
+		s = Statistic{text: s.text, value: analysis.Absent}
 	}
 	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value.Value()), N: s.n, Warning: s.warning,
 		LeftOut: s.leftOut}
@@ -262,7 +262,8 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 	}
 	text := name + "(" + s.text + ")"
 	if s.e.dry {
-		return Statistic{e: s.e, text: text, value: analysis.Exact(1), noInterval: true}, nil
+		s.e.recordEvidence(s, &metric.Interval{Low: math.Inf(-1), High: math.Inf(1)})
+		return Statistic{e: s.e, text: text, value: analysis.Exact(1), noInterval: true, endOf: s.text}, nil
 	}
 	if s.n < results.LeastForInterval {
 		return s, missing("%s: %d trials are too few for an interval", s.text, s.n)
@@ -395,13 +396,13 @@ func (s Statistic) operandText() string {
 func compare(x, y any, c *comparison) (any, error) {
 	a, b := statisticOf(x), statisticOf(y)
 	e := a.sharedEvaluation(b)
-	if e.dry {
-		return !e.dryFalse, nil
-	}
 	for _, s := range []Statistic{a, b} {
 		if s.compound {
-			s.e.recordEvidence(s, nil)
+			e.recordEvidence(s, nil)
 		}
+	}
+	if e.dry {
+		return e.recordComparison(a, b, !e.dryFalse), nil
 	}
 	if d := a.value.Low - b.value.High; math.IsNaN(d) {
 		return nil, missing("%s %s %s cannot be decided: it is 0/0, or both values are censored%s",
@@ -413,6 +414,11 @@ func compare(x, y any, c *comparison) (any, error) {
 		e.sawOpen = true
 		holds = e.openIs
 	}
+	return e.recordComparison(a, b, holds), nil
+}
+
+// recordComparison updates the deciding number, and returns holds.
+func (e *evaluation) recordComparison(a, b Statistic, holds bool) bool {
 	if e.decidingNumber == "" || !holds && !e.failed {
 		if a.e == nil {
 			a = b
@@ -421,5 +427,5 @@ func compare(x, y any, c *comparison) (any, error) {
 		e.firstNumber = cmp.Or(e.firstNumber, number)
 		e.decidingNumber, e.failed, e.firstDecides = e.prefixCombination(number), !holds, number == e.firstNumber
 	}
-	return holds, nil
+	return holds
 }

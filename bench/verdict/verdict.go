@@ -45,6 +45,10 @@ type Rule struct {
 
 	scope                   Scope
 	holds, limited, refuted *vm.Program
+
+	// These fields cover all three expressions and come from no data, so they do not depend on the verdict.
+	named  []results.Evidence // the numbers, without values; in the order of a verdict whose comparisons are all true
+	repeat results.Repeat
 }
 
 // A Scope describes the data that a scenario will produce. A rule can name only what is in its scope.
@@ -76,6 +80,7 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 	if problems != nil {
 		return nil, problems
 	}
+	dry := &evaluation{scope: s, dry: true, repeat: results.Bytes}
 	for _, p := range []struct {
 		key, text string
 		to        **vm.Program
@@ -86,7 +91,7 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 		env := newEnvironment(s, &evaluation{})
 		program, err := expr.Compile(p.text, append(languageOptions(env), expr.AsBool())...)
 		if err == nil {
-			_, err = r.evaluate(program, &evaluation{scope: s, dry: true})
+			_, err = r.evaluate(program, dry)
 		}
 		if err != nil {
 			problems = append(problems, Problem{p.key, explainError(err, p.text, s, env)})
@@ -96,6 +101,7 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 	if problems != nil {
 		return nil, problems
 	}
+	r.named, r.repeat = r.decidingFirst(dry), dry.repeat
 	return &r, nil
 }
 
@@ -130,16 +136,54 @@ func (r *Rule) judge(d *Data, unseeded *evaluation) results.Verdict {
 	default:
 		v.Verdict, v.Reason = results.Undecided, undecided
 	}
-	if i := slices.IndexFunc(e.numbers, func(d results.Evidence) bool { return d.Of == e.decidingNumber }); r.Main && i > 0 {
-		first := e.numbers[i]
-		copy(e.numbers[1:], e.numbers[:i])
-		e.numbers[0] = first
-	}
 	if e.firstDecides {
 		v.Number = r.Number
 	}
-	v.Numbers, v.Repeat = e.numbers, e.repeat
+	v.Numbers, v.Repeat = r.decidingFirst(e), e.repeat
+	if unseeded == nil { // a confirmation has no macros
+		v.Repeat = r.repeat
+		v.Reordered = !slices.EqualFunc(v.Numbers, r.named[:min(len(v.Numbers), len(r.named))], isSameNumber)
+	}
 	return v
+}
+
+// decidingFirst returns the numbers of an evaluation. In a main rule, it moves the deciding number to the front.
+func (r *Rule) decidingFirst(e *evaluation) []results.Evidence {
+	if i := slices.IndexFunc(e.numbers, func(d results.Evidence) bool { return d.Of == e.decidingNumber }); r.Main && i > 0 {
+		return slices.Concat(e.numbers[i:i+1], e.numbers[:i], e.numbers[i+1:])
+	}
+	return e.numbers
+}
+
+func isSameNumber(a, b results.Evidence) bool { return a.Of == b.Of }
+
+// Numbers returns every number that the rule names, in an order that does not depend on its verdict v. A verdict stores only
+// the numbers that it needed, so the others come from d, or have no value. Versions up to 1.7 did not set v.Reordered, so
+// their numbers keep the positions by which papers already cite them.
+func (r *Rule) Numbers(v *results.Verdict, d *Data) (all []results.Evidence) {
+	e := &evaluation{scope: r.scope, data: d, minTrials: r.N}
+	for _, program := range []*vm.Program{r.limited, r.refuted} {
+		if program != nil {
+			_, _ = r.evaluate(program, e) // after an error, the remaining numbers have no value
+		}
+	}
+	known := slices.Concat(v.Numbers, e.numbers, r.named)
+	order := slices.Concat(v.Numbers, r.named)
+	if v.Reordered {
+		order = slices.Concat(r.named, v.Numbers)
+	}
+	for _, n := range order {
+		isSame := func(o results.Evidence) bool { return isSameNumber(n, o) }
+		if slices.ContainsFunc(all, isSame) {
+			continue
+		}
+		n = known[slices.IndexFunc(known, isSame)]
+		if i := slices.IndexFunc(known, func(o results.Evidence) bool { return isSame(o) && o.Interval != nil }); i >= 0 {
+			n.Interval = known[i].Interval
+		}
+		all = append(all, n)
+	}
+	return all
 }
 
 const undecided = "the data show neither that it is true nor that it is false"

@@ -26,7 +26,7 @@ var layers = []layer{
 		internal/machine/disturbance internal/safety/loss bench/fault bench/network bench/kv bench/metric bench/trace`},
 	{"drivers", "bench internal/safety"},
 	{"analysis", "internal/analysis bench/verdict plots internal/study/store internal/study/stamp"},
-	{"study", "internal/scenario internal/study plots/report"},
+	{"study", "internal/scenario internal/study plots/report plots/paper"},
 	{"programs", "cmd experiments systems examples internal/tools internal/tests plots/browser"},
 }
 
@@ -143,11 +143,12 @@ func TestArchitectureNamesTheSameLayers(t *testing.T) {
 	}
 }
 
-// The report simulates two elections, and compiles the rules that lack trials. All other code of plots works from result files.
-func TestOnlyTwoFilesOfPlotsImportTheDrivers(t *testing.T) {
+// The report simulates two elections, and compiles the rules that lack trials. The paper compiles rules to name their
+// macros. All other code of plots works from result files.
+func TestOnlyThreeFilesOfPlotsImportTheDrivers(t *testing.T) {
 	t.Chdir(root)
 	drivers := regexp.MustCompile(`"raftzab/(bench/run|internal/scenario)"`)
-	exceptions := []string{"plots/report/elections.go", "plots/report/sample.go"}
+	exceptions := []string{"plots/paper/macros.go", "plots/report/elections.go", "plots/report/sample.go"}
 	for _, name := range goFiles(t) {
 		isOfPlots := strings.HasPrefix(name, "plots/") && !strings.HasSuffix(name, "_test.go")
 		if isOfPlots && drivers.Match(read(t, name)) != slices.Contains(exceptions, name) {

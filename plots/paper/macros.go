@@ -7,7 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/estimate"
+	scenariofile "raftzab/internal/scenario"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/printable"
@@ -100,10 +102,23 @@ func (s *scenario) addMacros() {
 		s.macros.addFigure(f, f.image == nil)
 	}
 	for i, v := range s.verdicts() {
-		for j, n := range v.Numbers {
+		for j, n := range s.verdictNumbers[i] {
 			values := append(macroValues("value", estimate.OfEvidence(&n)), macroValue{"n", strconv.Itoa(n.N)})
 			s.macros.add(verdictKey(&v, i, j), values)
 		}
+	}
+}
+
+// findVerdictNumbers finds the numbers of each verdict's rule. A program that lacks a system of the results gets no rules,
+// and so only the stored numbers.
+func (s *scenario) findVerdictNumbers(d *results.Data) {
+	rules, _ := scenariofile.Rules(s.name, []byte(d.Manifest.Text))
+	rows := verdict.DataOf(d)
+	for _, v := range s.verdicts() {
+		if i := slices.IndexFunc(rules, func(r *verdict.Rule) bool { return r.Claim == v.Claim && r.Says == v.Says && r.Holds == v.Rule }); i >= 0 {
+			v.Numbers = rules[i].Numbers(&v, rows)
+		}
+		s.verdictNumbers = append(s.verdictNumbers, v.Numbers)
 	}
 }
 

@@ -108,8 +108,9 @@ type scenario struct {
 	stats                 []stat
 	macros                macros
 	violations            []warning.Warning
-	warnings              []warning.Warning   // of the statistics
-	verdictWarnings       [][]warning.Warning // for each verdict
+	warnings              []warning.Warning    // of the statistics
+	verdictWarnings       [][]warning.Warning  // for each verdict
+	verdictNumbers        [][]results.Evidence // for each verdict, in the order of its macros
 }
 
 // readScenario reads a results folder. The argument names holds the keys of the other scenarios.
@@ -136,6 +137,7 @@ func readScenario(dir string, names uniqueNames) (*scenario, error) {
 	if err := s.readStats(dir, d); err != nil {
 		return nil, err
 	}
+	s.findVerdictNumbers(d)
 	s.addMacros()
 	if !incomplete {
 		s.addFormerMacros(dir, d)

@@ -110,7 +110,8 @@ func (s *scenario) writeVerdicts(b *strings.Builder) {
 		fmt.Fprintf(b, "\\emph{Claim:} %s \\emph{Verdict:} %s", prose(v.Says),
 			analysis.Warned(verdictText(&v), analysis.Omissions(v.Numbers)))
 		if v.Number != "" && len(v.Numbers) > 0 {
-			fmt.Fprintf(b, " (%s: %s)", prose(v.Number), verdictKey(&v, i, 0).call(s.key, "value"))
+			deciding := slices.IndexFunc(s.verdictNumbers[i], func(n results.Evidence) bool { return n.Of == v.Numbers[0].Of })
+			fmt.Fprintf(b, " (%s: %s)", prose(v.Number), verdictKey(&v, i, deciding).call(s.key, "value"))
 		}
 		b.WriteString("." + s.warningsOfVerdict(i) + "\n\n")
 	}

@@ -3,12 +3,14 @@ package released_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"image"
 	"image/png"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	_ "unsafe" // for go:linkname
 
@@ -88,7 +90,7 @@ func (r release) checkBuiltIn(t *testing.T, dir string) {
 	// Some macro names come from the manifest, so the stored one would hide a renamed case or a moved rule.
 	stored := describe(t, dir)
 	r.checkCells(t, stored, loaded[0])
-	r.checkVerdictOrder(t, stored, describe(t, filepath.Join(clitest.Root, "results", "reference", name)))
+	r.checkVerdictOrder(t, stored, filepath.Join(clitest.Root, "results", "reference", name))
 }
 
 // checkNames reports the released names that are missing. New names are allowed.
@@ -120,6 +122,12 @@ func macroNames(t *testing.T, dir string) map[string]bool {
 			t.Fatal(err)
 		}
 	}
+	return paperMacros(t, dir)
+}
+
+// paperMacros is like macroNames, but does not change dir.
+func paperMacros(t *testing.T, dir string) map[string]bool {
+	t.Helper()
 	out := t.TempDir()
 	if _, err := paper.Write([]string{dir}, out); err != nil {
 		t.Fatal(err)
@@ -165,15 +173,27 @@ func (r release) checkCells(t *testing.T, stored *results.Data, s *scenario.Scen
 	}
 }
 
-// checkVerdictOrder checks that each verdict keeps its claim, position and numbers, which name its macros. A rule
-// records only the numbers that it needed to reach its verdict, so new trials with another verdict can have fewer.
-func (r release) checkVerdictOrder(t *testing.T, stored, reference *results.Data) {
+// checkVerdictOrder checks that each verdict keeps its claim, position and numbers, which name its macros. The reference
+// results must define all these macros, whatever their verdicts have become.
+func (r release) checkVerdictOrder(t *testing.T, stored *results.Data, dir string) {
 	t.Helper()
+	reference := describe(t, dir)
 	now := slices.Concat(reference.Manifest.Verdicts, reference.Run.Verdicts)
+	macros := sync.OnceValue(func() map[string]bool { return paperMacros(t, dir) }) // slow, and rarely needed
 	for i, v := range slices.Concat(stored.Manifest.Verdicts, stored.Run.Verdicts) {
-		isMoved := i >= len(now) || now[i].Claim != v.Claim
-		if len(v.Numbers) > 0 && (isMoved || now[i].Verdict == v.Verdict && len(now[i].Numbers) < len(v.Numbers)) {
+		if len(v.Numbers) > 0 && (i >= len(now) || now[i].Claim != v.Claim) {
 			r.reportBreak(t, "the reference results have lost macros of claim %s, rule %d", v.Claim, i+1)
+			continue
+		}
+		for j, n := range v.Numbers {
+			name := fmt.Sprintf("%s/claim %s/rule %d/number %d/", filepath.Base(dir), v.Claim, i+1, j+1)
+			switch isStored := j < len(now[i].Numbers) && !now[i].Reordered; {
+			case isStored && now[i].Numbers[j].Of != n.Of:
+				r.reportBreak(t, "the macros %s mean %s, and meant %s", name, now[i].Numbers[j].Of, n.Of)
+			case isStored && (n.Interval == nil || now[i].Numbers[j].Interval != nil):
+			case !macros()[name+"value"] || n.Interval != nil && !macros()[name+"low"]:
+				r.reportBreak(t, "the reference results have lost the macros %s", name)
+			}
 		}
 	}
 }
