@@ -27,7 +27,8 @@ func TestReleasedCommandsAndFlagsExist(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for line := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n") {
+		for line := range strings.Lines(string(text)) {
+			line = strings.TrimSpace(line)
 			if !slices.Contains(today, line) {
 				t.Errorf("%q of release %s is gone or has changed; restore it, and put the new form beside it", line, commit)
 			}

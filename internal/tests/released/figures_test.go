@@ -3,10 +3,12 @@ package released_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"raftzab/internal/files/glob"
 	"raftzab/internal/tests/need"
+	"raftzab/results"
 )
 
 // The default figures are chosen when a directory is drawn, so a new default can rename the numbers of stored results.
@@ -36,6 +38,7 @@ func TestReleasedScenariosOfUsersWriteTheSameFiles(t *testing.T) {
 		out := t.TempDir()
 		for _, name := range r.named {
 			r.mustStillRun(t, "run", r.path(t, "scenarios/"+name+".toml"), "--out", out)
+			r.checkDefaultColumns(t, describe(t, r.path(t, "results/"+name)), describe(t, filepath.Join(out, name)))
 			for _, subdir := range []string{name, filepath.Join(name, "figures")} {
 				dir := filepath.Join(r.path(t, "results"), subdir)
 				for _, stored := range append(glob.In(dir, "*.csv"), glob.In(dir, "*.txt")...) {
@@ -49,4 +52,16 @@ func TestReleasedScenariosOfUsersWriteTheSameFiles(t *testing.T) {
 			}
 		}
 	})
+}
+
+// checkDefaultColumns checks that each cell of a new run still lists the columns that it measured without a request.
+func (r release) checkDefaultColumns(t *testing.T, stored, now *results.Data) {
+	t.Helper()
+	for i, c := range stored.Manifest.Cells {
+		for _, name := range c.DefaultColumns {
+			if i >= len(now.Manifest.Cells) || !slices.Contains(now.Manifest.Cells[i].DefaultColumns, name) {
+				r.reportBreak(t, "%s: %s no longer has the default column %s", stored.Manifest.Scenario, c.System, name)
+			}
+		}
+	}
 }

@@ -71,6 +71,11 @@ var jsonOfEec07d98 = []jsonCommand{
 	{"run-live", 0, "run scenarios/live.toml --network relay --keep-live --force"},
 }
 
+var jsonOfD14f1d53 = []jsonCommand{
+	{"check", 0, "check scenarios/series.toml"},
+	{"run", 0, "run scenarios/changes.toml --force"},
+}
+
 // The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
 // may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {

@@ -81,3 +81,11 @@ func TestReleasedMacrosOfARuleDoNotDependOnItsVerdict(t *testing.T) {
 		}
 	}
 }
+
+// Version 1.7 counted the deciding number first, and a paper may already cite it.
+func TestReleasedMacrosOfAStoredVerdictKeepTheirOrder(t *testing.T) {
+	r := release{commit: "d14f1d53"}
+	if got := claimMacros(t, r.copyFolder(t, "results/verdicts")); got["number 1/value"] != "466.1" || got["number 2/value"] != "1" {
+		r.reportBreak(t, "the macros are %q, want the longest election and then the share", got)
+	}
+}
