@@ -34,8 +34,8 @@ func ChooseRuns(isDefaultOutput bool, added []string) *RunChoice {
 	return &RunChoice{always: isDefaultOutput && slices.Contains(added, LongestWait), live: map[string]bool{}}
 }
 
-// WithProbes returns the choice of the terminal's table, which no figure and no other cell can change.
-func WithProbes() *RunChoice { return &RunChoice{always: true} }
+// AlwaysProbed returns the choice of the terminal's table, which no figure and no other cell can change.
+func AlwaysProbed() *RunChoice { return &RunChoice{always: true} }
 
 // Add must get each trial of the results.
 func (r *RunChoice) Add(t *results.Trial) {

@@ -43,7 +43,7 @@ func newEstimator(m *runner.Measurement) *estimator {
 		e.byCell[key] = append(e.byCell[key], s)
 	}
 	if m.Data != nil && m.Warnings != nil {
-		m.Warnings.Finder().Runs = analysis.WithProbes()
+		m.Warnings.Finder().Runs = analysis.AlwaysProbed()
 	}
 	return e
 }
