@@ -1,9 +1,11 @@
 package analysis
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"raftzab/bench/metric"
 	"raftzab/internal/text/number"
@@ -41,8 +43,8 @@ func (c *Cell) CompareFirstWithLater(column string) (finding string) {
 	if difference := math.Abs(first.Mean() - later.Mean()); difference <= max(significantScore*standardError, relevantShare*later.Mean()) {
 		return ""
 	}
-	return fmt.Sprintf("the mean of %s is %s in the first trial after a cluster start, but %s in later trials",
-		column, number.Format(first.Mean()), number.Format(later.Mean()))
+	return fmt.Sprintf("%s in the first trial after a cluster start, but %s ms in later trials",
+		averages(column, first), number.Format(later.Mean()))
 }
 
 // CompareWithReplaced compares the mean with that of the first attempts. Long trials are disturbed more often, so repeating them
@@ -53,13 +55,15 @@ func (c *Cell) CompareWithReplaced(column string, replaced []results.Trial) (fin
 		firstAttempts[replaced[i].Trial] = &replaced[i]
 	}
 	var reported, first metric.Sample
+	atLeast := ""
 	for _, row := range c.Select(true) {
-		x, y := RangeOf(row, column).Value(), RangeOf(row, column).Value()
-		if attempt := firstAttempts[row.Trial]; attempt != nil {
-			y = RangeOf(attempt, column).Value()
+		x, y := RangeOf(row, column), RangeOf(cmp.Or(firstAttempts[row.Trial], row), column)
+		if x.IsOpen() || math.IsNaN(x.Low+y.Low) || math.IsInf(x.Low+y.Low, 0) {
+			continue
 		}
-		if !math.IsNaN(x+y) && !math.IsInf(x, 0) {
-			reported, first = append(reported, x), append(first, y)
+		reported, first = append(reported, x.Low), append(first, y.Low)
+		if y.IsOpen() {
+			atLeast = "at least "
 		}
 	}
 	if len(reported) < results.LeastForInterval {
@@ -68,11 +72,15 @@ func (c *Cell) CompareWithReplaced(column string, replaced []results.Trial) (fin
 	// Even without a disturbance, each further attempt draws other timeouts, and so moves the mean.
 	n := float64(len(reported))
 	standardError := math.Sqrt(2*float64(len(firstAttempts))*squares(reported)/(n-1)) / n
-	if math.Abs(first.Mean()-reported.Mean()) <= max(2*standardError, relevantShare*reported.Mean()) {
+	difference := first.Mean() - reported.Mean()
+	if math.Abs(difference) <= max(2*standardError, relevantShare*reported.Mean()) || difference < 0 && atLeast != "" {
 		return ""
 	}
-	return fmt.Sprintf("the mean of %s is %s, but %s with the disturbed attempts that were replaced",
-		column, number.Format(reported.Mean()), number.Format(first.Mean()))
+	return fmt.Sprintf("%s, but %s%s ms before disturbed trials were replaced", averages(column, reported), atLeast, number.Format(first.Mean()))
+}
+
+func averages(column string, ms metric.Sample) string {
+	return fmt.Sprintf("the %s averages %s ms", strings.TrimSuffix(Label(column), " (ms)"), number.Format(ms.Mean()))
 }
 
 // squares returns the sum of the squared distances from the mean.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/column/states"
 	"raftzab/results"
 )
 
@@ -53,5 +54,18 @@ func TestAReplacedAttemptIsNotComparedWithAFewTrials(t *testing.T) {
 	attempt.Outcome, attempt.OutageMS = results.OK, 3000
 	if warnings := c.CompareWithReplaced("outage_ms", []results.Trial{attempt}); warnings != "" {
 		t.Errorf("two trials get the warnings %q", warnings)
+	}
+}
+
+func TestAnUnfinishedAttemptCountsWithItsBound(t *testing.T) {
+	for bound, want := range map[float64]string{100: "", 60_000: "the failover time averages 1972 ms, but at least 2942 ms before"} {
+		var list states.List
+		list.AddBound("outage_ms", bound)
+		attempt := results.NewTrial()
+		attempt.Trial, attempt.Outcome, attempt.States = 3, results.OK, list.String()
+		got := liveTrials(1, 1).CompareWithReplaced("outage_ms", []results.Trial{attempt})
+		if !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("an attempt of at least %v ms gives the finding %q, want %q", bound, got, want)
+		}
 	}
 }

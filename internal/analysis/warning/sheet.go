@@ -198,7 +198,7 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 		w.Text = k.counted(g, w.Trials)
 	}
 	if k.example != nil {
-		w.Text += ", " + k.example(g, h.columns)
+		w.Text += ": " + k.example(g, h.columns)
 	}
 	w.setScope(affected, shown)
 	if k.remedyFor != nil && k.remedyFor(g) != "" {

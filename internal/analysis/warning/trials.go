@@ -58,34 +58,27 @@ var replacedAttempts = dependence(&kind{
 	remedy: "Run again when the machine is quieter",
 }, func(c *cell, column string) string { return c.trials.CompareWithReplaced(column, c.replaced) })
 
-// dependence completes a warning about live trials that depend on how they ran. The function control describes what it finds in a column.
+// dependence completes a warning about live trials that depend on how they ran. The function control describes what it finds in a
+// column. A cell needs a finding in one of the few main times, because among all columns some would have one by chance.
 func dependence(k *kind, control func(c *cell, column string) string) *kind {
-	k.columns = allColumns
 	findingIn := func(c *cell, columns ...string) (finding string) {
-		for _, main := range analysis.MainTimes {
-			if c.Mode == "live" && finding == "" && slices.ContainsFunc(columns, func(name string) bool { return isAkin(main, name) }) {
-				finding = control(c, main)
+		for _, column := range columns {
+			if c.Mode == "live" && finding == "" && strings.HasSuffix(column, "_ms") {
+				finding = control(c, cmp.Or(medianOfRequests[column], column))
 			}
 		}
 		return finding
 	}
-	k.class = func(c *cell) string { return findingIn(c, analysis.MainTimes...) }
-	k.needless = func(c, _ *cell, column string) bool { return findingIn(c, column) == "" }
-	k.sentence = func(g groups) string {
-		return "The measurement procedure affects one result: for " + g.first().Title()
-	}
-	k.example = func(g groups, columns []string) string { return cmp.Or(findingIn(g.first(), columns...), g[0].class) }
+	k.columns = allColumns
+	k.class = where(func(c *cell) bool { return findingIn(c, analysis.MainTimes...) != "" })
+	k.affects = func(c *cell, column string) bool { return findingIn(c, column) != "" }
+	k.sentence = func(g groups) string { return "The measurement procedure affects a result of " + g.first().Title() }
+	k.example = func(g groups, columns []string) string { return findingIn(g.first(), columns...) }
 	return k
 }
 
-// isAkin reports whether a column is a main time, or another time of its family, such as a phase or a percentile.
-func isAkin(main, column string) bool {
-	if main == "outage_ms" && stability.has(column) { // whether a cluster recovers depends on the same outages
-		return true
-	}
-	name := results.ColumnOf(main).Family
-	return column == main || name != "" && strings.HasSuffix(column, "_ms") && slices.Contains(family(name), column)
-}
+// medianOfRequests has the column of a trial that stands for the latencies of single requests.
+var medianOfRequests = map[string]string{"write_latency_ms": "commit_p50_ms", "read_latency_ms": "read_p50_ms"}
 
 var shortWarmup = &kind{
 	name:    ShortWarmup,

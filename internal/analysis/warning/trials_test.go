@@ -21,7 +21,8 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 		row.CommitP50 = row.ElectMS
 		d.Trials = append(d.Trials, row)
 	}
-	for shown, want := range map[string]string{"leader": "", "stale": "", "elect_ms": "elect_ms", "write_latency_ms": "commit_p50_ms"} {
+	for shown, want := range map[string]string{"leader": "", "stale": "", "vote_ms": "", "commit_p99_ms": "",
+		"elect_ms": "the election latency averages 103 ms in the first trial", "write_latency_ms": "write latency averages"} {
 		sheet, got := In(d).Sheet(), ""
 		sheet.AddAll(shown)
 		for _, w := range sheet.Warnings() {
@@ -32,11 +33,5 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("a figure of %s has the warning %q, want one about %q", shown, got, want)
 		}
-	}
-}
-
-func TestDependentOutagesConcernStability(t *testing.T) {
-	if !isAkin("outage_ms", "settled") || isAkin("commit_p50_ms", "settled") {
-		t.Error("want the column settled to share the warnings of outages, but not those of write latency")
 	}
 }
