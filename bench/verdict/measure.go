@@ -74,7 +74,7 @@ type Value struct {
 	Warning  string `json:",omitempty"` // as in results.Summary, about any statistic in the expression
 	Warnings string `json:",omitempty"` // the names of all its warnings, with spaces between them; see docs/reference/warnings.md
 
-	// AllWarnings is like Warnings, for scripts. It includes the warnings about values that the user has chosen.
+	// AllWarnings equals Warnings.
 	AllWarnings string `json:"-"`
 
 	// These describe a statistic of single requests: their number, and the share of them that failed.
@@ -206,7 +206,8 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	v := Value{X: x.value.Value(), N: x.n, Censored: x.censored, Warning: x.warning, Requests: x.requests, Failed: x.failed,
 		Unfinished: left.unfinished, WithoutFault: left.withoutFault, Absent: left.absent, NotRecovered: x.notRecovered,
 		Provisional: x.provisional}
-	v.Warnings, v.AllWarnings = x.warnings(x.e.data.Warnings), x.warnings(x.e.data.Warnings.Complete())
+	v.Warnings = x.warnings(x.e.data.Warnings)
+	v.AllWarnings = v.Warnings
 	if x.value.IsOpen() {
 		v.Bounds = new(metric.Interval(x.value))
 	}

@@ -71,11 +71,9 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
 	var sheet *warning.Sheet
 	if hasRows {
-		ofFigures := marks.Warnings(dir, d)
-		sheet = ofFigures.Complete()
-		sheet.Merge(ofFigures)
+		sheet = marks.Warnings(dir, d)
 	} else {
-		sheet = warning.In(d).ForStored().Complete().Sheet()
+		sheet = warning.In(d).ForStored().Sheet()
 	}
 	sheet.AddVerdicts(o.Verdicts...)
 	for i := range cells {

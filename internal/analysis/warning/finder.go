@@ -21,7 +21,7 @@ type Finder struct {
 
 	stored   bool
 	apart    bool // no cell has peers
-	complete bool // it also finds the needless warnings
+	complete bool // see Complete
 }
 
 // In returns the Finder of stored results. Without their rows, it finds only what the manifest and run.json show.
@@ -77,7 +77,7 @@ func (f *Finder) add(c *cell) {
 
 // Among returns the Finder of an output that shows only some cells. A difference to the other cells needs no warning there.
 func (f *Finder) Among(ids []analysis.ID) *Finder {
-	some := &Finder{byKey: map[string]*cell{}, Runs: f.Runs, stored: f.stored, complete: f.complete}
+	some := &Finder{byKey: map[string]*cell{}, Runs: f.Runs, stored: f.stored}
 	for _, id := range ids {
 		if c := f.byKey[id.Key()]; c != nil {
 			some.add(c)
@@ -99,11 +99,8 @@ func (f *Finder) Apart() *Finder {
 	return &Finder{cells: f.cells, byKey: f.byKey, stored: f.stored, apart: true}
 }
 
-// Complete returns the Finder of an output for scripts. It keeps the warnings that a reader does not need.
+// Complete returns a Finder for which Sheet.AddPlanned also records the columns that the scenario does not show.
 func (f *Finder) Complete() *Finder {
-	if len(f.cells) > 0 {
-		f.index() // all copies share it
-	}
 	all := *f
 	all.complete = true
 	return &all
@@ -116,15 +113,11 @@ func (f *Finder) concerned(k *kind, c *cell, columns []string) (some []string) {
 	}
 	needsPeer := k.peers != nil && (k.alone == nil || !k.alone(c))
 	for _, column := range columns {
-		if k.concerns(c, column) && (!needsPeer && f.needs(k, c, c, column) || needsPeer && f.unequalPeer(k, c, column) != nil) {
+		if k.concerns(c, column) && (!needsPeer || f.unequalPeer(k, c, column) != nil) {
 			some = append(some, column)
 		}
 	}
 	return some
-}
-
-func (f *Finder) needs(k *kind, c, peer *cell, column string) bool {
-	return f.complete || k.needless == nil || !k.needless(c, peer, column)
 }
 
 func (k *kind) concerns(c *cell, column string) bool {
@@ -140,7 +133,7 @@ func (f *Finder) unequalPeer(k *kind, c *cell, column string) *cell {
 	peers := k.peers(f, c)
 	i := slices.IndexFunc(peers, func(o *cell) bool {
 		isOtherClass := o.classOf(k) != c.classOf(k) && k.concerns(o, column)
-		return isOtherClass && (k.differ == nil || k.differ(c, o, wholeOf(column))) && !o.wasSkipped() && f.needs(k, c, o, column)
+		return isOtherClass && (k.differ == nil || k.differ(c, o, wholeOf(column))) && !o.wasSkipped()
 	})
 	if i < 0 {
 		return nil

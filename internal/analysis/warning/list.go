@@ -48,10 +48,6 @@ type kind struct {
 
 	affects func(c *cell, column string) bool // optional; can exclude some of the columns
 
-	// needless is optional. It reports that a warning objects to the user's own choice, or repeats what a number shows.
-	// Only a complete Finder then has the warning. A cell that needs no peer is its own.
-	needless func(c, peer *cell, column string) bool
-
 	onlyStored bool // it concerns only the statistics in the files of a run; see Finder.ForStored
 
 	example func(g groups, columns []string) string // optional; ends the sentence with a finding in one of the shown columns

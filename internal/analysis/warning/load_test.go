@@ -19,7 +19,7 @@ func printedFor(column, statistic, settings string, row results.Trial, systems .
 		d.Manifest.Cells = append(d.Manifest.Cells, c)
 		trials = append(trials, &analysis.Cell{ID: IDOf(&c), Rows: []*results.Trial{&row}})
 	}
-	sheet := WithTrials(d, trials).Complete().Sheet()
+	sheet := WithTrials(d, trials).Sheet()
 	for _, c := range trials {
 		sheet.Add(c.ID, statistic, column)
 	}

@@ -27,8 +27,7 @@ const introduction = `# Warnings
 <!-- make golden writes this page from internal/analysis/warning. -->
 
 A warning explains why a number may be misleading. It appears wherever an affected column is shown, including in results
-from earlier versions. Values that you set explicitly trigger no warning unless one of them makes a number wrong
-or has a side effect that decides a comparison.
+from earlier versions and for values that you set explicitly.
 
 | output | form |
 |---|---|
@@ -36,7 +35,7 @@ or has a side effect that decides a comparison.
 | check | The same, for the warnings that follow from the settings, and for the columns that the scenario shows. |
 | tables | The sign ! marks disturbed trials, ~ a median between two modes, and † a cluster that had not recovered. An asterisk marks the other warnings. |
 | captions, report, paper | The condition and the affected cells. |
-| [JSON](formats.md#json-for-scripts), CSV files of figures | The names, which never change. JSON also lists the affected columns. The CSV files, and the JSON of run and check, keep the warnings about all columns and about your own values. |
+| [JSON](formats.md#json-for-scripts), CSV files of figures | The names, which never change. JSON also lists the affected columns. The JSON of run and check covers all columns, including those that are not shown. |
 `
 
 const correctionsIntroduction = `

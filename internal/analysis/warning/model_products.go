@@ -12,14 +12,13 @@ var productModelKinds = []*kind{exactTimers, pausedReads}
 // built-in scenarios use exact timers on purpose, as a control for our Raft.
 var exactTimers = &kind{
 	name:    "exact-timers",
-	when:    "Your scenario sets CheckQuorum or a heartbeat for `etcd`, but not `ticks`.",
+	when:    "Your scenario sets CheckQuorum or a heartbeat for `etcd`, but does not enable `ticks`.",
 	columns: failover,
 	key:     "raft.ticks",
 	class: where(func(c *cell) bool {
 		return c.System == "etcd" && c.isSimulated() && !c.Raft.Ticks &&
 			(settings.IsTrue(c.Raft.CheckQuorum) || c.wrote("raft.heartbeat")) && !c.writing().IsBuiltIn()
 	}),
-	needless: ifWritten("raft.ticks"),
 	sentence: says("etcd/raft runs with exact timers, whereas its own ticks shorten timeouts and make more rounds fail"),
 	remedy:   "Set etcd.ticks = true, which also shortens the default heartbeat to a tenth of the timeout",
 }

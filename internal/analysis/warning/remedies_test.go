@@ -23,6 +23,7 @@ const (
 	returns    = "fault = [{at = '1s', kind = 'crash', target = 'follower', for = '2s'}]; "
 	addsSpare  = "cluster.spare = 1; columns = ['join_ms']; observe = '2s'; workload.clients = 3; workload.rate = 500; " +
 		"probe.interval = '100ms'; "
+	noBackoff  = "network.rto_max = '1s'; "
 	closedLoop = "observe = '200ms'; workload.clients = 3; "
 	largeSync  = zab + matched + returns + "columns = ['follow_ms']; observe = '5s'; workload.clients = 3; workload.rate = 50; " +
 		"workload.value_size = 10000; network.bandwidth = 1e7; writers.attach = 'leader'; "
@@ -85,6 +86,9 @@ var remedyCases = []remedyCase{
 	{"scheduled-wait", raft + "cluster.voters = 5; " + twoRestarts, []string{"for = '3s' => for = '3s', measure = true"}},
 	{"growing-staleness", raft + reads + "columns = ['stale_time_ms']; " + fault("isolate", "follower"),
 		[]string{"'follower' => 'follower', for = '100ms'"}},
+	{name: "broken-lease", keys: raft + "observe = '1s'; raft = {check_quorum = true, clock_drift = 0.01}; network.delay = '2ms'; " +
+		"workload = {clients = 4, rate = 400, reads = 0.8, keys = 1, read_mode = 'lease', timeout = '100ms'}; " +
+		"fault = [{at = '2s', kind = 'clock', target = 'leader', drift = -0.9}, {at = '2s', kind = 'isolate', target = 'leader'}]; "},
 	{"brief-follower-reads", raft + reads + "columns = ['stale_time_ms']; workload.attach = 'leader'; " + fault("transfer",
 		"follower"),
 		[]string{"t_max_ms"}},
@@ -101,7 +105,7 @@ var remedyCases = []remedyCase{
 		[]string{"raft.election_timeout=4s-8s"}},
 	{name: "unobserved-wait", keys: raft + probes + fault("pause", "leader", "for = '1s'")},
 	{name: "unobserved-wait", keys: raft + "probe.interval = '1s'; " + fault("pause", "leader", "for = '40s'")},
-	{name: "short-trial", keys: raft + "observe = '2s'; " + fault("isolate", "follower", "for = '3s'") + equal + probes},
+	{name: "short-trial", keys: raft + "observe = '2s'; " + fault("isolate", "follower", "for = '3s'") + noBackoff + probes},
 	{"short-trial", raft + "limit = '34s'; raft.election_timeout = '10s-20s'; " +
 		"fault = [{at = '25s', kind = 'isolate', target = 'leader', for = '8s'}]; ", []string{"limit=120s"}},
 	{name: "tcp-backoff", keys: raft + "columns = ['follow_ms']; " + fault("isolate", "leader", "for = '8s'")},
@@ -109,7 +113,7 @@ var remedyCases = []remedyCase{
 		[]string{"probe.interval=10ms", "observe=5s"}},
 	{"early-candidate", raft + "cluster.voters = 5; fault = [{at = '1s', kind = 'isolate', target = 'follower'}, " +
 		"{at = 'uniform(2s, 3s)', kind = 'crash', target = 'leader'}]; ", []string{"elect_ms"}},
-	{"unmeasured-election", raft + equal + "cluster.voters = 5; cluster.leader = 'node:3'; raft.prevote = true; " +
+	{"unmeasured-election", raft + noBackoff + "cluster.voters = 5; cluster.leader = 'node:3'; raft.prevote = true; " +
 		"fault = [{at = '2s', kind = 'isolate', target = [4, 5], for = '11s'}, {at = '3s', kind = 'remove', target = 'leader'}]; ",
 		[]string{"probe.interval=20ms", "observe=15s"}},
 	{"short-warmup", raft + writes + "warmup = '100ms'; ", []string{"warmup=2s"}},
@@ -125,11 +129,10 @@ var withoutCase = map[string][]string{
 	"concerns the machine or the files": {"unreadable-setting", "congestion-control", "broken-connections", "disturbed",
 		"dependent-trials",
 		"replaced-attempts"},
-	"concerns a statistic, and not a setting":          {"between-modes", "without-failures", "sparse-windows"},
-	"asks for a diagnosis, and has no one remedy":      {"violated", "late-servers", "idle-fault", "not-recovered"},
-	"needs a variant, so package systems tests it":     {"held-policy", "probes-change-comparison"},
-	"remains for the greatest age, as it says":         {"startup-staleness"},
-	"is only in JSON, because it is the user's choice": {"broken-lease"},
+	"concerns a statistic, and not a setting":      {"between-modes", "without-failures", "sparse-windows"},
+	"asks for a diagnosis, and has no one remedy":  {"violated", "late-servers", "idle-fault", "not-recovered"},
+	"needs a variant, so package systems tests it": {"held-policy", "probes-change-comparison"},
+	"remains for the greatest age, as it says":     {"startup-staleness"},
 }
 
 func TestEachWarningHasATestOfItsRemedyOrAnException(t *testing.T) {

@@ -90,33 +90,22 @@ func find(all []warning.Warning, name string) *warning.Warning {
 	return nil
 }
 
-func TestOnlyScriptsGetAWarningAboutAChoice(t *testing.T) {
+func TestAChosenValueGetsItsWarningToo(t *testing.T) {
 	t.Parallel()
 	silent := fault("power-off", "leader")
-	inCase := "case = [{name = 'a', raft.check_quorum = false}, {name = 'b', cluster.voters = 3}]; cluster.voters = 3; "
-	for _, c := range []struct {
-		name, keys string
-		isNeeded   bool
-	}{
-		{"unequal-timeouts", both + silent + "timeouts = 'defaults'; ", false},
-		{"unequal-timeouts", both + silent + "zab.tick = '100ms'; sweep.'raft.election_timeout' = ['1s-2s']; ", false},
-		{"unequal-timeouts", both + silent + "zab.tick = '1s'; raft.election_timeout = '1s-2s'; ", true},
-		{"unequal-timeouts", both + silent + equal + "zab = {tick = '1s', sync_limit = 5}; " +
-			"raft.election_timeout = '1s-2s'; ", true},
-		{"unequal-timeouts", both + silent + "raft.election_timeout = '1s-2s'; ", true},
-		{"unequal-timeouts", both + silent + equal + "zab.tick = '1s'; ", true},
-		{"unequal-step-down", both + equal + writes + fault("isolate", "leader") + "raft.check_quorum = false; ", false},
-		{"unequal-step-down", both + equal + writes + fault("isolate", "leader") + inCase, true},
-		{"client-timeout", "run = [{mode = 'sim', systems = ['raft'], trials = 1, set.workload.timeout = '1s'}]; " + writes +
-			silent, true},
-		{"client-timeout", raft + reads + "workload.timeout = '5s'; " + fault("isolate", "leader", "for = '1s'"), true},
-		{"unequal-windows", both + equal + reads + "raft.window = 8; " + fault("disk", "follower", "fsync = '1s'"), true},
-		{"unequal-windows", both + equal + reads + fault("disk", "follower", "fsync = '12s'"), true},
-		{"tcp-backoff", raft + fault("isolate", "follower", "for = '8s'") + "network.rto_max = '120s'; ", false},
+	for _, c := range []struct{ name, keys string }{
+		{"unequal-timeouts", both + silent + "timeouts = 'defaults'; "},
+		{"unequal-timeouts", both + silent + "zab.tick = '100ms'; sweep.'raft.election_timeout' = ['1s-2s']; "},
+		{"unequal-timeouts", both + silent + "zab.tick = '1s'; raft.election_timeout = '1s-2s'; "},
+		{"unequal-timeouts", both + silent + equal + "zab.tick = '1s'; "},
+		{"unequal-step-down", both + equal + writes + fault("isolate", "leader") + "raft.check_quorum = false; "},
+		{"client-timeout", raft + reads + "workload.timeout = '5s'; " + fault("isolate", "leader", "for = '1s'")},
+		{"unequal-windows", both + equal + reads + "raft.window = 8; " + fault("disk", "follower", "fsync = '1s'")},
+		{"unequal-windows", both + equal + reads + fault("disk", "follower", "fsync = '12s'")},
+		{"tcp-backoff", raft + fault("isolate", "follower", "for = '8s'") + "network.rto_max = '120s'; "},
 	} {
-		f := finderOf(t, c.keys)
-		if got := find(warningsOf(f), c.name) != nil; got != c.isNeeded || find(warningsOf(f.Complete()), c.name) == nil {
-			t.Errorf("%s\nreaders get %s: %t, want %t; scripts get %v", c.keys, c.name, got, c.isNeeded, warningsOf(f.Complete()))
+		if got := warningsOf(finderOf(t, c.keys)); find(got, c.name) == nil {
+			t.Errorf("%s\nhas the warnings %v, want %s", c.keys, got, c.name)
 		}
 	}
 }
@@ -126,7 +115,6 @@ func TestAWarningStaysAwayWhereItsCauseHasNoEffect(t *testing.T) {
 	for _, c := range []struct{ name, column, keys string }{
 		{"tcp-backoff", "down_ms", raft + probes + "raft.election_timeout = '1s-2s'; observe = '12s'; " + fault("isolate",
 			"follower", "for = '4s'")},
-		{"growing-staleness", "t_max_ms", raft + reads + fault("isolate", "follower")},
 		{"unequal-windows", "commit_p50_ms", both + equal + reads + fault("disk", "follower", "fsync = '12s'")},
 		{"unequal-windows", "t_max_ms", both + equal + reads + fault("disk", "follower", "fsync = '100ms'")},
 		{"unequal-leaders", "elect_ms", both + matched + farOne},

@@ -188,7 +188,6 @@ var initLimit = &kind{
 		return ""
 	},
 	condition: "zab.init_limit",
-	needless:  func(c, _ *cell, _ string) bool { return c.Timeouts == "defaults" || c.wrote("zab.init_limit") },
 }
 
 func (c *cell) initLimit() time.Duration {

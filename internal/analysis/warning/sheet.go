@@ -12,7 +12,7 @@ import (
 
 // A Sheet collects the warnings of the numbers that one output shows, so that the output prints each sentence once.
 type Sheet struct {
-	mu     *sync.Mutex
+	mu     sync.Mutex
 	finder *Finder
 	shown  map[*cell]bool
 	hits   map[*kind]*hit
@@ -28,24 +28,14 @@ type hit struct {
 
 // Sheet returns an empty sheet.
 func (f *Finder) Sheet() *Sheet {
-	return &Sheet{mu: new(sync.Mutex), finder: f, shown: map[*cell]bool{}, hits: map[*kind]*hit{}}
+	return &Sheet{finder: f, shown: map[*cell]bool{}, hits: map[*kind]*hit{}}
 }
 
 // Finder returns the Finder that has made the sheet.
 func (s *Sheet) Finder() *Finder { return s.finder }
 
-// Complete returns an empty sheet about the same cells, with a complete Finder. It returns nil for a nil Sheet.
-func (s *Sheet) Complete() *Sheet {
-	if s == nil {
-		return nil
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	all := s.finder.Complete().Sheet()
-	all.ShowsModes = s.ShowsModes
-	all.mu = s.mu // the cells cache their classes
-	return all
-}
+// Complete returns the sheet itself, because scripts and readers get the same warnings.
+func (s *Sheet) Complete() *Sheet { return s }
 
 // Add records a number that is computed from some columns of a cell, and returns the names of its warnings. The argument statistic
 // is the number's field Warning, as in results.Summary. A nil Sheet finds no warnings.

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/analysis"
 	"raftzab/internal/column/states"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -85,10 +84,7 @@ var growingStaleness = &kind{
 	counted: func(_ groups, n int) string {
 		return "A server was still falling behind at the end of " + trials(n) + ", so staleness depends on the trial length"
 	},
-	remedy: "For an exact value, end the fault or lower the load, and observe until the server has caught up",
-	needless: func(c, _ *cell, column string) bool { // the number is already marked as a lower bound
-		return !c.hasRow(func(t *results.Trial) bool { return endsBehind(t) && !analysis.RangeOf(t, column).IsOpen() })
-	},
+	remedy: "End the fault or lower the load, so that the server catches up",
 }
 
 func endsBehind(t *results.Trial) bool {
@@ -98,15 +94,14 @@ func endsBehind(t *results.Trial) bool {
 
 var brokenLease = &kind{
 	name:    "broken-lease",
-	when:    "Lease reads were stale, and a clock jumps or drifts by more than `raft.clock_drift`. Reported only in JSON.",
+	when:    "Lease reads were stale, and a clock jumps or drifts by more than `raft.clock_drift`.",
 	columns: staleness,
 	class: where(func(c *cell) bool {
 		isStale := func(t *results.Trial) bool { return t.Stale > 0 }
 		return c.Workload.ReadMode == "lease" && settings.ExceedsClockBound(c.Settings) && c.hasRow(isStale)
 	}),
-	sentence: says("A clock jumps or drifts by more than the lease assumes, so stale lease reads are expected and do not count as violations"),
-	remedy:   `Set read_mode = "readindex", which needs no clock. A larger raft.clock_drift helps against drift, but not against jumps`,
-	needless: func(_, _ *cell, _ string) bool { return true }, // the user has chosen both the clocks and the lease
+	sentence: says("A clock error breaks the lease, so lease reads can be stale without counting as violations"),
+	remedy:   `Set workload.read_mode = "readindex", which needs no clock`,
 }
 
 // hasLongStaleness reports whether reads were stale for much of a trial.

@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-// These settings are not equal for the cells of a comparison, although the user has not chosen different ones.
+// These settings are not equal for the cells of a comparison.
 var unequalKinds = []*kind{timeouts, writers, writersByReadMode, heartbeats, leader, successor, readersAtLeader, probes, backlog,
 	isolatedLeader, sessions, relaxedSessions, spares, following, lightServers, windows}
 
@@ -22,9 +22,8 @@ var unequalKinds = []*kind{timeouts, writers, writersByReadMode, heartbeats, lea
 const timeoutFactor = 1.2
 
 var timeouts = &kind{
-	name: UnequalTimeouts,
-	when: "The timeouts differ by 20% or more, and the scenario asks for equal conditions, does not set both, " +
-		"or uses Raft's timeout as Zab's tick.",
+	name:      UnequalTimeouts,
+	when:      "The timeouts of the compared systems differ by 20% or more.",
 	columns:   allColumns,
 	key:       "timeouts",
 	remedy:    `Set timeouts = "matched"`,
@@ -44,8 +43,7 @@ var timeouts = &kind{
 		}
 		return remedy
 	},
-	needless: func(c, peer *cell, _ string) bool { return c.choseTimeout(peer) && peer.choseTimeout(c) },
-	peers:    otherSystems,
+	peers: otherSystems,
 	class: func(c *cell) string {
 		switch low, high := c.timeout(); {
 		case low == 0, c.Timeouts == "matched" && len(c.Nodes) > 0: // matching ignores the timeouts of single servers
@@ -80,22 +78,6 @@ var timeouts = &kind{
 		}
 		return "The timeouts differ " + values
 	},
-}
-
-// choseTimeout reports whether the user has knowingly set how long the servers wait.
-func (c *cell) choseTimeout(peer *cell) bool {
-	switch {
-	case c.Timeouts == "defaults":
-		return true
-	case c.hasEqualConditions():
-		return false
-	case c.isZab() && c.Timeouts != "matched":
-		low, high := peer.timeout()
-		tick := time.Duration(c.Zab.Tick)
-		mistakesTickForTimeout := low <= tick && tick <= high && !c.sweeps("tick")
-		return c.wrote("zab.sync_limit") || c.wrote("zab.tick") && !mistakesTickForTimeout
-	}
-	return c.wrote("raft.election_timeout")
 }
 
 // ownTimeoutKey returns the written key that prevents matching the cell's timeout with the others, or "".
@@ -201,7 +183,6 @@ var writersByReadMode = &kind{
 	columns:   ofWriters,
 	key:       "workload.read_mode",
 	condition: "writers.attach",
-	needless:  ifWritten("workload.attach"),
 	remedy:    `Set writers.attach = "leader"`,
 	peers:     sameSystem,
 	class:     defaultWriters,
@@ -232,7 +213,6 @@ var heartbeats = &kind{
 	columns:  staleness.and(visibility),
 	key:      "raft.heartbeat",
 	remedy:   "Set raft.heartbeat",
-	needless: ifWritten("raft.heartbeat"),
 	peers:    sameSystem,
 	class:    defaultHeartbeat,
 	sentence: says("Raft's heartbeat interval grows with its timeout, so its followers also learn of commits later"),
@@ -348,13 +328,12 @@ func (c *cell) countsEachEntry() bool {
 func (c *cell) needsFrequentProbes() bool { return c.countsEachEntry() || probes.affects(c, "") }
 
 var isolatedLeader = &kind{
-	name:     "unequal-step-down",
-	when:     "A leader without a majority steps down in Zab, but not in Raft as published.",
-	columns:  writeLatency.and(staleness, resume, named("writes_failed", "reads_failed", "throughput_ops_s")),
-	key:      "raft.check_quorum",
-	remedy:   "Set raft.check_quorum = true",
-	needless: ifWritten("raft.check_quorum"),
-	peers:    otherSystems,
+	name:    "unequal-step-down",
+	when:    "A leader without a majority steps down in Zab, but not in Raft as published.",
+	columns: writeLatency.and(staleness, resume, named("writes_failed", "reads_failed", "throughput_ops_s")),
+	key:     "raft.check_quorum",
+	remedy:  "Set raft.check_quorum = true",
+	peers:   otherSystems,
 	class: func(c *cell) string {
 		cuts := func(f settings.FaultSpec) bool {
 			mayCut := cutsLinks(f) || isKind(f, fault.Flapping, fault.Chaotic)

@@ -34,8 +34,3 @@ func (c *cell) wrote(key string) bool {
 func (c *cell) hasEqualConditions() bool {
 	return c.wrote("conditions") && c.written["conditions"] == "equal"
 }
-
-// ifWritten returns a function for the field needless.
-func ifWritten(key string) func(c, peer *cell, column string) bool {
-	return func(c, peer *cell, _ string) bool { return c.wrote(key) || peer.wrote(key) }
-}
