@@ -144,14 +144,11 @@ func (c *cell) settingForLeader() string {
 }
 
 var unobservedWait = &kind{
-	name:    "unobserved-wait",
-	when:    "A scenario with probes but no `observe` has any fault other than a single crash or power-off of the leader.",
-	columns: named(analysis.LongestWait),
-	key:     "probe.interval",
-	class: where(func(c *cell) bool {
-		isBound := func(t *results.Trial) bool { return analysis.RangeOf(t, analysis.LongestWait).IsOpen() }
-		return c.Observe == 0 && !settings.OnlyKillsLeader(c.Settings) && (!c.hasRows() || c.hasRow(isBound))
-	}),
+	name:     "unobserved-wait",
+	when:     "A scenario with probes but no `observe` has any fault other than a single crash or power-off of the leader.",
+	columns:  named(analysis.LongestWait),
+	key:      "probe.interval",
+	class:    where(func(c *cell) bool { return c.Observe == 0 && !settings.OnlyKillsLeader(c.Settings) }),
 	sentence: says("Trials end before the faults take full effect, so the longest write stall is a lower bound"),
 	remedy:   "Set observe to a time that covers the faults and the recovery",
 	remedyFor: func(g groups) string {

@@ -41,7 +41,7 @@ var successor = &kind{
 		switch {
 		case !c.placesLeader() || !c.hasVoterFault(mayHitLeader) || !settings.PlacesDiffer(c.Settings):
 			return ""
-		case c.hasRows() && !c.hasRow(func(t *results.Trial) bool { return !hasStayed(t) }):
+		case !c.hasVoterFault(mayDepose) && !c.hasRow(func(t *results.Trial) bool { return !hasStayed(t) }):
 			return ""
 		case c.isZab():
 			return "usually has the highest ID"

@@ -35,7 +35,7 @@ type kind struct {
 	keyFor  func(c *cell) string // optional; replaces the key
 
 	// class is the condition. It returns "" for a cell without the warning. Cells that the sentence must tell apart
-	// get different classes.
+	// get different classes. Trials may add a warning but never withdraw one, because run must print what check has foreseen.
 	class func(c *cell) string
 
 	// A warning about one statistic has no class. It has the text that files store in their field "warning".

@@ -117,20 +117,13 @@ var slowStart = &kind{
 	remedyFor: groups.confirmation,
 }
 
-// shortRecoveryMS is the time up to which one retransmission timeout can double a recovery.
-const shortRecoveryMS = 250
-
 var delayedAcks = &kind{
-	name:    "delayed-acks",
-	when:    "A cluster recovers from a partition within 250 ms.",
-	columns: named("follow_ms", "recover_ms"),
-	key:     "columns",
-	class:   where(func(c *cell) bool { return c.simulatesTCP() && c.countFaults(cutsLinks) > 0 }),
-	affects: func(c *cell, column string) bool {
-		sample := c.trials.Sample(column)
-		return sample.N() == 0 || sample.Median().Value() < shortRecoveryMS
-	},
-	sentence:  says("Delayed TCP acknowledgements are not modelled, so a short recovery may take twice as long on real servers"),
+	name:      "delayed-acks",
+	when:      "A simulated cluster recovers from a partition.",
+	columns:   named("follow_ms", "recover_ms"),
+	key:       "columns",
+	class:     where(func(c *cell) bool { return c.simulatesTCP() && c.countFaults(cutsLinks) > 0 }),
+	sentence:  says("Delayed TCP acknowledgements are not modelled, so a recovery within 250 ms may take twice as long on real servers"),
 	remedy:    confirmLive,
 	remedyFor: groups.confirmation,
 }
@@ -178,13 +171,13 @@ func (c *cell) writesQuickly() bool {
 	if !c.simulatesTCP() || !c.writes() || c.writersRoundTrip() >= shortRoundTrip {
 		return false
 	}
-	if c.hasRows() && len(c.Faults) > 0 { // only the trials tell whether the faults delay most writes
-		const quickMS = float64(3 * shortRoundTrip / time.Millisecond) // to a follower, to the leader, and to a majority
-		isHealthyQuick := settings.QuorumRoundTrip(c.Settings)+mean(&c.Disk.Fsync) < shortRoundTrip
-		return isHealthyQuick && c.hasRow(func(t *results.Trial) bool { return float64(t.CommitP50) < quickMS })
+	if roundTrip, fsync := settings.SlowestQuorum(c.Settings); roundTrip+fsync < shortRoundTrip {
+		return true
 	}
-	roundTrip, fsync := settings.SlowestQuorum(c.Settings)
-	return roundTrip+fsync < shortRoundTrip
+	// Only the trials tell whether the faults delay most writes. A write goes to a follower, to the leader, and to a majority.
+	const quickMS = float64(3 * shortRoundTrip / time.Millisecond)
+	isHealthyQuick := settings.QuorumRoundTrip(c.Settings)+mean(&c.Disk.Fsync) < shortRoundTrip
+	return len(c.Faults) > 0 && isHealthyQuick && c.hasRow(func(t *results.Trial) bool { return float64(t.CommitP50) < quickMS })
 }
 
 func slowStartTime(size int, rtt time.Duration) time.Duration {

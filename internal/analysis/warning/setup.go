@@ -161,7 +161,7 @@ const raiseInitLimit = "Raise zab.init_limit"
 
 var initLimit = &kind{
 	name:    "init-limit",
-	when:    "Judging by the data size and the links, a Zab server needs longer than initLimit to synchronize. In stored results, a server must also have joined late.",
+	when:    "Judging by the data size and the links, a Zab server needs longer than initLimit to synchronize, or it comes close and has joined late.",
 	columns: recovery.and(named("change_ms", "changing_ms", "outside", "settled", "snapshots_installed")),
 	key:     "zab.init_limit",
 	class: where(func(c *cell) bool {
@@ -169,10 +169,7 @@ var initLimit = &kind{
 			return false
 		}
 		needed := settings.SynchronizationTime(settings.AtWorst(c.Settings), c.writeRate())
-		if !c.hasRows() {
-			return needed > c.initLimit()
-		}
-		return (c.Workload.Preload || needed > c.initLimit()/2) && c.hasRow(c.joinsLate)
+		return needed > c.initLimit() || (c.Workload.Preload || needed > c.initLimit()/2) && c.hasRow(c.joinsLate)
 	}),
 	sentence: func(g groups) string {
 		limit := slices.MaxFunc(g.all(), func(a, b *cell) int { return cmp.Compare(a.initLimit(), b.initLimit()) }).initLimit()

@@ -287,7 +287,8 @@ var backlog = &kind{
 	peers: otherSystems,
 	class: func(c *cell) string {
 		interval := time.Duration(c.Probe.Interval)
-		if interval == 0 || c.writeRate() >= c.rateAboveProbes() {
+		isRateUnknown := c.writes() && c.Workload.Rate == 0 && !c.hasRows()
+		if interval == 0 || isRateUnknown || c.writeRate() >= c.rateAboveProbes() {
 			return ""
 		}
 		if !c.countsEachEntry() && interval.Seconds() >= c.probeSecondsForFewEntries() {
