@@ -196,7 +196,7 @@ func TestCheckSaysWhichOfSeveralFaultsCounts(t *testing.T) {
 		shortPauses: false,
 	} {
 		advice := fmt.Sprint(loadFaults(t, "raft", 1, "", first, crashAt20s).Advice())
-		if strings.Contains(advice, "fault[0] and fault[1] can each depose the leader") != warns {
+		if strings.Contains(advice, "fault[1]: Several faults can each depose the leader") != warns {
 			t.Errorf("%s: the advice is %q", first, advice)
 		}
 	}

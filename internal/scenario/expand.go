@@ -124,6 +124,9 @@ func (f *source) expand(sets []assignment, o Options) {
 		}
 	}
 	f.expansion = x
+	for _, c := range x.cases {
+		f.scenario.caseSets = append(f.scenario.caseSets, c.sets...)
+	}
 	if len(x.doc.Runs) > 0 {
 		x.checkConversationsOnly()
 		x.warnUnused()

@@ -158,11 +158,9 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.check()
 	v.checkRegions(x.f)
 	v.useInputs(x.f.scenario)
-	v.checkTimeouts(facts)
 	v.checkAnswers(s)
 	v.checkValueSize(s.Name)
 	v.checkLiveMeasures(x.originOf(path+".mode", -1))
-	v.checkDisksAreUsed()
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
 	}

@@ -14,7 +14,7 @@ func TestMessagesNameTheActualCause(t *testing.T) {
 		{slowVoters + "cluster.observers = 1", ""},
 		{strings.Replace(slowVoters, "= 3", "= 4", 1), "can time out after 150ms"},
 		{withClients + faultsOf(disk+"fsync = '1890ms'"), "stalls for at most 1s, not 1.89s"},
-		{withClients + faultsOf(disk+"fsync = '1s'"), ""},
+		{withClients + "workload.rate = 10; " + faultsOf(disk+"fsync = '1s'"), ""},
 		{"columns = ['failed_prevotes', 'rounds']", ""},
 		{withClients + "columns = ['writes_failed']", ""},
 		{"columns = ['stale']", "stale is measured only with a [workload]"},
@@ -24,7 +24,7 @@ func TestMessagesNameTheActualCause(t *testing.T) {
 		all, err := loadKeys(t, c.keys)
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = slices.Concat(all[0].Warnings(), all[0].advice).Error()
+			got = slices.Concat(all[0].Warnings(), all[0].Advice()).Error()
 		}
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s\nhas the messages %q, want %q", c.keys, got, c.want)

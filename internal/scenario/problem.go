@@ -47,7 +47,7 @@ type report struct {
 	errors   Problems
 	warnings Problems // problems that do not prevent a run
 
-	advice Problems // remarks that raftzab check prints
+	advice Problems // see advise
 	seen   map[Problem]bool
 }
 
@@ -57,7 +57,7 @@ func (r *report) add(at origin, format string, args ...any) {
 
 func (r *report) warn(at origin, text string) { r.addOnce(&r.warnings, at, text) }
 
-// advise records a remark that only raftzab check prints.
+// advise records that a run will lack a value. Only raftzab check prints this, so a doubt about a number belongs in package warning.
 func (r *report) advise(at origin, text string) { r.addOnce(&r.advice, at, text) }
 
 func (r *report) addOnce(list *Problems, at origin, text string) {

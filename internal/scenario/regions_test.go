@@ -80,10 +80,10 @@ func TestInvalidRegionsAreReported(t *testing.T) {
 func TestTooShortTimeoutsAreReported(t *testing.T) {
 	for _, c := range []struct{ name, add, want string }{
 		{"a fast network", "", ""},
-		{"far apart", "[network]\ndelay = \"100ms\"\n", "raft can time out after 150ms, but a round trip to a majority takes 200ms"},
+		{"far apart", "[network]\ndelay = \"100ms\"\n", "Raft can time out after 150ms, but a round trip to a majority takes 200ms"},
 		{"two of five far away", "[[link]]\nfrom = [4, 5]\nto = [1, 2, 3]\nboth = true\ndelay = \"1ms\"\n", ""},
-		{"late heartbeats", "[network]\ndelay = \"uniform(1ms, 90ms)\"\n", "raft can time out after 150ms, but heartbeats come every 75ms and can be late by 8"},
-		{"loss", "[network]\nloss = 0.01\n", "raft can time out after 150ms, but heartbeats come every 75ms and a lost packet delays one by 85ms"},
+		{"late heartbeats", "[network]\ndelay = \"uniform(1ms, 90ms)\"\n", "Raft can time out after 150ms, but heartbeats come every 75ms and can be late by 8"},
+		{"loss", "[network]\nloss = 0.01\n", "Raft can time out after 150ms, but heartbeats come every 75ms and a lost packet delays one by 85ms"},
 		{"loss of datagrams", "[network]\nloss = 0.01\nchannel = \"datagram\"\n", ""},
 		{"a long timeout", "[network]\ndelay = \"100ms\"\nloss = 0.01\n[raft]\nelection_timeout = \"1s-2s\"\n", ""},
 	} {

@@ -54,6 +54,7 @@ type Scenario struct {
 	warnings Problems
 	advice   Problems
 	keys     *node // of the file, for the lines of later advice
+	caseSets []assignment
 
 	sets       []string            // the flags --set
 	conditions map[string][]string // see Conditions; by the name of the cell

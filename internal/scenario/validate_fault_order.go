@@ -3,12 +3,9 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/run"
-	"raftzab/internal/model/faultstate"
 	"raftzab/protocols"
 )
 
@@ -133,11 +130,9 @@ func (v *validator) checkAllStarted(plan []scheduledFault) {
 	}
 }
 
-// checkMeasured checks that at most one fault has measure = true. If none has, and several faults can end a
-// leadership, it records advice that says which one counts.
+// checkMeasured checks that at most one fault has measure = true.
 func (v *validator) checkMeasured(plan []scheduledFault) {
 	var chosen string
-	var spans []faultstate.Span
 	for _, x := range plan {
 		if x.spec.Measure && chosen != "" {
 			v.fail(join(x.path, "measure"), "%s has measure = true too, but a trial measures one failover; remove one of them, or use two cases", chosen)
@@ -145,35 +140,5 @@ func (v *validator) checkMeasured(plan []scheduledFault) {
 		if x.spec.Measure {
 			chosen = x.path
 		}
-		spans = append(spans, faultstate.SpanOf(x.spec.Kind, x.spec.Fail, x.spec.Drift, x.earliestStart, x.spec.For.Time()))
 	}
-	if chosen != "" || v.s.Observe > 0 {
-		return
-	}
-	var paths []string
-	for i, inBackground := range faultstate.InBackground(spans, nil) {
-		if !inBackground && v.canEndLeadership(plan[i].spec) {
-			paths = append(paths, plan[i].path)
-		}
-	}
-	if len(paths) > 1 {
-		v.r.advise(v.originOf(paths[1]), fmt.Sprintf("%s can each depose the leader, and failover is measured from the first that does; to choose a fault, set measure = true on it", strings.Join(paths, " and ")))
-	}
-}
-
-// canEndLeadership reports whether a fault can hit the leader, or take away its majority.
-func (v *validator) canEndLeadership(p *run.FaultSpec) bool {
-	if v.s.SparesVoters(*p) {
-		return false
-	}
-	switch p.Kind {
-	case fault.Heal, fault.Restart, fault.Resume, fault.Start:
-		return false
-	case fault.Add:
-		return p.Target.Who == fault.Leader
-	case fault.Partition, fault.Clock:
-		return !v.isObserver(p.Target)
-	}
-	sparesLeader := func(t fault.Target) bool { return t.Who == fault.Follower && v.s.Cluster.Voters > 2 }
-	return !sparesLeader(p.Target) && !sparesLeader(p.From) && !sparesLeader(p.To) || p.From.Who == fault.Leader || p.To.Who == fault.Leader
 }

@@ -212,7 +212,7 @@ func (v *validator) checkDisk(path string, p *run.FaultSpec) {
 		v.fail(join(path, "fail"), "false has no effect; use true, or use fsync instead")
 	case p.Fsync != nil && p.For > 0 && v.d.isValid(path) && settings.Mean(p.Fsync) > time.Duration(p.For):
 		v.r.warn(v.originOf(join(path, "for")), fmt.Sprintf("cuts a running fsync short, so the disk stalls for at most %v, not %v; "+
-			"use a longer \"for\", or fsync = \"%[1]v\"", p.For, roundTime(settings.Mean(p.Fsync))))
+			"use a longer \"for\", or fsync = \"%[1]v\"", p.For, settings.Mean(p.Fsync).Round(100*time.Microsecond)))
 	}
 }
 

@@ -79,17 +79,7 @@ func whyLeaderIsFixed(c *run.Cluster, w run.World, s *run.System, isDeclared boo
 // checkLiveMeasures warns of a live run whose trials end as soon as they begin.
 func (v *validator) checkLiveMeasures(at origin) {
 	if v.world.Mode == run.Live && len(v.s.Faults) == 0 && v.s.Observe == 0 {
-		v.r.advise(at, `live trials begin after the first election, so they measure nothing here; `+
+		v.r.warn(at, `live trials begin after the first election, so they measure nothing here; `+
 			`add a [[fault]], or a [workload] with observe`)
-	}
-}
-
-// checkDisksAreUsed warns of trials whose only faults hit disks to which nothing is written.
-func (v *validator) checkDisksAreUsed() {
-	s := v.s
-	hasOtherFault := slices.ContainsFunc(s.Faults, func(f run.FaultSpec) bool { return f.Kind != fault.Disk })
-	hasClients := s.Probe.Interval > 0 || s.Workload.Clients > 0 || len(s.Requests) > 0
-	if len(s.Faults) > 0 && !hasOtherFault && !hasClients {
-		v.r.advise(v.originOf(element("fault", 0)), "an idle cluster does not use its disks; add a [probe] or a [workload]")
 	}
 }

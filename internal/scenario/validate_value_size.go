@@ -26,7 +26,7 @@ func (v *validator) checkValueSize(system string) {
 	}
 	written := trialsPerStart * time.Duration(v.s.Observe).Seconds() * rate * float64(w.ValueSize)
 	if system == "etcd-server" && written > etcdQuota {
-		v.r.advise(where, "etcd keeps all written values, and refuses writes after 2 GiB (quota-backend-bytes); "+
+		v.r.warn(where, "etcd keeps all written values, and refuses writes after 2 GiB (quota-backend-bytes); "+
 			"if writes fail, reduce observe or workload.rate, or increase boots")
 	}
 }

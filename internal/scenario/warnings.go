@@ -8,6 +8,12 @@ import (
 	"raftzab/results"
 )
 
+// Advice returns remarks on the values that a run will lack, and the warnings that follow from the settings. Each remark has a
+// line number. The scenario still runs, because the user may want to see the effect.
+func (s *Scenario) Advice() Problems {
+	return slices.Concat(s.advice, s.foreseenWarnings(figure.ForeseeWarnings))
+}
+
 // CompleteAdvice is like Scenario.Advice, for scripts. It has the warnings of all columns, each by itself.
 func CompleteAdvice(s *Scenario) Problems {
 	return slices.Concat(s.advice, s.foreseenWarnings(figure.ForeseeAllWarnings))
@@ -28,7 +34,7 @@ func (s *Scenario) foreseenWarnings(foresee foresight) (problems Problems) {
 	return problems
 }
 
-// lineOf returns the line of a key. If the file lacks the key, it returns the line of its section, or 0.
+// lineOf returns the line of a key, or of the first case that sets it. If the file lacks the key, it returns the line of its section, or 0.
 func (s *Scenario) lineOf(key string) int {
 	if s.keys == nil {
 		return 0
@@ -39,6 +45,9 @@ func (s *Scenario) lineOf(key string) int {
 		}
 	}
 	steps, _ := parsePath(key)
-	n, _ := s.keys.find(steps)
+	n, isFound := s.keys.find(steps)
+	if i := slices.IndexFunc(s.caseSets, func(a assignment) bool { return a.path == key }); !isFound && i >= 0 {
+		n = s.caseSets[i].value
+	}
 	return n.at.line
 }

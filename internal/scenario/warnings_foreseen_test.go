@@ -24,7 +24,7 @@ func TestCheckForeseesAWarningOnlyWhereItMatters(t *testing.T) {
 		{readModes + runOf("sim", "etcd") + "; etcd.forward = true§", "; writers.attach = 'leader'", "", "[writers-follow-read-mode]"},
 		{timeouts + "§", "; raft.heartbeat = '100ms'", "", "[heartbeat-follows-timeout]"},
 		{twoCases + faultsOf("at = '2s', kind = 'power-off', target = 'leader'") + "; timeouts = '§'", "matched", "given", "[unequal-timeouts]"},
-		{returns + "; columns = ['follow_ms']§", "; zab.init_limit = 10", "", "[init-limit]"},
+		{returns + "; columns = ['follow_ms']§", "; zab.init_limit = 100", "", "[init-limit]"},
 		{returns + "§", "", "; columns = ['follow_ms']", "[init-limit]"},
 		{bothModes + faultsOf("at = '2s', kind = 'isolate', target = 'follower', for = '§'"), "1s", "30s", "[unequal-retransmission]"},
 		{bothModes + faultsOf("at = '2s', kind = 'isolate', target = 'follower', for = '30s'") + "; conditions = '§'", "equal", "given", "[unequal-retransmission]"},

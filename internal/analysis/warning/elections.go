@@ -15,7 +15,7 @@ import (
 )
 
 var electionKinds = []*kind{noLeader, unobservedWait, shortTrial, backoff, leaderServed, earlyCandidate, unmeasuredElection,
-	heldPolicy, probesDecide}
+	severalFailovers, heldPolicy, probesDecide}
 
 var heldPolicy = &kind{
 	name:    "held-policy",

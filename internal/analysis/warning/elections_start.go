@@ -1,10 +1,12 @@
 package warning
 
 import (
+	"fmt"
 	"slices"
 
 	"raftzab/bench/fault"
 	"raftzab/internal/column/states"
+	"raftzab/internal/model/faultstate"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -30,6 +32,48 @@ func (c *cell) hasEarlyCandidate(t *results.Trial) bool {
 		mayCut := cutsLinks(f) || f.Kind == fault.Flapping || addsLoss(f)
 		return mayCut && mean(&f.At) < mean(&cause.At)
 	})
+}
+
+var severalFailovers = &kind{
+	name:      "several-failovers",
+	when:      "Without `observe`, several faults can depose the leader, and none has `measure`.",
+	columns:   failover,
+	keyFor:    func(c *cell) string { return c.rivalFaults()[1] },
+	class:     where(func(c *cell) bool { return c.Observe == 0 && len(c.rivalFaults()) > 1 }),
+	sentence:  says("Several faults can each depose the leader, and failover is measured from the first that does"),
+	remedy:    "Choose a fault with its key measure",
+	remedyFor: func(g groups) string { return "Choose one, as in " + g.first().rivalFaults()[1] + ".measure = true" },
+}
+
+// rivalFaults returns the keys of the faults from which a failover can count. It returns nil if the scenario has chosen one.
+func (c *cell) rivalFaults() (keys []string) {
+	var spans []faultstate.Span
+	for _, f := range c.Faults {
+		if f.Measure {
+			return nil
+		}
+		spans = append(spans, faultstate.SpanOf(f.Kind, f.Fail, f.Drift, f.At.Least(), f.For.Time()))
+	}
+	for i, inBackground := range faultstate.InBackground(spans, nil) {
+		if !inBackground && c.canEndLeadership(c.Faults[i]) {
+			keys = append(keys, fmt.Sprintf("fault[%d]", i))
+		}
+	}
+	return keys
+}
+
+// canEndLeadership reports whether a fault can hit the leader, or take away its majority.
+func (c *cell) canEndLeadership(f settings.FaultSpec) bool {
+	spares := func(t fault.Target) bool { return t.Who == fault.Follower && c.Cluster.Voters > 2 }
+	switch {
+	case f.Kind == fault.Add:
+		return f.Target.Who == fault.Leader
+	case c.SparesVoters(f), isRepair(f):
+		return false
+	case isKind(f, fault.Partition, fault.Clock):
+		return f.Target.Who != fault.Spare
+	}
+	return !spares(f.Target) && !spares(f.From) && !spares(f.To) || f.From.Who == fault.Leader || f.To.Who == fault.Leader
 }
 
 var unmeasuredElection = &kind{

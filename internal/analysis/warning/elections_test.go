@@ -60,8 +60,9 @@ func TestATimeoutGetsTheSameDiagnosisInRaftAndInNodes(t *testing.T) {
 		`"Raft": {"ElectionTimeout": "80ms-85ms"}`:                                                         "raft",
 		`"Raft": {"ElectionTimeout": "150ms-300ms"}, "Nodes": [{"ID": [1, 2, 3], "Timeout": "80ms-85ms"}]`: "node[0]",
 	} {
-		wantOnly(t, timeout, printedFor("elect_ms", "", slow+timeout, row, "raft"),
-			slowVotes+". Use a longer "+key+".election_timeout")
+		ofSettings, ofTrials, _ := strings.Cut(printedFor("elect_ms", "", slow+timeout, row, "raft"), "\n")
+		wantOnly(t, timeout, ofSettings, "Raise "+key+".election_timeout")
+		wantOnly(t, timeout, ofTrials, slowVotes+". Use a longer "+key+".election_timeout")
 	}
 }
 

@@ -21,6 +21,19 @@ var connectedClients = &kind{
 	remedy: `To cut a server off from its clients as well, use kind = "power-off"`,
 }
 
+var idleDisks = &kind{
+	name:    "idle-disks",
+	when:    "All faults concern disks, and there are no clients.",
+	columns: allColumns,
+	key:     "fault[0]",
+	class: where(func(c *cell) bool {
+		hasOtherFault := slices.ContainsFunc(c.Faults, func(f settings.FaultSpec) bool { return f.Kind != fault.Disk })
+		return len(c.Faults) > 0 && !hasOtherFault && c.Probe.Interval == 0 && c.Workload.Clients == 0 && len(c.Requests) == 0
+	}),
+	sentence: says("The disk faults have no effect, because an idle cluster does not use its disks"),
+	remedy:   `Set probe.interval = "20ms"`,
+}
+
 var scheduledWait = &kind{
 	name:    "scheduled-wait",
 	when:    "A time starts at the first of several repairs or changes, and over 10% of it passes before a later one is due.",

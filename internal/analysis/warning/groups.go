@@ -67,6 +67,15 @@ func (g groups) String() string {
 	return strings.Join(parts[:len(parts)-1], ", ") + ", but " + parts[len(parts)-1]
 }
 
+// example returns a sentence about the first cell, which ends with its class. If there are other classes, a summary precedes it.
+func (g groups) example(verb, summary string) string {
+	text := g.first().Title() + " " + verb + " " + g[0].class
+	if len(g) > 1 || len(distinct(g.all(), (*cell).Title)) > 1 {
+		return summary + ": for example, " + text
+	}
+	return text
+}
+
 // distinct returns the different texts of some cells.
 func distinct(cells []*cell, textOf func(*cell) string) (texts []string) {
 	seen := map[string]bool{}

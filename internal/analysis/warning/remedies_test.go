@@ -116,6 +116,11 @@ var remedyCases = []remedyCase{
 	{"unmeasured-election", raft + noBackoff + "cluster.voters = 5; cluster.leader = 'node:3'; raft.prevote = true; " +
 		"fault = [{at = '2s', kind = 'isolate', target = [4, 5], for = '11s'}, {at = '3s', kind = 'remove', target = 'leader'}]; ",
 		[]string{"probe.interval=20ms", "observe=15s"}},
+	{"short-election-timeout", raft + "network.delay = 'uniform(1ms, 90ms)'; ", []string{"raft.election_timeout=1s-2s"}},
+	{"rounded-timeout", etcdOnly + "etcd.ticks = true; raft.heartbeat = '20ms'; ", []string{"raft.heartbeat=15ms"}},
+	{name: "idle-disks", keys: raft + "observe = '1s'; " + fault("disk", "follower", "fsync = '5ms'")},
+	{name: "several-failovers", keys: raft + "cluster.voters = 5; fault = [{at = 'uniform(1s, 2s)', kind = 'crash', target = 'leader'}, " +
+		"{at = 'uniform(3s, 4s)', kind = 'crash', target = 'leader'}]; "},
 	{"short-warmup", raft + writes + "warmup = '100ms'; ", []string{"warmup=2s"}},
 	{"probes-change-outcome", raft + probes + "limit = '5s'; raft.check_quorum = true; " +
 		"fault = [{at = '1s', kind = 'link', from = 'leader', bandwidth = 10000}]; ", []string{"observe=3s"}},

@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-var setupKinds = []*kind{closedLoop, clientTimeout, abandonedRequests, separateSessions, fixedTime, initLimit,
-	connectedClients, scheduledWait, unreadableSetting, congestionControl, brokenConnections}
+var setupKinds = []*kind{tightTimeout, roundedTimeout, idleDisks, closedLoop, clientTimeout, abandonedRequests, separateSessions,
+	fixedTime, initLimit, connectedClients, scheduledWait, unreadableSetting, congestionControl, brokenConnections}
 
 var closedLoop = &kind{
 	name:    "coordinated-omission",
