@@ -52,26 +52,17 @@ func TestCheckNamesTheCellsOfAConditionThatOthersLack(t *testing.T) {
 	wantText(t, "check", printedBy(t, "check", file), `clients.delay = "200us" # only for sim raft b and sim zab b`)
 }
 
-func TestScriptsKeepTheWarningsThatTheTerminalOmits(t *testing.T) {
+func TestScriptsAlsoGetTheWarningsOfColumnsThatAreNotShown(t *testing.T) {
 	t.Parallel()
 	file, out := writeThreeServers(t, leaderFault("power-off")+`timeouts = "defaults"
 observe = "1s"
 workload.clients = 1
 figure = [{name = "f", mark = "table", y = "mean(terms)"}]`)
-	for _, c := range []struct {
-		args []string
-		name string
-	}{
-		{[]string{"check", file}, "coordinated-omission"},
-		{[]string{"check", file}, "unequal-timeouts"},
-		{[]string{"run", file, "--out", out}, "unequal-timeouts"},
-	} {
-		if strings.Contains(printedBy(t, c.args...), c.name) || !strings.Contains(mustRun(t, append(c.args, "--json")...), c.name) {
-			t.Errorf("%s should print %s only with --json", c.args[0], c.name)
-		}
+	const unshown = "coordinated-omission"
+	if strings.Contains(printedBy(t, "check", file), unshown) || !strings.Contains(mustRun(t, "check", file, "--json"), unshown) {
+		t.Errorf("check should print %s only with --json", unshown)
 	}
+	wantText(t, "run --json", mustRun(t, "run", file, "--out", out, "--json"), "unequal-timeouts")
 	wantText(t, "the CSV file", string(read(t, filepath.Join(out, "x", "figures", "f.csv"))), "unequal-timeouts")
-	if caption := string(read(t, filepath.Join(out, "x", "figures", "f.txt"))); strings.Contains(caption, "differ") {
-		t.Errorf("the caption objects to the chosen timeouts: %s", caption)
-	}
+	wantText(t, "the caption", string(read(t, filepath.Join(out, "x", "figures", "f.txt"))), "timeouts differ")
 }

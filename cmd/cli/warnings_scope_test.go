@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -105,5 +108,53 @@ figure = [{name = "f", mark = "table", y = "mean(write_latency_ms)"}]`)
 	}
 	if text := mustRun(t, "run", file, "--out", out, "--json"); !strings.Contains(text, "without-failures") {
 		t.Error("run --json lacks the warning of the figure")
+	}
+}
+
+func TestAWarningAboutAShownNumberIsInEveryOutput(t *testing.T) {
+	t.Parallel()
+	const lease = `observe = "1s"
+raft = {check_quorum = true, clock_drift = 0.01}
+workload = {clients = 4, rate = 400, reads = 0.8, keys = 1, read_mode = "lease", timeout = "100ms"}
+fault = [{at = "2s", kind = "clock", target = "leader", drift = -0.9}, {at = "2s", kind = "isolate", target = "leader"}]
+`
+	crashes := "fault = [{at = '2s', kind = 'crash', target = 'leader', for = '1s'}, {at = '5s', kind = 'crash', target = 'leader'}]\n"
+	names := regexp.MustCompile(`\[([a-z]+-[a-z, -]+)\]`)
+	for _, c := range []struct{ name, systems, column, keys string }{
+		{"broken-lease", `"raft"`, "reads_failed", lease},
+		{"short-election-timeout", `"raft"`, "elect_ms", "network.delay = 'uniform(1ms, 90ms)'\n" + leaderFault("crash")},
+		{"several-failovers", `"raft"`, "elect_ms", crashes},
+		{"unequal-timeouts", `"raft", "zab"`, "elect_ms", "timeouts = 'defaults'\n" + leaderFault("power-off")},
+		{"delayed-acks", `"raft"`, "follow_ms", "fault = [{at = '2s', kind = 'isolate', target = 'leader', for = '9s'}]\n"},
+	} {
+		file, out := filepath.Join(t.TempDir(), "x.toml"), t.TempDir()
+		writeFile(t, file, strings.Replace(threeServers, `"raft", "zab"`, c.systems, 1)+c.keys+
+			fmt.Sprintf("columns = [%q]\nfigure = [{name = 'f', mark = 'table', y = 'mean(%[1]s)'}]", c.column))
+		printed := printedBy(t, "run", file, "--out", out)
+		wanted := []string{c.name}
+		for _, match := range names.FindAllStringSubmatch(printedBy(t, "check", file), -1) {
+			wanted = append(wanted, strings.Split(match[1], ", ")...)
+		}
+		var inJSON struct{ Scenarios []scenarioResult }
+		if err := json.Unmarshal([]byte(mustRun(t, "run", file, "--out", out, "--json")), &inJSON); err != nil {
+			t.Fatal(err)
+		}
+		caption := string(read(t, filepath.Join(out, "x", "figures", "f.txt")))
+		for _, w := range inJSON.Scenarios[0].Warnings {
+			if slices.Contains(w.Columns, c.column) {
+				wanted = append(wanted, w.Name)
+			}
+			if w.Name == c.name && !strings.Contains(caption, w.Text[:19]) {
+				t.Errorf("the caption lacks %s: %s", w.Name, caption)
+			}
+		}
+		if strings.Contains(printed, "message-sizes") {
+			t.Errorf("run warns of bytes, which it does not show: %s", printed)
+		}
+		for _, name := range wanted {
+			if !strings.Contains(printed, name) {
+				t.Errorf("run does not print %s: %s", name, printed)
+			}
+		}
 	}
 }
