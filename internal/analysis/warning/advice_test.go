@@ -57,14 +57,28 @@ func TestARemedyFollowsFromTheRun(t *testing.T) {
 		{"unobserved-wait", raft + rare + fault("pause", "leader", "for = '1s'"), `Set observe = "10s", to`},
 		{"unobserved-wait", raft + rare + fault("pause", "leader", "for = '40s'"), `observe = "90s" and limit = "92s"`},
 		{"unobserved-wait", zab + rare + fault("power-off", "leader", "for = '1s'"), `Set observe = "40s", to`},
-		{"failed-requests", raft + writes + "workload.timeout = '18ms'; ", "Raise workload.timeout to 100ms"},
+		{"failed-requests", raft + writes + "workload.timeout = '18ms'; ", `Set workload.timeout = "100ms"`},
 		{"fixed-fault-time", zab + "fault = [{at = '2s', kind = 'power-off', target = 'leader'}]; " +
 			"sweep.'fault[0].at' = ['2s', '9s']; ", "in each case"},
-		{"no-cpu-costs", etcdOnly + fast, "Set CPU costs in [cpu]. ["},
+		{"unobserved-wait", raft + rare + fault("pause", "leader", "for = '1s'") + "columns = ['overlap_ms']; ",
+			"This scenario rejects a change of observe (columns: overlap_ms cannot be combined with observe"},
+		{"short-request-timeout", raft + writes + "limit = '5s'; clients.delay = '600ms'; ", `workload.timeout = "6.05s" and limit = "10s"`},
+		{"short-election-timeout", zab + "timeouts = 'defaults'; network.delay = '6s'; ", `(with timeouts = "given")`},
+		{"snapshot-costs", raft + writes + "cpu.io = '9us'; cluster.snapshot_entries = 9; request = [{at = '2s', to = 'leader', write = 1}]; ",
+			"so confirm the result on your own servers"},
+		{"no-cpu-costs", etcdOnly + fast, `such as cpu.io = "45us". [`},
 		{"no-cpu-costs", strings.Replace(etcdOnly, "etcd", "hashicorp", 1) + fast, `. Confirm the result with mode = "live"`},
 	} {
 		if w := find(warningsOf(finderOf(t, c.keys)), c.name); w == nil || !strings.Contains(w.String(), c.want) {
 			t.Errorf("%s\nhas the warning %v, want %q", c.keys, w, c.want)
 		}
+	}
+}
+
+func TestARemedyCanReplaceAFlag(t *testing.T) {
+	t.Parallel()
+	f := finderOf(t, raft+writes, "workload.timeout=18ms")
+	if w := find(warningsOf(f), "failed-requests"); w == nil || !strings.HasPrefix(w.Remedy, `Set workload.timeout = "100ms"`) {
+		t.Errorf("the warning is %v, want a longer timeout", w)
 	}
 }

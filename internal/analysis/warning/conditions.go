@@ -14,22 +14,20 @@ import (
 
 const writeEqual = `Set conditions = "equal"`
 
-// equalRemedy returns the shorthand as a remedy, if it would set a key in all the cells. Otherwise it returns "".
-func (g groups) equalRemedy(key string) (remedy string) {
+// canEqualize reports whether the shorthand would set a key in all the cells.
+func (g groups) canEqualize(key string) bool {
 	for _, c := range g.all() {
 		all := settings.EqualConditions(c.Settings, c.writing().hasOneSystem, c.wrote)
-		i := slices.IndexFunc(all, func(x settings.Condition) bool { return x.Key == key })
-		if i < 0 || c.wrote("conditions") {
-			return ""
+		if c.wrote("conditions") || !slices.ContainsFunc(all, func(x settings.Condition) bool { return x.Key == key }) {
+			return false
 		}
-		remedy = writeEqual + ", which sets " + all[i].String()
 	}
-	return remedy
+	return g.rejection(writeEqual) == ""
 }
 
 // Merged returns the warnings for the terminal. Those that have the shorthand as their remedy become one.
 func Merged(all []Warning) []Warning {
-	isCured := func(w Warning) bool { return w.needsEqual }
+	isCured := func(w Warning) bool { return w.Remedy == writeEqual }
 	var names, sentences []string
 	for _, w := range all {
 		if isCured(w) {

@@ -123,7 +123,7 @@ func (c *cell) campaignsInLockstep() bool {
 
 // settingForLeader returns what a scenario must change to get a leader.
 func (c *cell) settingForLeader() string {
-	key := settings.TimeoutKey(c.Settings, c.Protocol())
+	key := c.adjustable(settings.TimeoutKey(c.Settings, c.Protocol()))
 	if timeout, _ := c.timeout(); !c.isZab() && c.votesTooSlowly() && c.voteTime() < timeout { // only candidates wait too briefly
 		key = "raft.candidate_timeout"
 	}
@@ -169,6 +169,11 @@ func (g groups) setObserve(needed func(*cell) time.Duration) string {
 	return "Set " + settings.ObserveKeys(observe, all...)
 }
 
+// measureStalls is the remedy where only the longest write stall shows what clients have suffered.
+func (g groups) measureStalls() string {
+	return g.setObserve((*cell).timeToObserve) + ` and probe.interval = "20ms", and use longest_wait_ms`
+}
+
 func (c *cell) timeToObserve() time.Duration {
 	var outageMS float64
 	for _, t := range c.trials.Rows {
@@ -192,8 +197,8 @@ var shortTrial = &kind{
 	sentence: says("Trials in which the leader survived ended too soon after the fault to rule out a later election"),
 	remedy:   "Use a larger value for limit or observe",
 	remedyFor: func(g groups) string {
-		if slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Observe == 0 }) {
-			return ""
+		if !slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Observe > 0 }) {
+			return "Use a longer limit"
 		}
 		return g.setObserve((*cell).timeToObserve)
 	},

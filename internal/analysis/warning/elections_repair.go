@@ -123,7 +123,8 @@ var leaderServed = &kind{
 	sentence: says("Failover is timed from when the partition heals, " +
 		"but the old leader served until a returning server deposed it, " +
 		"so these times do not measure an outage"),
-	remedy: "Set observe and probe.interval, and use longest_wait_ms",
+	remedy:    "Set observe and probe.interval, and use longest_wait_ms",
+	remedyFor: groups.measureStalls,
 }
 
 // countsFromRepair reports whether the failover of a trial counts from the end of a cut. The column cause has one number for

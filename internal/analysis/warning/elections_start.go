@@ -85,7 +85,8 @@ var unmeasuredElection = &kind{
 	counted: func(_ groups, n int) string {
 		return "In " + trials(n) + ", the leader was replaced too long after a fault, so the election was not measured"
 	},
-	remedy: "Set the observe and probe.interval keys, and read longest_wait_ms. If a server was removed, also check change_ms",
+	remedy:    "Set observe and probe.interval, and use longest_wait_ms",
+	remedyFor: groups.measureStalls,
 }
 
 // MissesElection reports whether a trial replaced its leader without measuring the election.

@@ -18,7 +18,7 @@ var connectedClients = &kind{
 	class:   where(func(c *cell) bool { return c.Clients.IsStock() && settings.HasLinkFault(c.Settings) }),
 	sentence: says("Link faults affect only the links between servers, " +
 		"so clients still reach every running server and can recover much sooner than if they were cut off too"),
-	remedy: `To cut a server off from its clients as well, use kind = "power-off"`,
+	remedy: "To cut a server off from its clients as well, use a fault of kind power-off",
 }
 
 var idleDisks = &kind{
@@ -44,7 +44,7 @@ var scheduledWait = &kind{
 	},
 	sentence: says("The time starts at the first of several repairs or changes, so it includes the scheduled pause between them"),
 	remedy: "For membership changes, use changing_ms. " +
-		`Otherwise schedule the repairs together, or give measure = true to the fault whose "for" ends last`,
+		`Otherwise schedule the repairs together, or set measure only on the fault whose "for" ends last`,
 }
 
 // scheduledMS returns the part of a time that had passed when the last repair or change within it was due.

@@ -18,7 +18,7 @@ func TestAFaultedServerWithoutReadersGetsARemedyThatFits(t *testing.T) {
 	add := func(role string) string { return "cluster.spare = 1; " + fault("add", "spare", "role = '"+role+"'") }
 	for _, c := range []struct{ keys, remedy string }{
 		{zab + restart, stay},
-		{zab + restart + atFollowers, stay + ", and remove readers.attach"},
+		{zab + restart + atFollowers, stay + ` and readers.attach = "any"`},
 		{raft + fault("pause", "follower", "for = '1.5s'"), stay},
 		{raft + fault("isolate", "leader") + atFollowers, stay},
 		{raft + fault("cut", "leader", "to = 'node:4'") + atFollowers + "cluster.observers = 1; ", stay},

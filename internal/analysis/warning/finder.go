@@ -2,6 +2,7 @@ package warning
 
 import (
 	"slices"
+	"sync"
 
 	"raftzab/internal/analysis"
 	"raftzab/results"
@@ -19,6 +20,8 @@ type Finder struct {
 	// Runs is the choice of an output that takes all columns of some systems from one run. It can be nil.
 	Runs *analysis.RunChoice
 
+	rejections *sync.Map // the answers of Validate; only in the Finder that has all cells
+
 	stored   bool
 	apart    bool // no cell has peers
 	complete bool // see Complete
@@ -29,7 +32,7 @@ func In(d *results.Data) *Finder { return WithTrials(d, analysis.Cells(d)) }
 
 // WithTrials is like In, for a caller that has the rows by cell.
 func WithTrials(d *results.Data, trials []*analysis.Cell) *Finder {
-	f := &Finder{byKey: map[string]*cell{}}
+	f := &Finder{byKey: map[string]*cell{}, rejections: new(sync.Map)}
 	samples, writing := samplesIn(d.Manifest.Tables), writingOf(&d.Manifest)
 	for i := range d.Manifest.Cells {
 		m := &d.Manifest.Cells[i]

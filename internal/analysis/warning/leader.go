@@ -74,18 +74,13 @@ var readersAtLeader = &kind{
 
 const placeLeader = `Set cluster.leader = "random"`
 
-// remedyForLeader returns another remedy if the scenario would be refused with the key cluster.leader.
+// remedyForLeader keeps the shorthand from being advised where it would not place the leader.
 func remedyForLeader(g groups) string {
-	refuses := func(m results.Cell) bool {
-		s := settings.Of(m.Settings)
-		isLiveZab := m.Mode == "live" && m.Protocol() == "zab"
-		return s.Declared != nil || isLiveZab && settings.WhyLiveZabKeepsLeader(&s.Cluster, m.OnLoopback()) != ""
-	}
 	switch {
-	case slices.ContainsFunc(g.first().data.Manifest.Cells, refuses):
-		return "The leader cannot be set in all of these systems, so split a figure by leader"
 	case slices.ContainsFunc(g.all(), func(c *cell) bool { return c.wrote("zab.first_leader") }):
 		return "Replace zab.first_leader with cluster.leader, which applies to all systems"
+	case g.rejection(placeLeader) != "":
+		return placeLeader
 	}
 	return ""
 }

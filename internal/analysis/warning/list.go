@@ -12,6 +12,7 @@
 //	elections*.go          elections that are missing, follow a repair, or do not begin with their fault
 //	trials.go              what happened in the trials, and statistics that can mislead
 //	corrections.go         errors of earlier versions
+//	remedy.go              remedies that the scenario can follow
 //	conditions.go          conditions = "equal" as a remedy
 //
 // Package internal/settings has the rules that others use too, such as a server's timeout and the slowest links. The files

@@ -47,7 +47,7 @@ func longerTimeout(g groups) string {
 		return "Raise clients.deadline"
 	}
 	ms := g.most(func(c *cell) float64 { return float64(max(time.Duration(c.Workload.Timeout), c.idleLatency())) / 1e6 })
-	return fmt.Sprint("Raise workload.timeout to ", time.Duration(math.Ceil(5*ms))*time.Millisecond)
+	return fmt.Sprintf(`Set workload.timeout = "%v"`, time.Duration(math.Ceil(5*ms))*time.Millisecond)
 }
 
 var failedRequests = &kind{
@@ -111,9 +111,9 @@ func (c *cell) howToKeepLeader() string {
 func (c *cell) timeoutKey() string {
 	switch {
 	case c.Uses("zab.tick") && c.Timeouts != "matched":
-		return "zab.sync_limit"
+		return c.adjustable("zab.sync_limit")
 	case c.Uses("zab.tick"), c.Uses("raft.election_timeout"):
-		return settings.TimeoutKey(c.Settings, c.Protocol())
+		return c.adjustable(settings.TimeoutKey(c.Settings, c.Protocol()))
 	}
 	return "the servers' election timeout"
 }

@@ -105,7 +105,7 @@ func TestFailuresAfterAChangeOfLeaderAdviseTheElectionTimeout(t *testing.T) {
 		system  string
 		changes results.Number
 		want    string
-	}{{"raft", 0, "Raise workload.timeout"}, {"raft", 1, "raise raft.election_timeout"}, {"zab", 1, "raise zab.sync_limit"}} {
+	}{{"raft", 0, "Set workload.timeout"}, {"raft", 1, "raise raft.election_timeout"}, {"zab", 1, "raise zab.sync_limit"}} {
 		row := results.NewTrial()
 		row.Writes = 1400
 		row.WritesFailed = 600

@@ -36,25 +36,19 @@ var noCosts = &kind{
 	},
 	remedy: `Set CPU costs in [cpu], or confirm the result with mode = "live"`,
 	remedyFor: func(g groups) string {
+		const setCosts = `Set CPU costs in [cpu], such as cpu.io = "45us"`
 		switch {
-		case slices.ContainsFunc(g.all(), (*cell).rejectsCosts):
+		case g.rejection(setCosts) != "":
 			return g.confirmation()
-		case slices.ContainsFunc(g.all(), (*cell).lacksLiveMode):
-			return "Set CPU costs in [cpu]"
+		case g.confirmation() != confirmLive || g.rejection(confirmLive) != "":
+			return setCosts
 		}
-		return ""
+		return setCosts + `, or confirm the result with mode = "live"`
 	},
 }
 
-// A remedy that a system rejects would only send the user back to the scenario that raised the warning.
-
 func (c *cell) lacksLiveMode() bool {
 	return catalog.BuiltIn(c.System) && catalog.Of(c.System).Live == nil
-}
-
-func (c *cell) rejectsCosts() bool {
-	sim := catalog.Of(c.System).Sim
-	return sim != nil && sim.Goroutines
 }
 
 // confirmation returns confirmLive for the systems that can follow it.
@@ -201,5 +195,5 @@ var messageSizes = &kind{
 		return c.Protocol()
 	},
 	sentence: says("Message sizes are modelled differently for each system, so byte counts are not comparable"),
-	remedy:   `Compare wire_bytes or write_wire_bytes with mode = "live"`,
+	remedy:   "Compare message counts, or the wire_bytes of live runs",
 }

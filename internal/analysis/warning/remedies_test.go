@@ -179,7 +179,6 @@ func TestEachRemedyRemovesItsWarningWithoutANewOne(t *testing.T) {
 // follow does what a remedy says, and returns the warnings that the scenario then has.
 func (c remedyCase) follow(t *testing.T, remedy string) []warning.Warning {
 	if c.sets == nil {
-		remedy, _, _ = strings.Cut(remedy, ", which sets")
 		return warningsOf(finderOf(t, c.keys, assignment.FindAllString(remedy, -1)...))
 	}
 	if old, edited, isEdit := strings.Cut(c.sets[len(c.sets)-1], " => "); isEdit {

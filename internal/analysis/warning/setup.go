@@ -179,8 +179,8 @@ var initLimit = &kind{
 	remedy: raiseInitLimit,
 	remedyFor: func(g groups) string { // conditions = "equal" sizes the limit for healthy links
 		changesLinks := func(c *cell) bool { return c.hasFault(fault.Link) }
-		if slices.ContainsFunc(g.all(), changesLinks) {
-			return raiseInitLimit
+		if slices.ContainsFunc(g.all(), changesLinks) || g.first().Timeouts == "defaults" {
+			return g.first().adjustable(raiseInitLimit)
 		}
 		return ""
 	},

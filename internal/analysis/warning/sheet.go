@@ -1,7 +1,6 @@
 package warning
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -165,7 +164,7 @@ func (s *Sheet) Warnings() []Warning {
 }
 
 func (s *Sheet) describe(k *kind, h *hit) Warning {
-	w := Warning{Name: k.name, Remedy: k.remedy, Columns: h.columns, Key: k.key, ofAllColumns: k.columns.isAll()}
+	w := Warning{Name: k.name, Columns: h.columns, Key: k.key, ofAllColumns: k.columns.isAll()}
 	var g groups
 	var shown, affected []*cell
 	for _, c := range slices.Concat(s.finder.cells, s.finder.violatedElsewhere) {
@@ -191,13 +190,7 @@ func (s *Sheet) describe(k *kind, h *hit) Warning {
 		w.Text += ": " + k.example(g, h.columns)
 	}
 	w.setScope(affected, shown)
-	if k.remedyFor != nil && k.remedyFor(g) != "" {
-		w.Remedy = k.remedyFor(g)
-	} else if k.condition != "" && !raisesRelaxedSessions(k, h.columns) {
-		remedy := g.equalRemedy(k.condition)
-		w.Remedy = cmp.Or(remedy, w.Remedy)
-		w.needsEqual = remedy != ""
-	}
+	w.Remedy = k.remedyIn(g, h.columns)
 	if k.keyFor != nil {
 		w.Key = k.keyFor(affected[0])
 	}

@@ -47,10 +47,10 @@ func hasUnreadServer(t *results.Trial) bool { return t.UnreadServers != "" }
 func (c *cell) howToReadAt(server string) string {
 	members := c.Cluster.Voters + c.Cluster.Observers
 	if id, _ := strconv.Atoi(server); id > members { // workload.stay divides the clients among the initial members
-		return `To read at an added server, add it with role = "observer" as the only observer, ` +
-			`and set readers.attach = "observers"`
+		return fmt.Sprintf(`To read at an added server, make it the only observer with fault[%d].role = "observer" and `+
+			`readers.attach = "observers"`, max(0, slices.IndexFunc(c.Faults, adds)))
 	}
-	var keys, conflicts []string
+	var keys []string
 	if !c.Workload.Stay {
 		keys = append(keys, "workload.stay = true")
 	}
@@ -62,17 +62,13 @@ func (c *cell) howToReadAt(server string) string {
 	}
 	for _, key := range []string{"workload.attach", "readers.attach", "writers.attach"} {
 		if c.wrote(key) && c.written[key] != "any" {
-			conflicts = append(conflicts, key)
+			keys = append(keys, key+` = "any"`)
 		}
 	}
 	if keys == nil { // the server's clients are busy writing, or read too rarely
 		return "Raise workload.clients or workload.reads"
 	}
-	remedy := "Set " + JoinWords(keys)
-	if conflicts != nil {
-		remedy += ", and remove " + JoinWords(conflicts)
-	}
-	return remedy + "; writers then stay too, so use that run only for staleness"
+	return "Set " + JoinWords(keys) + "; writers then stay too, so use that run only for staleness"
 }
 
 var growingStaleness = &kind{
@@ -95,7 +91,7 @@ func endsBehind(t *results.Trial) bool {
 var brokenLease = &kind{
 	name:    "broken-lease",
 	when:    "Lease reads were stale, and a clock jumps or drifts by more than `raft.clock_drift`.",
-	columns: staleness,
+	columns: staleness.and(throughput, named("reads_failed")), // it answers reads that would otherwise fail
 	class: where(func(c *cell) bool {
 		isStale := func(t *results.Trial) bool { return t.Stale > 0 }
 		return c.Workload.ReadMode == "lease" && settings.ExceedsClockBound(c.Settings) && c.hasRow(isStale)

@@ -89,7 +89,7 @@ var shortWarmup = &kind{
 	counted: func(_ groups, n int) string {
 		return "In " + trials(n) + ", the workload or faults started before all servers had joined the leader"
 	},
-	remedy: "Use a longer warmup, or remove the key so that each trial waits",
+	remedy: "Remove warmup so that each trial waits, or use a longer one; no fault may precede its end",
 }
 
 func hasShortWarmup(t *results.Trial) bool { return t.WarmupShort == 1 && t.LeftOut() == "" }
@@ -151,6 +151,9 @@ var differingRuns = &kind{
 			g.sum(func(c *cell) int { return len(c.trials.Disagreeing()) }))
 	},
 	remedy: "Set observe so that each trial runs only once. Otherwise elect_ms comes from the run with an election, and write metrics from the run with writes",
+	remedyFor: func(g groups) string {
+		return g.setObserve((*cell).timeToObserve) + ", so that each trial runs only once"
+	},
 }
 
 var notRecovered = &kind{

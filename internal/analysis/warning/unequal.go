@@ -1,6 +1,7 @@
 package warning
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -153,7 +154,7 @@ var writers = &kind{
 	},
 	remedyFor: func(g groups) string {
 		if g.first().Workload.Stay {
-			return `Set writers.attach = "leader" instead of workload.stay`
+			return `Set workload.stay = false and writers.attach = "leader"`
 		}
 		if slices.ContainsFunc(g.cells("forwarded"), func(c *cell) bool { return c.Workload.FindLeader == "asked" }) {
 			return `Set writers.attach = "leader" and workload.find_leader = "known"`
@@ -208,11 +209,15 @@ func defaultWriters(c *cell) string {
 }
 
 var heartbeats = &kind{
-	name:     "heartbeat-follows-timeout",
-	when:     "Cases or swept values differ in Raft's timeout, and the default heartbeat changes when followers learn of a commit.",
-	columns:  staleness.and(visibility),
-	key:      "raft.heartbeat",
-	remedy:   "Set raft.heartbeat",
+	name:    "heartbeat-follows-timeout",
+	when:    "Cases or swept values differ in Raft's timeout, and the default heartbeat changes when followers learn of a commit.",
+	columns: staleness.and(visibility),
+	key:     "raft.heartbeat",
+	remedy:  "Set raft.heartbeat",
+	remedyFor: func(g groups) string {
+		shortest := slices.MinFunc(g.all(), func(a, b *cell) int { return cmp.Compare(a.Raft.Heartbeat, b.Raft.Heartbeat) })
+		return fmt.Sprintf(`Set raft.heartbeat = "%v"`, shortest.Raft.Heartbeat)
+	},
 	peers:    sameSystem,
 	class:    defaultHeartbeat,
 	sentence: says("Raft's heartbeat interval grows with its timeout, so its followers also learn of commits later"),
@@ -281,8 +286,12 @@ var backlog = &kind{
 		if !slices.ContainsFunc(g.all(), (*cell).needsFrequentProbes) {
 			return fmt.Sprintf(`Set probe.interval = "%.0fms"`, math.Ceil(1000*g.most((*cell).probeSecondsForFewEntries)))
 		}
-		return fmt.Sprintf("Set observe, and add a [workload] with %.0f writes per second so that the probes are negligible",
-			math.Ceil(g.most((*cell).rateAboveProbes)))
+		start := "Set"
+		if slices.ContainsFunc(g.all(), func(c *cell) bool { return c.Workload.Clients == 0 }) {
+			start = g.setObserve((*cell).timeToObserve) + ", workload.clients = 3 and"
+		}
+		rate := g.most(func(c *cell) float64 { return c.rateAboveProbes() / max(0.01, 1-c.Workload.Reads) })
+		return fmt.Sprintf("%s workload.rate = %.0f, so that the probes are negligible", start, math.Ceil(rate))
 	},
 	peers: otherSystems,
 	class: func(c *cell) string {

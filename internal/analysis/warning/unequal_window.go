@@ -40,6 +40,10 @@ var windows = &kind{
 		return "The limit on in-flight messages per follower differs (" + g.String() + "), so writes can queue at the leader"
 	},
 	remedy: "Raise raft.window until the result no longer changes",
+	remedyFor: func(g groups) string {
+		return fmt.Sprintf("Set raft.window = %.0f, and raise it until the result no longer changes",
+			4*g.most(func(c *cell) float64 { return float64(c.window()) }))
+	},
 }
 
 // window returns the cell's window, or 0 if it has none or the scenario sweeps it.

@@ -21,7 +21,6 @@ type Warning struct {
 
 	scope        string // the cells in words; "" for all cells of the output
 	ofAllColumns bool
-	needsEqual   bool // the remedy is conditions = "equal"
 }
 
 // A Selection has some values of a swept key or of "case". Without a key, the values are words for systems or modes.
