@@ -93,3 +93,16 @@ func TestOnlyTrialsThatCanHaveCountedLoneTermsAreOutdated(t *testing.T) {
 		}
 	}
 }
+
+func TestNoWarningAdvisesALongerTrialWithoutAMajority(t *testing.T) {
+	const crash = `"Limit": "9s", "Probe": {"Interval": "20ms"}, "Faults": [{"Kind": "crash", "Target": "majority", "At": "1s", "For": "%s"}]`
+	for _, c := range []struct{ length, states, want string }{
+		{"0s", "no_majority_ms>=2000", "No majority of the voters is left"},
+		{"5s", "no_majority_ms>=2000", "a longer observe"},
+		{"0s", "complete", "a longer observe"},
+	} {
+		row := results.NewTrial()
+		row.Settled, row.LeaderChanges, row.States = results.Deadlock, 1, c.states
+		wantOnly(t, c, printedFor("leader_changes", "", fmt.Sprintf(crash, c.length), row, "raft"), c.want)
+	}
+}

@@ -8,6 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/bench/fault"
+	"raftzab/internal/column/states"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -20,6 +23,7 @@ var Validate = func(m *results.Manifest, sets []string, live []*results.Cell) (r
 
 var (
 	assignment   = regexp.MustCompile(`(?:set\.)?([\w.\[\]]+) = ("[^"]*"|[\w.]*\w)`)
+	longerTrial  = regexp.MustCompile(`\b(observe|limit)\b`)
 	advisedLimit = regexp.MustCompile(` and limit = "\w+"`)
 )
 
@@ -34,7 +38,27 @@ func (k *kind) remedyIn(g groups, columns []string) string {
 	} else if k.condition != "" && !raisesRelaxedSessions(k, columns) && g.canEqualize(k.condition) {
 		remedy = writeEqual
 	}
+	if hopeless := slices.DeleteFunc(g.all(), (*cell).mayKeepMajority); len(hopeless) > 0 && longerTrial.MatchString(remedy) {
+		if len(hopeless) == len(g.all()) {
+			return "No majority of the voters is left, so end a fault or add voters"
+		}
+		return g.feasible(remedy) + "; that cannot help where no majority is left"
+	}
 	return g.feasible(remedy)
+}
+
+// mayKeepMajority reports false if a cell ends without a majority, and no fault would bring one back in a longer trial.
+func (c *cell) mayKeepMajority() bool {
+	if !c.Cluster.StartsWithMajority() && c.countFaults(isRepair) == 0 {
+		return false
+	}
+	endsLater := func(f settings.FaultSpec) bool {
+		return f.Kind.Has(fault.Repeats) || (f.For > 0 || isRepair(f)) && time.Duration(f.For) >= c.timeAfter(f)
+	}
+	return !c.hasRows() || c.countFaults(endsLater) > 0 || c.hasRow(func(t *results.Trial) bool {
+		_, reason := states.Find(t.States, "no_majority_ms")
+		return reason != states.Unfinished
+	})
 }
 
 // feasible returns a remedy with a longer limit if it needs one. If check still rejects it, the result is an alternative.
