@@ -52,7 +52,8 @@ func whyRejected(m *results.Manifest, sets []string, live []*results.Cell) strin
 		}
 	}
 	f := &source{path: "scenario.toml", name: "scenario", fromManifest: true, tables: m.Tables, r: &report{}}
-	if f.parseTree([]byte(m.Text)); f.root != nil && live != nil {
+	f.parseTree([]byte(m.Text))
+	if f.root != nil && live != nil {
 		f.root.assign([]step{{name: "run"}}, liveRuns(live), f.path)
 	}
 	last := map[string]string{} // a key can be set only once

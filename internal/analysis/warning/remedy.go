@@ -71,7 +71,8 @@ func (g groups) feasible(remedy string) string {
 	limit := groups{{cells: g.first().scenario.cells}}.most(func(c *cell) float64 { return time.Duration(c.Limit).Seconds() })
 	for factor := 2.0; factor <= 64 && strings.Contains(reason, "limit"); factor *= 2 {
 		longer := fmt.Sprintf(`%s and limit = "%.0fs"%s`, advisedLimit.ReplaceAllString(remedy[:end], ""), factor*limit, remedy[end:])
-		if reason = g.rejection(longer); reason == "" {
+		reason = g.rejection(longer)
+		if reason == "" {
 			return longer
 		}
 	}

@@ -36,7 +36,8 @@ func generateComparison(seed uint64) *generator {
 	}
 	live := g.add("[[run]]")
 	live.keys = [][2]string{{"mode", `"live"`}, {"trials", "1"}}
-	if try(40, live, "systems", listOf([]string{pick(g, systems...)})); live.get("systems") == "" {
+	try(40, live, "systems", listOf([]string{pick(g, systems...)}))
+	if live.get("systems") == "" {
 		live.keys = nil
 	}
 	try(25, top, "conditions", "equal")
@@ -165,7 +166,8 @@ func TestCheckAcceptsTheKeysThatAWarningAdvises(t *testing.T) {
 	var remedies, followed int
 	checkWarnings(t, func(g *generator, s *scenario.Scenario, planned, measured []warning.Warning) error {
 		for _, w := range slices.Concat(planned, measured, warning.Merged(measured)) {
-			if remedies++; !advisedKey.MatchString(w.Remedy) {
+			remedies++
+			if !advisedKey.MatchString(w.Remedy) {
 				continue
 			}
 			followed++
