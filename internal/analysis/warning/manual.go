@@ -29,10 +29,13 @@ const introduction = `# Warnings
 A warning explains why a number may be misleading. It appears wherever an affected column is shown, including in results
 from earlier versions and for values that you set explicitly.
 
+A remedy that sets a key is one that check accepts for your scenario. If the scenario cannot follow the remedy listed below,
+the warning gives the reason and an alternative instead.
+
 | output | form |
 |---|---|
 | run, plot, compare, verdicts | The condition, the affected cells, the remedy and the name. Warnings that [equal conditions](../scenarios.md#equal-conditions) remove are printed as one. A comparison of two directories omits the differences between systems. |
-| check | The same, for the warnings that follow from the settings, and for the columns that the scenario shows. |
+| check | The same, for the warnings that follow from the settings, and for the columns that the scenario shows. Trials can add warnings, but withdraw none. |
 | tables | The sign ! marks disturbed trials, ~ a median between two modes, and † a cluster that had not recovered. An asterisk marks the other warnings. |
 | captions, report, paper | The condition and the affected cells. |
 | [JSON](formats.md#json-for-scripts), CSV files of figures | The names, which never change. JSON also lists the affected columns. The JSON of run and check covers all columns, including those that are not shown. |

@@ -76,8 +76,9 @@ func (g groups) feasible(remedy string) string {
 			return longer
 		}
 	}
-	return fmt.Sprintf("This scenario rejects a change of %s (%s), so %s",
-		key, strings.ReplaceAll(reason, " = ", " "), cmp.Or(insteadOf[key], "make it in a separate case or scenario"))
+	reason = strings.ReplaceAll(strings.TrimPrefix(reason, key+": "), " = ", " ") // so that it does not look like advice
+	return fmt.Sprintf("This scenario rejects a change of %s (%s), so %s", key, reason,
+		cmp.Or(insteadOf[key], "make it in a separate case or scenario"))
 }
 
 // rejection returns why check would reject the keys that a remedy sets, or "".

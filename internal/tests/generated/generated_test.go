@@ -13,6 +13,8 @@
 //   - Stopping earlier tells no lie (earlier_test.go).
 //   - Every trial is accounted for (statistics_test.go).
 //   - Features work together (together_test.go, pairs_test.go).
+//
+// warnings_test.go follows the remedies of warnings, and compares the warnings of check with those of a run.
 package generated
 
 import (
