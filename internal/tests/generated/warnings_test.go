@@ -53,7 +53,7 @@ func parse(sections []*section) (*scenario.Scenario, error) {
 	return scenario.LoadText("x.toml", []byte(format(sections)), scenario.Options{Tables: tables})
 }
 
-// warningsOf returns the warnings of the columns with values, before and after the deterministic trials of a scenario.
+// warningsOf returns the warnings of the columns that all cells have measured, before and after the deterministic trials of a scenario.
 func warningsOf(t *testing.T, s *scenario.Scenario) (planned, measured []warning.Warning) {
 	d := &results.Data{Manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added},
 		Run: results.Run{Corrections: warning.Corrections()}}
@@ -78,9 +78,10 @@ func warningsOf(t *testing.T, s *scenario.Scenario) (planned, measured []warning
 		}
 	}
 	before, after := warning.In(d).Sheet(), warning.WithTrials(d, trials).Sheet()
-	for _, c := range trials {
-		for _, column := range results.Columns {
-			if len(c.Rows) == 0 || analysis.Measures(c.Rows, column.Name) {
+	for _, column := range results.Columns {
+		isEmpty := func(c *analysis.Cell) bool { return len(c.Rows) > 0 && !analysis.Measures(c.Rows, column.Name) }
+		if !slices.ContainsFunc(trials, isEmpty) {
+			for _, c := range trials {
 				before.Add(c.ID, "", column.Name)
 				after.Add(c.ID, "", column.Name)
 			}
