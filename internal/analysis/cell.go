@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/settings"
 	"raftzab/results"
@@ -21,6 +22,33 @@ type ID struct {
 // Key returns the ID in a form that can index a map.
 func (id ID) Key() string {
 	return fmt.Sprint(id.Mode, "\x00", id.Case, "\x00", id.System, "\x00", id.Swept)
+}
+
+// Value returns the system, the mode, the case or a swept value, by its key.
+func (id ID) Value(key string) string {
+	switch key {
+	case "system":
+		return catalog.NameIn(id.System, id.Mode) // a model never shares a row or a panel with its product
+	case "mode":
+		return id.Mode
+	case "case":
+		return id.Case
+	}
+	i := slices.IndexFunc(id.Swept, func(s results.Setting) bool { return s.Key == key })
+	if i < 0 {
+		return ""
+	}
+	return id.Swept[i].Value
+}
+
+// Has reports whether the ID has some values, which are given by their keys.
+func (id ID) Has(values map[string]string) bool {
+	for key, value := range values {
+		if id.Value(key) != value {
+			return false
+		}
+	}
+	return true
 }
 
 // A Cell collects the rows of one cell.

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/metric"
+	"raftzab/internal/column"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -42,6 +43,9 @@ func NotRecovered(t *results.Trial, s *settings.Settings) bool {
 	endsInOutage := Finite(t.Up) && wait.IsOpen() // a trial that ended early has only bounds anyway
 	return t.Settled == results.Livelock && calm >= lastThird || endsInOutage && (calm > 0 || wait.Low >= lastThird)
 }
+
+// EndsWithoutMajority reports whether the faults had left no majority when a trial ended. It needs the column NoMajority.
+func EndsWithoutMajority(t *results.Trial) bool { return RangeOf(t, column.NoMajority).IsOpen() }
 
 // calmAtEnd returns for how many ms before the end of the observation no fault begins, repeats or ends. It returns 0 for a
 // scenario without faults, in which only the permanent conditions can disturb the cluster.

@@ -141,10 +141,9 @@ func (s *Source) OverTime(f *Figure, cell *results.Cell, windows [][]*results.Wi
 		}
 		for k := range curve.Values {
 			v := &curve.Values[k]
-			namesIn := func(sheet *warning.Sheet) string { // A window's value does not depend on the length of the observation.
-				return strings.Join(sheet.AddRecovered(warning.IDOf(cell), v.Warning, warning.ColumnsIn(text)...), " ")
-			}
-			v.Warnings, v.AllWarnings = namesIn(s.rows.Warnings), namesIn(s.rows.Warnings.Complete())
+			// A window's value does not depend on the length of the observation.
+			v.Warnings = strings.Join(s.rows.Warnings.AddRecovered(warning.IDOf(cell), v.Warning, warning.ColumnsIn(text)...), " ")
+			v.AllWarnings = v.Warnings
 		}
 		curves = append(curves, curve)
 	}

@@ -30,21 +30,7 @@ type layout struct {
 
 // dimensionValue returns the value of cell c in one dimension. The argument key is "system", "mode", "case"
 // or a swept key.
-func dimensionValue(c *verdict.Cell, key string) string {
-	switch key {
-	case "system":
-		return catalog.NameIn(c.System, c.Mode) // a model never shares a row or a panel with its product
-	case "mode":
-		return c.Mode
-	case "case":
-		return c.Case
-	}
-	i := slices.IndexFunc(c.Swept, func(s results.Setting) bool { return s.Key == key })
-	if i < 0 {
-		return ""
-	}
-	return c.Swept[i].Value
-}
+func dimensionValue(c *verdict.Cell, key string) string { return analysis.ID(*c).Value(key) }
 
 // varyingDimensions returns the dimensions in which the cells differ.
 func varyingDimensions(cells []*verdict.Cell, keys []string) (dimensions []string) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/expression"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
@@ -91,14 +92,7 @@ func (m *measurer) missingCounter(x *quantity, p placement) error {
 }
 
 // reads reports whether a cell has all values that an operand names.
-func reads(o verdict.Operand, c *verdict.Cell) bool {
-	for key, value := range o.Fixed {
-		if dimensionValue(c, key) != value {
-			return false
-		}
-	}
-	return true
-}
+func reads(o verdict.Operand, c *verdict.Cell) bool { return analysis.ID(*c).Has(o.Fixed) }
 
 func (s *Source) whyUnmeasured(c *verdict.Cell, column string) string {
 	return whyUnmeasuredIn(s.cells[c], column)

@@ -56,6 +56,11 @@ func (s *summary) add(r rank, q *quantity) *quantity {
 		return nil
 	}
 	if known := s.find(q.measure); known != nil {
+		for i, v := range q.values { // figures can show a statistic for different cells
+			if known.values[i] == nil && known.expression == q.expression {
+				known.values[i] = v
+			}
+		}
 		q, r = known, min(known.rank, r)
 	} else {
 		s.quantities = append(s.quantities, q)

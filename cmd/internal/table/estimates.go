@@ -78,7 +78,7 @@ func (e *estimator) estimate(x measure) *quantity {
 	for i, c := range e.Cells {
 		if isText {
 			q.texts[i] = commonText(c, x.expression)
-		} else if q.compiled != nil {
+		} else if q.compiled != nil && (x.selects == nil || x.selects((*verdict.Cell)(&c.ID))) {
 			q.values[i] = e.valueIn(c, q)
 		}
 		hasValue = hasValue || q.values[i] != nil || q.texts[i] != ""

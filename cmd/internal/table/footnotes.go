@@ -74,15 +74,15 @@ func (all *footnotes) mark(text, detail, cell string) string {
 		*all = append(*all, &note{text: text})
 	}
 	(*all)[i].add(detail, cell)
-	return superscript(i+1) + " "
+	return superscript(i + 1)
 }
 
 // withMarks appends marks to a text. After a digit, they would read as an exponent.
-func withMarks(text, marks string) string {
+func withMarks(text string, marks ...string) string {
 	if last, _ := utf8.DecodeLastRuneInString(text); unicode.IsDigit(last) {
 		text += " "
 	}
-	return strings.TrimSpace(text + marks)
+	return strings.TrimSpace(text + strings.Join(marks, " "))
 }
 
 func superscript(n int) string {

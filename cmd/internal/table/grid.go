@@ -11,11 +11,13 @@ import (
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
+	"raftzab/results"
 )
 
 // A dimension is the system, the case or a swept key.
 type dimension struct {
 	key    string
+	header string   // the key, as short as it can be; a space lets it fold
 	names  []string // by cell; empty where a swept key does not affect the system
 	labels []string // as in figures; they can be longer than the names
 }
@@ -24,9 +26,14 @@ const systemKey, caseKey = "system", "case"
 
 // dimensionsOf returns the system, and each other dimension in which the cells differ.
 func dimensionsOf(cells []runner.Cell, cases []figure.Case) []*dimension {
-	all := []*dimension{{key: systemKey}, {key: caseKey}}
+	all := []*dimension{{key: systemKey, header: systemKey}, {key: caseKey, header: caseKey}}
 	for _, swept := range cells[0].Swept {
-		all = append(all, &dimension{key: swept.Key})
+		d := &dimension{key: swept.Key, header: swept.Key[strings.LastIndex(swept.Key, ".")+1:]}
+		isAlike := func(o results.Setting) bool { return o.Key != d.key && strings.HasSuffix(o.Key, "."+d.header) }
+		if strings.Contains(d.key, "[") || slices.ContainsFunc(cells[0].Swept, isAlike) {
+			d.header = strings.Replace(d.key, ".", ". ", 1)
+		}
+		all = append(all, d)
 	}
 	for _, c := range cells {
 		model := strings.TrimPrefix(catalog.NameIn(c.System, c.Mode), c.System)
@@ -63,12 +70,10 @@ func (d *dimension) describe(cell int) string {
 // headerOf returns the header of a value's column. A bare number or truth value would not say what it is.
 func (d *dimension) headerOf(value string) string {
 	if _, err := strconv.ParseFloat(value, 64); d.key != caseKey && (err == nil || value == "true" || value == "false") {
-		return d.shortKey() + " " + value
+		return strings.ReplaceAll(d.header, " ", "") + " " + value
 	}
 	return value
 }
-
-func (d *dimension) shortKey() string { return d.key[strings.LastIndex(d.key, ".")+1:] }
 
 // split groups some cells by their value, in the order of the first cells.
 func (d *dimension) split(cells []int) (groups [][]int) {

@@ -106,7 +106,7 @@ func (g *grid) columnsIn(s style, all []quantityTexts) (names []terminal.Column,
 		return c
 	}
 	for _, d := range g.down {
-		names = append(names, newColumn(d.key, func(at place) string { return g.rows[at.row].textIn(textsOf(d)) }))
+		names = append(names, newColumn(d.header, func(at place) string { return g.rows[at.row].textIn(textsOf(d)) }))
 	}
 	headers := []string{""}
 	if d := g.across; d != nil && s.sideBySide {
@@ -115,7 +115,7 @@ func (g *grid) columnsIn(s style, all []quantityTexts) (names []terminal.Column,
 			headers = append(headers, d.headerOf(textsOf(d)[cells[0]]))
 		}
 	} else if d != nil {
-		names = append(names, newColumn(d.key, func(at place) string { return textsOf(d)[g.columns[at.column][0]] }))
+		names = append(names, newColumn(d.header, func(at place) string { return textsOf(d)[g.columns[at.column][0]] }))
 	}
 	for _, q := range all {
 		x := group{heading: q.heading}
@@ -188,13 +188,7 @@ func block(names []terminal.Column, groups []group) []string {
 	shown := linesWithValues(groups...)
 	var left []box
 	for _, c := range names {
-		section, key, isKey := strings.Cut(c.Header, ".")
-		texts := pick(c.Texts, shown, "-")
-		if isKey && len(c.Header) > terminal.Widest(texts) {
-			left = append(left, slices.Concat(box{section + ".", key}, texts))
-		} else {
-			left = append(left, slices.Concat(box{c.Header}, texts))
-		}
+		left = append(left, slices.Concat(strings.Fields(c.Header), pick(c.Texts, shown, "-")))
 	}
 	parts := []box{beside(2, left...)}
 	for _, x := range groups {

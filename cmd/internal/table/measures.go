@@ -23,6 +23,8 @@ type measure struct {
 	rank       rank
 	optional   bool // it is left out for the first election of an observed cluster, and for few trials
 	inPercent  bool // the heading says so, and the expression is a share
+
+	selects func(*verdict.Cell) bool // the cells for which a figure shows it; nil for all
 }
 
 func newMeasure(text string) measure {
@@ -139,19 +141,38 @@ func figureMeasures(f figure.Figure, scope verdict.Scope) (all []measure) {
 	if expression.Parse(f.X).Statistics() != nil {
 		texts = append(slices.Clip(texts), f.X)
 	}
+	where, _ := verdict.CompileFilter(f.Where, scope) // nil if there is none
 	for i, text := range texts {
 		text = expression.Parse(text).String()
-		for _, m := range measuresOfCell(text, f.Mark, scope) {
-			// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
-			// Over time it may say "per second", whereas the table describes whole trials.
-			isAboutAll := f.Where == "" && !f.ShowsColumnsOverTime() && (m.expression == text || m.expression == "median("+text+")")
-			if isAboutAll && i < len(f.Labels) && (f.Y != "" || len(m.tree().Statistics()) > 1) {
-				m.heading = analysis.LabelledHeading(m.expression, f.Labels[i])
+		measures := measuresOfCell(text, f.Mark, scope)
+		for _, m := range measures {
+			if label := labelIn(f, i, m); label != "" && len(measures) == 1 {
+				m.heading = analysis.LabelledHeading(m.expression, label)
+			}
+			if own := m.selects; where != nil {
+				m.selects = func(c *verdict.Cell) bool { return where(c) && (own == nil || own(c)) }
 			}
 			all = append(all, m)
 		}
 	}
 	return all
+}
+
+// labelIn returns a figure's label for its i-th expression, or "" if the default heading is clearer without the figure's title.
+func labelIn(f figure.Figure, i int, m measure) string {
+	isPlain := m.tree().Statistic().Name != "" && m.tree().Statistic().Factor == 1
+	switch {
+	case f.ShowsColumnsOverTime() && isPlain: // it may say "per second", whereas the table describes whole trials
+	case isPlain && (f.Y == "" || m.selects != nil || f.Where != ""): // it may name a series
+	case i < len(f.Labels):
+		return f.Labels[i]
+	case isPlain || f.Y == "":
+	case i == 0 && f.Mark != figure.Dots:
+		return f.YLabel
+	default:
+		return f.XLabel
+	}
+	return ""
 }
 
 // measuresOfCell returns the numbers that a single cell has for an expression of a figure. An expression that compares cells,
@@ -173,7 +194,7 @@ func measuresOfCell(text, mark string, scope verdict.Scope) (all []measure) {
 	var replacements []string
 	first, compares := m.Operands()[0], false
 	for _, o := range m.Operands() {
-		all, replacements = append(all, newMeasure(o.Statistic)), append(replacements, o.Text, o.Statistic)
+		all, replacements = append(all, ofOperand(o.Statistic, o)), append(replacements, o.Text, o.Statistic)
 		compares = compares || !maps.Equal(o.Fixed, first.Fixed)
 	}
 	switch {
@@ -182,5 +203,14 @@ func measuresOfCell(text, mark string, scope verdict.Scope) (all []measure) {
 	case len(first.Fixed) > 0:
 		text = strings.NewReplacer(replacements...).Replace(m.Formula())
 	}
-	return []measure{newMeasure(text)}
+	return []measure{ofOperand(text, first)}
+}
+
+// ofOperand returns a measure of the cells that an operand names.
+func ofOperand(text string, o verdict.Operand) measure {
+	m := newMeasure(text)
+	if len(o.Fixed) > 0 {
+		m.selects = func(c *verdict.Cell) bool { return analysis.ID(*c).Has(o.Fixed) }
+	}
+	return m
 }

@@ -1,7 +1,6 @@
 package table
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -9,7 +8,6 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/difference"
 	"raftzab/internal/analysis/warning"
 	"raftzab/internal/catalog"
@@ -26,6 +24,8 @@ func (p *page) noteLines() (lines []string) {
 	most := 3 // lines of a note
 	if p.Verbose {
 		most = math.MaxInt32
+	} else if p.rows < screen {
+		most = 2
 	}
 	for i, n := range p.notes {
 		lines = append(lines, n.lines(superscript(i+1)+" ", most)...)
@@ -141,23 +141,11 @@ func (s *summary) quantityNotes() (texts []string) {
 			s.shows("elect_ms") && !hasFault(c) && settings.StudiesElection(x))
 		add(`a surviving leader may have been unable to commit; to measure that, use probe.interval = "20ms"`, staysUntested(c))
 
-		isRequested := slices.Contains(x.Columns, column.StalenessWindow) // a warning explains its absence
-		if !hasFault(c) && !isRequested && c.Sample(column.StalenessWindow).N() == 0 && s.readsAtFollowers(c) {
-			add("the staleness window "+cmp.Or(scenario.WhyUnmeasured(c.Spec, column.StalenessWindow),
-				"needs reads of keys that are written; use fewer keys in [workload]"), true)
-		}
+		hasStaleRead := slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.Stale > 0 })
+		why := scenario.WhyUnmeasured(c.Spec, column.StalenessWindow)
+		add("the staleness window "+why, why != "" && hasStaleRead && !hasFault(c) && !slices.Contains(x.Columns, column.StalenessWindow))
 	}
 	return texts
-}
-
-// readsAtFollowers reports whether followers or observers have answered reads.
-func (s *summary) readsAtFollowers(c runner.Cell) bool {
-	q := &quantity{measure: newMeasure(`sum(where(by_role.reads, role != "leader"))`)}
-	if q.compiled, _ = verdict.CompileMeasure(q.expression, s.scope); q.compiled == nil {
-		return false
-	}
-	v := s.valueIn(c, q)
-	return v != nil && v.X > 0
 }
 
 // staysUntested reports whether a leader has outlasted a fault during which no client tried to write.

@@ -47,21 +47,12 @@ func (p *page) gridLines(g *grid, kept []*quantity) []string {
 	var uniform []string
 	p.hasOtherN = false
 	for _, q := range kept {
-		t := p.textsOf(q, g)
-		var entries []string
-		for k, r := range g.rows {
-			for column, cell := range r {
-				if cell != noCell {
-					entries = warning.Union(entries, t.entries[k][column:column+1])
-				}
-			}
-		}
-		switch {
-		case len(entries) == 1 && entries[0] == "":
-		case len(entries) == 1 && all != nil && len(g.rows) > 1:
-			uniform = append(uniform, wrap(q.heading+": "+entries[0]+" everywhere")...)
+		switch value, isShared := p.sharedValue(q, g); {
+		case isShared && value == "":
+		case isShared && all != nil && len(g.rows) > 1:
+			uniform = append(uniform, wrap(q.heading+": "+p.entry(q, g.cells...)+" wherever measured")...)
 		default:
-			all = append(all, t)
+			all = append(all, p.textsOf(q, g))
 		}
 	}
 	title := p.title(g)
@@ -81,11 +72,24 @@ func (p *page) gridLines(g *grid, kept []*quantity) []string {
 	return slices.Concat(wrap(title), g.layOut(all), uniform)
 }
 
+// sharedValue reports whether all cells of a grid that have a quantity have the same value, and returns its text.
+func (s *summary) sharedValue(q *quantity, g *grid) (value string, isShared bool) {
+	for _, cell := range g.cells {
+		number, counts := s.valueOf(q, cell)
+		if text := number + counts; value == "" {
+			value = text
+		} else if text != "" && text != value {
+			return "", false
+		}
+	}
+	return value, true
+}
+
 func (p *page) textsOf(q *quantity, g *grid) quantityTexts {
 	t, filled := quantityTexts{heading: q.heading}, 0
 	for _, r := range g.rows {
 		entries, changes, base := make([]string, len(r)), make([]string, len(r)), r.cells()[0]
-		if slices.ContainsFunc(r.cells(), func(i int) bool { return q.values[i] != nil || p.words(q, i) != "" }) {
+		if slices.ContainsFunc(r.cells(), func(i int) bool { text, _ := p.valueOf(q, i); return text != "" }) {
 			filled++
 		}
 		for column, cell := range r {

@@ -42,6 +42,7 @@ const (
 	release14 = 9
 	release15 = 11
 	release16 = 12
+	release17 = 15
 )
 
 var corrections = []correction{

@@ -36,7 +36,7 @@ the warning gives the reason and an alternative instead.
 |---|---|
 | run, plot, compare, verdicts | The condition, the affected cells, the remedy and the name. Warnings that [equal conditions](../scenarios.md#equal-conditions) remove are printed as one. A comparison of two directories omits the differences between systems. |
 | check | The same, for the warnings that follow from the settings, and for the columns that the scenario shows. Trials can add warnings, but withdraw none. |
-| tables | The sign ! marks disturbed trials, ~ a median between two modes, and † a cluster that had not recovered. An asterisk marks the other warnings. |
+| tables | The sign ! marks disturbed trials, ‡ a median between two modes, and † a cluster that had not recovered. An asterisk marks the other warnings. |
 | captions, report, paper | The condition and the affected cells. |
 | [JSON](formats.md#json-for-scripts), CSV files of figures | The names, which never change. JSON also lists the affected columns. The JSON of run and check covers all columns, including those that are not shown. |
 `

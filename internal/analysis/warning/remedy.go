@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
-	"raftzab/internal/column/states"
+	"raftzab/internal/analysis"
 	"raftzab/internal/settings"
 	"raftzab/results"
 )
@@ -56,8 +56,7 @@ func (c *cell) mayKeepMajority() bool {
 		return f.Kind.Has(fault.Repeats) || (f.For > 0 || isRepair(f)) && time.Duration(f.For) >= c.timeAfter(f)
 	}
 	return !c.hasRows() || c.countFaults(endsLater) > 0 || c.hasRow(func(t *results.Trial) bool {
-		_, reason := states.Find(t.States, "no_majority_ms")
-		return reason != states.Unfinished
+		return !analysis.EndsWithoutMajority(t)
 	})
 }
 

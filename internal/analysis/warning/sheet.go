@@ -33,9 +33,6 @@ func (f *Finder) Sheet() *Sheet {
 // Finder returns the Finder that has made the sheet.
 func (s *Sheet) Finder() *Finder { return s.finder }
 
-// Complete returns the sheet itself, because scripts and readers get the same warnings.
-func (s *Sheet) Complete() *Sheet { return s }
-
 // Add records a number that is computed from some columns of a cell, and returns the names of its warnings. The argument statistic
 // is the number's field Warning, as in results.Summary. A nil Sheet finds no warnings.
 func (s *Sheet) Add(id analysis.ID, statistic string, columns ...string) (names []string) {

@@ -44,7 +44,9 @@ func correctionsWithoutRun(d *results.Data) int {
 	switch {
 	case d.Run.Corrections > 0:
 		return d.Run.Corrections
-	case strings.HasPrefix(d.Manifest.Commit, "eec07d98"): // it has the same added columns as version 1.5
+	case strings.HasPrefix(d.Manifest.Commit, "d14f1d53"): // this and the next have the same added columns as version 1.5
+		return release17
+	case strings.HasPrefix(d.Manifest.Commit, "eec07d98"):
 		return release16
 	case slices.Contains(d.Manifest.Added, analysis.LongestWait):
 		return release15

@@ -12,7 +12,7 @@ import (
 func TestTheResultsOfEachReleaseTellTheirCorrections(t *testing.T) {
 	for commit, want := range map[string]int{
 		"506c419": release10, "34056ce": release10, "25e9ba1": release11, "c936e2ac": release12, "1148e9b3": release13,
-		"e18a3ee7": release14, "ad20e78b": release15, "eec07d98": release16,
+		"e18a3ee7": release14, "ad20e78b": release15, "eec07d98": release16, "d14f1d53": release17,
 	} {
 		d, err := results.Describe(filepath.Join(released.Copy(t, commit, "results"), "live"))
 		if err != nil {
