@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -42,17 +43,25 @@ const (
 	harmless   = "fault = [{at = 'uniform(2s, 2.5s)', kind = 'disk', fsync = '0s', target = 'follower'}]; "
 )
 
-var findings = regexp.MustCompile(`better|worse|higher|lower|nearly equal|no difference shown|not compared`)
+// changes matches the entries of a column Δ, in a table with one setting and two systems.
+var changes = regexp.MustCompile(`(?m)  ((?:[≥≤] )?[-+~?])[\d.]*(?:%|pt)? ?[¹²³]?$|  ([\d.]+×)[¹²³]?$`)
 
-func hasWinner(text string) bool {
-	return strings.Contains(text, "better") || strings.Contains(text, "worse")
+// directionsIn returns "+", "-", "~" or "?" for each comparison.
+func directionsIn(text string) (all string) {
+	for _, m := range changes.FindAllStringSubmatch(text, -1) {
+		sign := cmp.Or(m[1], "+")
+		all += sign[len(sign)-1:]
+	}
+	return all
 }
+
+func showsDifference(text string) bool { return strings.ContainsAny(directionsIn(text), "+-") }
 
 func tableOf(measures ...string) string {
 	return fmt.Sprintf("figure = [{name = 'f', mark = 'table', measures = ['%s']}]", strings.Join(measures, "', '"))
 }
 
-func TestAFaultWithoutEffectGivesNoWinnerInUnavailability(t *testing.T) {
+func TestAFaultWithoutEffectShowsNoDifferenceInUnavailability(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for seed := range 20 {
 		interval, delay := 2<<random.IntN(8), 100+random.IntN(20_000)
@@ -61,10 +70,10 @@ func TestAFaultWithoutEffectGivesNoWinnerInUnavailability(t *testing.T) {
 		fsync := fmt.Sprintf("'%dms'", 10*(seed%2))
 		disk := "disk.fsync = " + fsync + "; " + strings.Replace(harmless, "'0s'", fsync, 1)
 		figure := tableOf("median(longest_wait_ms)", "mean(longest_wait_ms) / 1000", "sum(longest_wait_ms)", "mean(outage_ms)",
-			"mean(down_ms)", "mean(up)", fmt.Sprintf("share(longest_wait_ms > %d)", interval))
+			"mean(down_ms)", "mean(up)")
 		text := printCells(figure, simulate(t, seed+1, 8, raftAndZab, keys+disk)...)
-		if hasWinner(text) || !strings.Contains(text, "longest write stall") {
-			t.Errorf("%s has a winner, or lacks the longest wait:%s", keys, text)
+		if showsDifference(text) || !strings.Contains(text, "longest write stall") {
+			t.Errorf("%s shows a difference, or lacks the longest wait:%s", keys, text)
 		}
 	}
 }
@@ -86,21 +95,21 @@ func randomElections(random *rand.Rand, system string, mode run.Mode) testCell {
 
 func TestSwappingTheSystemsMirrorsEachConclusion(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
-	mirror := strings.NewReplacer("better", "worse", "worse", "better", "higher", "lower", "lower", "higher")
+	mirror := strings.NewReplacer("+", "-", "-", "+")
 	figure := tableOf("mean(elect_ms)", "median(elect_ms)", "share(rounds > 1)", "1000 - mean(elect_ms)")
-	var seen []string
+	var seen string
 	for i := range 60 {
 		mode := []run.Mode{run.Sim, run.Live}[i%2]
 		a, b := randomElections(random, "raft", mode), randomElections(random, "zab", mode)
 		forward, backward := printCells(figure, a, b), printCells(figure, b, a)
-		found := findings.FindAllString(forward, -1)
-		if !slices.Equal(found, findings.FindAllString(mirror.Replace(backward), -1)) {
+		found := directionsIn(forward)
+		if found != mirror.Replace(directionsIn(backward)) {
 			t.Fatal(forward, "is not mirrored by", backward)
 		}
-		seen = append(seen, found...)
+		seen += found
 	}
-	for finding := range strings.SplitSeq(findings.String(), "|") {
-		if !slices.Contains(seen, finding) {
+	for finding := range strings.SplitSeq("+-~?", "") {
+		if !strings.Contains(seen, finding) {
 			t.Errorf("no sample gives %q", finding)
 		}
 	}
@@ -149,43 +158,44 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 		"workload.clients = 4; workload.rate = 100; workload.reads = 0.8; workload.keys = 1; workload.from = 'fault'; "
 	for name, c := range map[string]struct{ systems, keys, y, want string }{
 		"failures in a closed loop": {raftAndZab, jitter + crash + "observe = '2s'; workload.clients = 3", "mean(writes_failed)",
-			`failed writes\n.*\n.*not compared: needs workload.rate`},
-		"more load":        {"'raft'", load + "sweep = {'workload.rate' = [20, 200]}", "median(throughput_ops_s)", `higher by`},
-		"a slower network": {"'zab'", crash + "sweep = {'network.delay' = ['1ms', '9ms']}", "median(elect_ms)", `higher by`},
+			`failed writes .* \?. .*not compared: a closed loop .* set workload.rate.*closed loop hides stalls`},
+		"more load": {"'raft'", load + "sweep = {'workload.rate' = [20, 200]}", "median(throughput_ops_s)", `rate 20 rate 200 Δ.* [\d.]+×`},
 		"an outage behind a median": {raftAndZab, load + crash + "probe.interval = '20ms'", "median(commit_p50_ms)",
-			`(?s)longest write stall.*failed writes.*leader changes`},
-		"zeros": {raftAndZab, harmless + "observe = '2s'; workload = {clients = 3, rate = 100, reads = 0.5, read_mode = 'leader'}",
-			"median(read_p50_ms)", `stale reads: none in 6 trials.*, the same for all\n.*leader changes: none`},
-		"no observe": {raftAndZab, crash, "median(elect_ms)", `leader changed: 6 \(n = 6\), the same for all`},
-		"variants": {raftAndZab, crash + "sweep = {'raft.prevote' = [false, true]}", "median(elect_ms)",
-			`compared with raft, prevote false\n`},
-		"one equal case": {raftAndZab, load + crash + "sweep = {'fault[0].target' = ['leader', 'follower']}", "mean(writes)",
-			`all +follower +6 +none in 6 trials\n`},
-		"a dead cluster without clients": {raftAndZab, "observe = '2s'; fault = [{at = '2s', kind = 'crash', target = 'majority'}]",
-			"mean(leader_changes)", `election latency \(ms\)\n.*≥ 2000`},
+			`longest write stall.*write latency.*failed writes.*measured while requests failed`},
+		"a dead cluster": {raftAndZab, "observe = '2s'; fault = [{at = '2s', kind = 'crash', target = 'majority'}]",
+			"mean(leader_changes)", `election latency \(ms\) no majority no majority`},
+		"a split without a majority": {"'zab'", "probe.interval = '50ms'; limit = '5s'; " +
+			"fault = [{at = '2s', kind = 'partition', groups = [[1], [2], [3]]}]", "elect_ms", `\(ms\) no majority .* stall \(ms\) no majority`},
+		"a majority that returns": {raftAndZab, "observe = '4s'; fault = [{at = '2s', kind = 'crash', target = 'majority', for = '2s'}]",
+			"elect_ms", `left no majority running and connected: for 2000 ms`},
+		"a leader that stays": {raftAndZab, load + crash + "sweep = {'fault[0].target' = ['leader', 'follower']}", "mean(writes)",
+			`follower no election no election`},
+		"a trial too short to rule out an election": {"'zab'", "observe = '500ms'; zab.tick = '2s'; " +
+			"fault = [{at = '2s', kind = 'link', delay = '9ms'}]", "elect_ms", `\(ms\) no election`},
 		"many short outages": {raftAndZab, "observe = '2s'; probe.interval = '20ms'; " +
 			"fault = [{at = '2s', kind = 'stall', for = '2s', down = '100ms', up = '50ms'}]", "mean(leader_changes)", `write unavailability`},
-		"an unreplaced leader": {raftAndZab, "observe = '2s'; zab.tick = '2s'; " + strings.Replace(crash, "crash", "power-off", 1),
-			"mean(leader_changes)", `zab .*none in 6 trials\S* +lower`},
+		"an unreplaced leader": {"'zab'", "observe = '2s'; zab.tick = '2s'; " + strings.Replace(crash, "crash", "power-off", 1),
+			"mean(leader_changes)", `latency \(ms\) ≥ 2000`},
 		"fresh by rejecting reads": {raftAndZab, "observe = '3s'; workload = {clients = 6, rate = 200, reads = 0.8, keys = 1, stay = true}; " +
-			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(writes)", `maximum staleness.*\n.*\n.*zab.*lower`},
-		"fresh by accepting no writes": {"'raft', 'etcd-server'", hungDisk, "mean(stale)", `lower by .*; 100% vs. 0% of writes failed`},
+			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(writes)", `% of reads[^;]* \(Zab\)`},
+		"fresh by accepting no writes": {"'raft', 'etcd-server'", hungDisk, "mean(stale)", `100% of writes \(etcd model\)`},
 		"fresh by stalling writes": {"'raft', 'etcd-server'", hungDisk + "workload.timeout = '9s'", "mean(stale)",
-			`lower by .*stalled writes`},
-		"equal trials": {"'zab'", crash, "mean(elect_ms)", `235 \(all 6 equal\)`},
+			`writes waited for \d+ ms \(etcd model\)`},
+		"a default that follows the swept key": {"'raft'", crash + "sweep = {'raft.election_timeout' = ['150ms-300ms', '300ms-600ms']}",
+			"elect_ms", `raft.election_timeout also changes raft.heartbeat`},
 	} {
-		if text := printCells(figureOf(c.y), simulate(t, 1, 6, c.systems, c.keys)...); !regexp.MustCompile(c.want).MatchString(text) {
+		if text := printCells(figureOf(c.y), simulate(t, 1, 6, c.systems, c.keys)...); !regexp.MustCompile(c.want).MatchString(flat(text)) {
 			t.Errorf("%s: no match for %s in%s", name, c.want, text)
 		}
 	}
 }
 
-func TestEqualTrialsUnderPacketLossWinNoNarrowRace(t *testing.T) {
+func TestEqualTrialsUnderPacketLossShowNoNarrowDifference(t *testing.T) {
 	raft := elections("raft", run.Sim, slices.Repeat([]results.Number{239, 241}, 15)...)
 	zab := elections("zab", run.Sim, slices.Repeat([]results.Number{235}, 30)...)
 	for loss, want := range map[float64]bool{0: true, 0.002: false} {
 		raft.Settings.Network.Loss, zab.Settings.Network.Loss = loss, loss
-		if text := printCells(figureOf("mean(elect_ms)"), raft, zab); hasWinner(text) != want {
+		if text := printCells(figureOf("mean(elect_ms)"), raft, zab); strings.HasSuffix(directionsIn(text), "-") != want {
 			t.Errorf("loss %v:%s", loss, text)
 		}
 	}

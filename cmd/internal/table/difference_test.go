@@ -2,10 +2,11 @@ package table
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/run"
+	"raftzab/internal/settings"
 	"raftzab/results"
 )
 
@@ -30,71 +31,79 @@ func figureOf(y string) string {
 	return fmt.Sprintf("figure = [{name = 'f', mark = 'dots', y = %q}]", y)
 }
 
-func wantText(t *testing.T, text, want string) {
-	t.Helper()
-	if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
-		t.Errorf("no %q in\n%s", want, text)
-	}
-}
-
 func TestOnlySimulatedTrialsArePaired(t *testing.T) {
-	for mode, want := range map[run.Mode]string{run.Sim: "better by 45 ms (-10%)", run.Live: "no difference shown [-"} {
+	for mode, want := range map[run.Mode]string{run.Sim: "-10%", run.Live: "~"} {
 		text := printCells(figureOf("mean(elect_ms)"), elections("raft", mode, shifted(0)...), elections("zab", mode, shifted(-45)...))
-		wantText(t, text, "compared with raft")
-		wantText(t, text, want)
+		wantText(t, text, "Δ is the change from Raft", want+" ±, [ ]")
 	}
 }
 
 func TestAModelIsNotComparedWithRealServers(t *testing.T) {
-	text := printCells(figureOf("mean(elect_ms)"),
-		elections("raft", run.Sim, shifted(0)...), elections("zookeeper", run.Sim, shifted(45)...),
+	text := printCells("",
+		elections("raft", run.Sim, shifted(0)...), elections("zookeeper", run.Sim, shifted(900)...),
 		elections("zab", run.Live, shifted(0)...), elections("zookeeper", run.Live, shifted(9000)...))
-	wantText(t, text, "worse than raft by 45 ms (+10%) zab live")
-	wantText(t, text, "worse than zab by 9000 [")
-	if n := strings.Count(text, "worse"); n != 2 {
-		t.Errorf("%d comparisons, want one in each mode:\n%s", n, text)
-	}
+	wantText(t, text, "simulated, 8 trials each; Δ is the change from Raft", "Raft model Δ", "3× live, 8 trials each; Δ is the change from Zab", "21×")
 }
 
-func TestALowerBoundCanLose(t *testing.T) {
+func TestALowerBoundGivesABoundOfTheDifference(t *testing.T) {
 	never := elections("zab", run.Sim, shifted(0)...)
 	for _, rows := range never.trials {
 		rows[0].Outcome = results.Censored
 		rows[0].ElectMS = results.None
 		rows[0].States = "elect_ms>=4000"
 	}
-	text := printCells(figureOf("median(elect_ms)"), elections("raft", run.Sim, shifted(0)...), never)
-	wantText(t, text, "≥ 4000 (8 censored) worse by at least 3200 ms")
+	wantText(t, printCells("", elections("raft", run.Sim, shifted(0)...), never), "≥ 4000 ≥ +3200")
 }
 
-func TestWhatGivesNoWinner(t *testing.T) {
+func TestADifferenceIsStatedOrItsAbsenceExplained(t *testing.T) {
 	for _, c := range []struct {
 		y    string
 		zab  testCell
 		want string
 	}{
-		{"median(elect_ms)", elections("zab", run.Sim, 1, 2, 3), "not compared: too few trials"},
-		{"max(elect_ms)", elections("zab", run.Sim, shifted(5)...), "not compared: this statistic has no interval"},
-		{"mean(elect_ms)", elections("zab", run.Sim, shifted(0)...), "no difference shown"},
-		{"mean(elect_ms)", elections("zab", run.Sim, shifted(1)...), "nearly equal, higher by 1 ms"},
-		{"share(elect_ms < 1000)", elections("zab", run.Sim, shifted(5000)...), "lower by 1"},
+		{"median(elect_ms)", elections("zab", run.Sim, 1, 2, 3), "fewer than 6 trials give no interval, and are not compared"},
+		{"max(elect_ms)", elections("zab", run.Sim, shifted(5)...), "805 ?¹ ¹ not compared: this statistic has no interval"},
+		{"mean(elect_ms)", elections("zab", run.Sim, shifted(0)...), "~: no difference shown"},
+		{"mean(elect_ms)", elections("zab", run.Sim, shifted(1)...), "+0.2%"},
+		{"share(elect_ms < 1000)", elections("zab", run.Sim, shifted(5000)...), "-100%"},
 	} {
 		wantText(t, printCells(figureOf(c.y), elections("raft", run.Sim, shifted(0)...), c.zab), c.want)
 	}
 }
 
-func TestASystemThatIsAloneIsComparedWithItsFirstCase(t *testing.T) {
-	cells := []testCell{elections("raft", run.Sim, shifted(0)...), elections("zab", run.Sim, shifted(9)...), elections("raft", run.Sim, shifted(45)...)}
-	for i, name := range []string{"plain", "plain", "prevote"} {
-		cells[i].Case = name
+func TestOneSystemIsComparedAlongOneDimension(t *testing.T) {
+	raft, crash := []string{"raft"}, []settings.FaultSpec{{Kind: fault.Crash}}
+	wantText(t, printCells("", sweep(raft, []string{"a", "b"}, []string{"1ms", "2ms", "3ms"})...), "change from case a")
+	wantText(t, printCells("", sweep(raft, []string{"a", "b", "c"}, []string{"1ms", "2ms"})...), "change from network.delay 1ms")
+
+	cells := sweep(raft, []string{"healthy", "crash"}, []string{"1ms", "2ms", "3ms"})
+	for i := 3; i < 6; i++ {
+		cells[i].Settings.Faults = crash
 	}
-	text := printCells(figureOf("mean(elect_ms)"), cells...)
-	wantText(t, text, "compared with raft, case plain")
-	wantText(t, text, "worse by 9 ms")
-	wantText(t, text, "worse by 45 ms")
+	wantText(t, printCells("", cells...), "change from network.delay 1ms")
 }
 
-func TestNoEventIsAResult(t *testing.T) {
+func TestASystemThatAKeyDoesNotAffectIsInEachOfItsRows(t *testing.T) {
+	cells := append(sweep([]string{"raft"}, []string{""}, []string{"1ms", "2ms"}), sweep([]string{"etcd", "zab"}, []string{""}, []string{""})[1])
+	wantText(t, printCells("", cells...), "1ms 450 [100, 800] 1350 ±26% 3× 2ms 450 [100, 800] 1350 ±26% 3×")
+}
+
+func TestAMeanWithTheOppositeOrderIsAFootnote(t *testing.T) {
+	var tail, flat []results.Number
+	for i := range 200 {
+		tail, flat = append(tail, results.Number(100+max(0, i-120)*20)), append(flat, 150)
+	}
+	wantText(t, printCells("", elections("raft", run.Sim, tail...), elections("zab", run.Sim, flat...)),
+		"+50%¹", "¹ the mean election latency (ms) has the opposite order: 150 against 416")
+}
+
+func TestBothGroupsOfTrialsAreNamed(t *testing.T) {
+	times := []results.Number{50, 51, 52, 53, 54, 55, 56, 57, 7000, 9000, 13000}
+	wantText(t, printCells("", elections("raft", run.Sim, times...)),
+		"two groups: election latency 50-57 ms in 8 trials, and 7000-13000 ms in 3 trials")
+}
+
+func TestAFigureShowsThatNoEventOccurred(t *testing.T) {
 	reads := func(system string, staleTrials int) testCell {
 		c := elections(system, run.Sim, shifted(0)...)
 		c.Settings.Observe, c.Settings.Workload = 1, run.Workload{Clients: 1, Reads: 0.5}
@@ -106,11 +115,7 @@ func TestNoEventIsAResult(t *testing.T) {
 		}
 		return c
 	}
-	for staleTrials, want := range map[int]string{
-		8: "zab 8 none in 8 trials better by 0.01; 0 vs. 8 trials affected",
-		1: "zab 8 none in 8 trials no difference shown",
-		0: "raft 8 none in 8 trials zab 8 none in 8 trials no difference shown n:",
-	} {
+	for staleTrials, want := range map[int]string{8: " 0 -100%", 1: " 0 ~", 0: "stale reads 0 0 ~"} {
 		wantText(t, printCells(figureOf("stale"), reads("raft", staleTrials), reads("zab", 0)), want)
 	}
 }

@@ -53,6 +53,7 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 		return cmp.Or(why, q.texts[cell]), ""
 	}
 	e := q.inUnit(estimate.OfValue(*v))
+	passesOne := v.Interval != nil && v.X <= 1 && 2*v.X-v.Interval.Low > 1 // the short form of the interval does
 	switch {
 	case v.Bounds == nil && math.IsInf(v.X, 1) && v.Failed > 0:
 		text = "too many failed"
@@ -60,7 +61,7 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 		text = number.Unknown
 	case !s.Verbose && estimate.NoneSeen(q.expression, *v): // the interval would only say what more trials could show
 		text = "0"
-	case s.Verbose, q.tree().Function() == "share" && !q.inPercent: // ± would reach beyond 1
+	case s.Verbose, !q.inPercent && estimate.IsShare(q.compiled) && passesOne:
 		text = e.String()
 	default:
 		text = e.Short()

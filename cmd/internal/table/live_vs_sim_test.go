@@ -18,9 +18,11 @@ func TestComparisonsArePrintedAsATable(t *testing.T) {
 	all[0].Measures[1].Interval = &[2]results.Number{-1, results.Number(math.Inf(1))}
 	var out bytes.Buffer
 	PrintLiveVsSim(&out, all)
-	wantLines(t, out.String(),
-		"zookeeper  crash  3  elect_ms  332  302  +30  +10%", "zookeeper  crash  3  elect_ms  -  2  2",
-		"zookeeper  crash  3  detect_ms  110  100  +10 [-1, no bound]  +10%", "zookeeper  crash  3  detect_ms  0.5 (0.192) *  2  2")
+	wantText(t, out.String(),
+		"zookeeper crash cluster.voters=3 elect_ms 332 302 +30 +10%",
+		"zookeeper crash cluster.voters=3 elect_ms - 2 2",
+		"zookeeper crash cluster.voters=3 detect_ms 110 100 +10 [-1, no bound] +10%",
+		"zookeeper crash cluster.voters=3 detect_ms 0.5 (0.192) * 2 2")
 	out.Reset()
 	PrintLiveVsSim(&out, nil)
 	if out.Len() > 0 {

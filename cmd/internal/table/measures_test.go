@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/plots/figure"
@@ -14,12 +15,14 @@ import (
 func TestTheMeasuresOfFiguresAreThoseOfOneCell(t *testing.T) {
 	scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "raft"}, {Mode: "sim", System: "zab"}}}
 	var got []string
-	for _, m := range figureMeasures([]figure.Figure{
+	for _, f := range []figure.Figure{
 		{Mark: figure.CDF, Y: "votes"},
 		{Mark: figure.Table, Measures: []string{"n(votes)", "max(elect_ms) - min(elect_ms)", "mean(rounds) / mean(raft.rounds)"}},
 		{Mark: figure.Phases, Measures: phases},
-	}, scope) {
-		got = append(got, m.expression)
+	} {
+		for _, m := range figureMeasures(f, scope) {
+			got = append(got, m.expression)
+		}
 	}
 	want := []string{"median(votes)", "max(elect_ms) - min(elect_ms)", "mean(rounds)", "mean(rounds)",
 		"mean(elect_ms)", "mean(detect_ms)", "mean(vote_ms)", "mean(activate_ms)"}
@@ -59,15 +62,11 @@ func TestDefaultExpressionsCompile(t *testing.T) {
 	}
 }
 
-func TestEqualHeadingsNameTheirColumns(t *testing.T) {
-	all := withDistinctHeadings([]measure{
-		{expression: "median(recover_ms)", heading: "time"},
-		{expression: "median(outage_ms)", heading: "time"},
-		{expression: "median(votes)", heading: "votes"},
-	})
-	for i, want := range []string{"time, recover_ms", "time, outage_ms", "votes"} {
-		if all[i].heading != want {
-			t.Errorf("heading = %q, want %q", all[i].heading, want)
-		}
-	}
+func TestEqualHeadingsNameTheirColumnsAndEqualTimesShareAHeading(t *testing.T) {
+	c := elections("raft", run.Sim, 100)
+	c.Settings.Columns = []string{"outage_ms", "recover_ms"}
+	c.trials[0][0].OutageMS, c.trials[0][0].RecoverMS = 110, 120
+	wantText(t, printCells("", c), "median failover time (ms) 110 median failover time (ms), recover_ms 120")
+	c.trials[0][0].OutageMS = 100
+	wantText(t, printCells("", c), "median election latency (ms) = median failover time (ms) 100")
 }

@@ -2,7 +2,7 @@ package table
 
 import (
 	"bytes"
-	"regexp"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -33,11 +33,14 @@ type testCell struct {
 
 // printCells returns the printed summary of a scenario with a text.
 func printCells(text string, cells ...testCell) string {
-	m := &runner.Measurement{Scenario: &scenario.Scenario{Name: "test", Seed: 1, Text: []byte(text)}, Data: &verdict.Data{}}
+	var out bytes.Buffer
+	PrintSummary(&out, measurementOf(text, cells...), Options{})
+	return out.String()
+}
+
+func measurementOf(text string, cells ...testCell) *runner.Measurement {
+	m := &runner.Measurement{Scenario: &scenario.Scenario{Name: "test", Seed: 1, Text: []byte(text), Added: results.Added}, Data: &verdict.Data{}}
 	for _, c := range cells {
-		if c.Settings.Probe.Interval > 0 {
-			m.Scenario.Added = results.Added
-		}
 		of := runner.Cell{Spec: &c.Cell, Cell: &analysis.Cell{ID: runner.IDOf(&c.Cell), Disturbed: c.disturbed}}
 		for i, rows := range c.trials {
 			rows = slices.Clone(rows)
@@ -55,74 +58,70 @@ func printCells(text string, cells ...testCell) string {
 		m.Cells = append(m.Cells, of)
 		m.Scenario.Cells = append(m.Scenario.Cells, c.Cell)
 	}
-	var out bytes.Buffer
-	PrintSummary(&out, m, Options{})
-	return out.String()
+	return m
 }
 
 func table(trials ...[]results.Trial) string {
 	return printCells("", testCell{Cell: run.Cell{System: "raft", Mode: run.Sim, Case: "crash"}, trials: trials})
 }
 
-// wantLines looks for whole lines, with two spaces between their columns. A wanted text can have several lines.
-func wantLines(t *testing.T, text string, lines ...string) {
+// wantText looks for texts, with any white space between their words.
+func wantText(t *testing.T, text string, wanted ...string) {
 	t.Helper()
-	text = regexp.MustCompile(`(?m)^ +`).ReplaceAllString(text, "")
-	text = regexp.MustCompile(` {2,}`).ReplaceAllString(text, "  ")
-	for _, line := range lines {
-		if !strings.Contains(text, "\n"+line+"\n") {
-			t.Errorf("no line %q in\n%s", line, text)
+	for _, want := range wanted {
+		if !strings.Contains(flat(text), want) {
+			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
 }
 
-const (
-	electHeading  = "median election latency (ms)\n"
-	roundsHeading = "elections needing more than one round (%)\n"
-)
+func flat(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
+func TestAllColumnsComeFromTheRunWithProbes(t *testing.T) {
 	none := results.None
-	ok := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 110, 5)}
-	late := []results.Trial{newRow(results.OK, false, 100, none, 2), newRow(results.Censored, true, 900, none, 5)}
-	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
-	wantLines(t, table(ok, ok, late), electHeading+"raft  3  100", "raft  3  110 (1 censored)", roundsHeading+"raft  3  33.3",
-		"censored: trials in n that ended before the measurement did, or whose value is a failed request")
+	ok := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 910, 5)}
+	c := testCell{Cell: run.Cell{System: "raft", Mode: run.Sim}, trials: [][]results.Trial{ok, ok}}
+	c.Settings.Probe.Interval = 1
+	for _, figure := range []string{"", figureOf("median(elect_ms)"), figureOf("median(raft.elect_ms)")} {
+		text := printCells(figure, c)
+		wantText(t, text, "simulated with probes", "median election latency (ms) 900 elections needing more than one round (%) 100")
+		if strings.Count(text, "election latency") != 1 {
+			t.Errorf("want one election latency, got%s", text)
+		}
+	}
+}
+
+func TestCensoredTrialsAreCountedAndGiveBounds(t *testing.T) {
+	none := results.None
+	ok := []results.Trial{newRow(results.OK, false, 100, none, 1)}
+	never := []results.Trial{newRow(results.Censored, false, none, none, none)}
 	never[0].States = "elect_ms>=4000 rounds>=1"
-	wantLines(t, table(ok, ok, never), electHeading+"raft  3  100 (1 censored)", "raft  3  0 to 33.4 (1 censored)")
-	wantLines(t, table(ok, never, never), "raft  3  ≥ 4000 (2 censored)", "raft  3  110")
-	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
-	wantLines(t, table(live, live), "raft  2  400", "raft  2  410", roundsHeading+"raft  2  none in 2 trials")
+	wantText(t, table(ok, ok, never), "(ms) 100 (1 censored)", "(%) 0 to 33.4 (1 censored)")
+	wantText(t, table(ok, never, never), "(ms) ≥ 4000 (2 censored)")
+	wantText(t, table(never, never), "(ms) ≥ 4000 elections", "(%) unknown", "(censored)")
 }
 
 func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	none := results.None
-	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1), newRow(results.Violated, true, none, none, none)}
-	failed := []results.Trial{newRow(results.Failed, true, none, none, none)}
-	good := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, none, none, none)}
-	wantLines(t, table(bad, bad, failed, good), electHeading+"raft  3 of 4  100",
-		"trials in which an invariant was violated; the numbers above include them\nraft  4  2")
-	wantLines(t, table(failed), "trials that failed with an error, such as a server exiting; the numbers above exclude them\nraft  1  1")
+	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1)}
+	failed := []results.Trial{newRow(results.Failed, false, none, none, none)}
+	good := []results.Trial{newRow(results.OK, false, 100, none, 1)}
+	wantText(t, table(bad, bad, failed, good), "simulated, 3 trials", "violated an invariant, included above: 2 of 4", "excluded above: 1 of 4")
+	wantText(t, table(failed), "trials that failed with an error, such as a server exiting, excluded above: 1 of 1")
 }
 
 // A trial without a leader at the time of the fault does not count as censored.
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
 	idle := []results.Trial{newRow(results.Censored, false, results.None, results.None, results.None)}
 	idle[0].Leader = 0
-	wantLines(t, table(idle, idle), "trials with no leader before the fault or workload began; they are excluded above\nraft  2  2")
+	wantText(t, table(idle, idle), "trials with no leader before the fault or workload began, excluded above: 2 of 2")
 }
 
-func TestSummaryMarksDisturbedTrials(t *testing.T) {
-	c := elections("raft", run.Live, 100)
-	c.disturbed = 1
-	wantLines(t, printCells("", c), "raft  1!  100")
-}
-
-func TestSummaryCountsTrialsInWhichTheLeaderStayed(t *testing.T) {
-	stayed := newRow(results.OK, false, results.None, results.None, results.None)
-	stayed.LeaderStayed = 1
-	text := table([]results.Trial{stayed}, []results.Trial{stayed}, []results.Trial{newRow(results.OK, false, 200, results.None, results.None)})
-	wantLines(t, text, "raft  1 of 3  200", "trials in which the leader survived, so no election was measured\nraft  3  2")
+func TestAValueOfFewerTrialsStatesItsOwnN(t *testing.T) {
+	stayed := []results.Trial{newRow(results.OK, false, results.None, results.None, results.None)}
+	elected := []results.Trial{newRow(results.OK, false, 200, results.None, results.None)}
+	stayed[0].LeaderStayed, elected[0].LeaderStayed = 1, 0
+	wantText(t, table(stayed, stayed, elected), "3 trials unless stated", "(ms) 200 (n=1)", "trials with a leader change (%) 33.3")
 }
 
 func TestSummaryHasTheMostFrequentValueOfARequestedText(t *testing.T) {
@@ -131,33 +130,66 @@ func TestSummaryHasTheMostFrequentValueOfARequestedText(t *testing.T) {
 	for i, answer := range []string{"refused", "unknown", "unknown"} {
 		c.trials[i][0].MinorityWrite = answer
 	}
-	wantLines(t, printCells("", c), "raft  -  unknown (2 of 3)")
+	wantText(t, printCells("", c), "old leader's answer unknown (2 of 3)")
 }
 
 func TestARequestedColumnIsShownForTrialsOfFixedLength(t *testing.T) {
 	c := elections("raft", run.Sim, 100)
 	c.Settings = run.Settings{Observe: 1, Columns: []string{"follow_ms"}}
 	c.trials[0][0].FollowMS = 1611
-	wantLines(t, printCells("", c), "median time until all servers follow (ms)\nraft  1  1611")
+	wantText(t, printCells("", c), "median time until all servers follow (ms) 1611")
 }
 
-func TestLongSettingsMoveToFurtherRows(t *testing.T) {
-	var cells []testCell
-	for _, name := range []string{strings.Repeat("long-", 14), "short"} {
-		for _, delay := range []string{"uniform(1ms, 3ms)", "uniform(8ms, 12ms)"} {
-			for i, system := range []string{"raft", "zookeeper"} {
-				c := elections(system, run.Sim, shifted(results.Number(100*i))...)
-				c.Case = name
-				c.Swept = []results.Setting{{Key: "network.delay", Value: delay}}
+// sweep returns a cell for each system, case and value of a key. Its median is 450 ms plus 900 ms for each earlier system.
+func sweep(systems, cases, values []string) (cells []testCell) {
+	for _, name := range cases {
+		for _, value := range values {
+			for i, system := range systems {
+				c := elections(system, run.Sim, shifted(results.Number(900*i))...)
+				c.Case, c.Swept = name, []results.Setting{{Key: "network.delay", Value: value}}
 				cells = append(cells, c)
 			}
 		}
 	}
-	text := printCells("", cells...)
-	if terminal.Widest(strings.Split(text, "\n")) > terminal.Width || strings.Count(text, "system") != 1 {
-		t.Errorf("want one table of at most %d columns, got\n%s", terminal.Width, text)
+	return cells
+}
+
+func TestWideTablesGiveUpLabelsThenColumnsThenNames(t *testing.T) {
+	two, delays := []string{"raft", "zab"}, []string{"1ms", "2ms"}
+	label := func(n int) string { return fmt.Sprintf("case = [{name = 'a', label = %q}]", strings.Repeat("x", n)) }
+	for name, c := range map[string]struct {
+		file  string
+		cells []testCell
+		want  string
+	}{
+		"labels":       {label(9), sweep(two, []string{"a", "b"}, delays), "xxxxxxxxx 1ms 450 [100, 800] 1350 ±26% 3×"},
+		"names":        {label(80), sweep(two, []string{"a", "b"}, delays), " a 1ms 450 [100, 800] 1350 ±26% 3×"},
+		"many systems": {"", sweep(strings.Fields("raft zab etcd hashicorp zookeeper etcd-server mixed"), []string{"a"}, delays), "1ms Zab 1350 ±26% 3×"},
+		"long names":   {"", sweep(two, []string{strings.Repeat("long-", 16), "b"}, delays), "case #2: b"},
+	} {
+		text := printCells(c.file, c.cells...)
+		if terminal.Widest(strings.Split(text, "\n")) > terminal.Width || !strings.Contains(flat(text), c.want) {
+			t.Errorf("%s: want %q within %d columns, got%s", name, c.want, terminal.Width, text)
+		}
 	}
-	wantLines(t, text, "case short:\nraft  uniform(1ms, 3ms)  8  450 [100, 800]")
+}
+
+func TestALongTableKeepsItsFirstFigureAndSaysWhatItLeavesOut(t *testing.T) {
+	const figures = "figure = [{name = 'a', mark = 'dots', y = 'mean(elect_ms)'}, {name = 'b', mark = 'dots', y = 'quantile(elect_ms, 0.6)'}]"
+	for settings, want := range map[int]string{10: "", 40: "left out: p60 of election latency (ms) ", 90: "left out: all but the first 52 of 90 settings; p60"} {
+		var delays []string
+		for i := range settings {
+			delays = append(delays, fmt.Sprint(i, "ms"))
+		}
+		cells := sweep([]string{"raft", "zab"}, []string{""}, delays)
+		cells[1].trials[0][0].ElectMS++ // so that no quantity is the same everywhere
+		cells[1].trials[4][0].ElectMS += 10
+		text := printCells(figures, cells...)
+		wantText(t, text, want, "median election latency", "mean election latency")
+		if lines := strings.Count(text, "\n") - 2; lines > screen || strings.Contains(text, "left out") != (want != "") {
+			t.Errorf("%d settings take %d lines:%s", settings, lines, text)
+		}
+	}
 }
 
 func TestSkippedCellsGetOneLine(t *testing.T) {
