@@ -35,8 +35,8 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 		{workload + "reads = 0.5\n" + leaderCrash,
 			"election-latency election-rounds failed-reads failed-writes latency leader-changes read-latency staleness stalest-read throughput",
 			"elect_ms", "settled"},
-		{"[probe]\ninterval = \"50ms\"\n" + leaderCrash, "availability election-latency election-rounds leader-changes outage", "longest_wait_ms down_ms", ""},
-		{leaderCrash, "election-latency election-rounds leader-changes", "leader_changes", "settled"},
+		{"[probe]\ninterval = \"50ms\"\n" + leaderCrash, "availability election-latency election-rounds leader-changes outage", "longest_wait_ms", ""},
+		{leaderCrash, "election-latency election-rounds leader-changes", "elect_ms", "settled"},
 	} {
 		t.Chdir(t.TempDir())
 		writeFile(t, "x.toml", observedScenario+c.add)
@@ -93,9 +93,9 @@ func TestReferenceResultsWithoutDataPrintTheirSummary(t *testing.T) {
 		t.Fatal(err)
 	}
 	second := mustRun(t, args...)
-	row := regexp.MustCompile(`stall \(ms\) raft crash 3 [\d.]+`).FindString(oneLine(first))
-	wantText(t, "the second output", second, "without them for the other columns") // the summary has the election without probes
-	if row == "" || !strings.Contains(second, "data files are missing") || !strings.Contains(oneLine(second), row) {
+	row := regexp.MustCompile(`(?m)^crash .*?( +\S+ +\S+ +\S+)$`).FindStringSubmatch(first) // the stalls
+	wantText(t, "the second output", second, "elections without probes")
+	if row == nil || !strings.Contains(second, "data files are missing") || !strings.Contains(oneLine(second), oneLine(row[1])) {
 		t.Errorf("printed\n%s\nand then\n%s", first, second)
 	}
 }

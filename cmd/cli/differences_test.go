@@ -51,7 +51,7 @@ func TestADifferenceIsNamedBesideTheNumbersWithTheKeyThatRemovesIt(t *testing.T)
 		{matched + crash + clients + "writers.attach = 'leader'; workload.reads = 0.5; ", "mean(stale)", "workload.monotonic", "workload.monotonic = false"},
 		{matched + equal + "fault = [{at = '2s', kind = 'isolate', target = 'leader'}]; ", "mean(writes_failed)", "raft.check_quorum", "raft.check_quorum = true"},
 		{matched + "cluster.spare = 1; fault = [{at = '2s', kind = 'add', target = 'spare'}]; ", "mean(change_ms)", "cluster.absent", "cluster.absent = [4]"},
-		{equal + "raft.election_timeout = '1s-2s'; warmup = '§'; ", "mean(writes_failed)", "longer warmup", ""},
+		{equal + "raft.election_timeout = '1s-2s'; warmup = '§'; ", "mean(writes_failed)", "Remove warmup", ""},
 	} {
 		keys := strings.ReplaceAll(c.keys, "§", "1s")
 		if out, caption := runAndCaption(t, keys, c.y); !strings.Contains(out, c.remedy) || !sharesWarning(out, caption) || strings.Contains(caption, c.remedy) {
@@ -78,8 +78,8 @@ func TestADifferenceThatNoKeyRemovesIsNamedToo(t *testing.T) {
 
 func TestALatencyThatFallsOnAFailedRequestIsCensored(t *testing.T) {
 	out, caption := runAndCaption(t, "observe = '2s'; workload = {clients = 3, rate = 1000}; fault = [{at = '1s', kind = 'crash', target = 'leader'}]", "median(commit_p99_ms)")
-	if !strings.Contains(oneLine(out), "value is a failed request") || strings.Contains(caption, "are excluded") {
-		t.Errorf("the output should count the trials as censored:\n%s\n%s", out, caption)
+	if !strings.Contains(oneLine(out), "p99 write latency (ms) too many failed") || strings.Contains(caption, "are excluded") {
+		t.Errorf("the output should say that requests failed:\n%s\n%s", out, caption)
 	}
 }
 
@@ -115,7 +115,7 @@ func TestACaptionNamesNoDifferenceThatCannotAffectItsFigure(t *testing.T) {
 
 func TestTheTableNamesTheLeaderOfServersThatStartInOrder(t *testing.T) {
 	out, _ := runAndCaption(t, "timeouts = 'matched'; cluster.absent = [2, 3]; fault = [{at = '2s', kind = 'start', target = 'node:2'}]", "mean(elect_ms)")
-	if !regexp.MustCompile(`leading server raft [^z]* zab - 2\b`).MatchString(out) {
+	if !regexp.MustCompile(`Raft Zab .* leading server \d( \(.*\))? 2\b`).MatchString(out) {
 		t.Errorf("the output does not say that server 2 leads in Zab:\n%s", out)
 	}
 }

@@ -17,8 +17,8 @@ func TestMisleadingElectionsHaveTheirWarnings(t *testing.T) {
 	for _, c := range []struct{ keys, want, unwanted string }{
 		{slow + leader + "limit = '120s'\ncolumns = ['follow_ms']", "[tcp-backoff]", "10 10"},
 		{slow + leader + "limit = '34s'", "[short-trial]", "[no-leader]"},
-		{slow + leader + "limit = '120s'", "survived", "[short-trial]"},
-		{slow + blink + "limit = '28s'", "survived", "[short-trial]"},
+		{slow + leader + "limit = '120s'", "leader change (%) 60", "[short-trial]"},
+		{slow + blink + "limit = '28s'", "no election", "[short-trial]"},
 		{follower + "limit = '19s'", "[short-trial]", "[tcp-backoff]"},
 		{follower, "[tcp-backoff]", "[short-trial]"},
 		{follower + "network.rto_max = '1s'", "[leader-still-served]", "[tcp-backoff]"},

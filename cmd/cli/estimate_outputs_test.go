@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"raftzab/bench/verdict"
-	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -58,8 +57,8 @@ func (r reading) check(t *testing.T, e number.Estimate) {
 
 // outputs has the texts of all commands for one statistic of ten simulated trials.
 type outputs struct {
-	dir, terminal, report, macros, verdicts string
-	exact                                   number.Estimate
+	dir, y, terminal, verbose, report, macros, verdicts string
+	exact                                               number.Estimate
 }
 
 func outputsOf(t *testing.T, system, keys, y string) (o outputs) {
@@ -67,9 +66,7 @@ func outputsOf(t *testing.T, system, keys, y string) (o outputs) {
 	keys += fmt.Sprintf("\nfigure = [{name = 'bar', mark = 'bar', y = %q}, {name = 'table', mark = 'table', y = %[1]q, labels = ['it']}]", y)
 	keys += fmt.Sprintf("\nclaims = ['mine']\nverdict = [{claim = 'mine', says = 'It is.', main = true, n = 6, holds = 'low(%s) >= 0'}]", strings.Replace(y, "(", "("+system+".", 1))
 	_, o.terminal, o.dir = runKeys(t, system, keys)
-	if at := strings.Index(o.terminal, analysis.Heading(y)); at > 0 { // the three quantities come first
-		o.terminal = o.terminal[at:]
-	}
+	o.y, o.verbose = y, mustRun(t, "run", o.dir+".toml", "--out", filepath.Dir(o.dir), "--verbose")
 	d, err := results.Load(o.dir)
 	if err != nil {
 		t.Fatalf("%v; the run printed: %s", err, o.terminal)
@@ -101,7 +98,8 @@ const macroEnds = `}{VALUE} \S[^{]*{[^}]*low}{LOW} \S[^{]*{[^}]*high}{HIGH}`
 // readings returns the outputs that every statistic has.
 func (o outputs) readings(t *testing.T) []reading {
 	return []reading{
-		{"the terminal", o.terminal, `(raft|zab) TRIALS ESTIMATE`},
+		{"the terminal", o.terminal, `TRIALS trials .*\bit VALUE`},
+		{"run --verbose", o.verbose, `TRIALS trials.*? ` + regexp.QuoteMeta(o.y) + ` ESTIMATE`},
 		{"verdicts", o.verdicts, `= ESTIMATE \(n = TRIALS`},
 		{"the CSV file of the image", o.file(t, "figures/bar.csv"), `,VALUE,LOW,HIGH,TRIALS,`},
 		{"the CSV file of the table", o.file(t, "figures/table.csv"), `(Raft|Zab)[^,]*,VALUE,LOW,HIGH(,|$)`},
@@ -152,8 +150,8 @@ func TestAllOutputsHaveTheSameEstimate(t *testing.T) {
 	})
 	t.Run("a fraction of 0", func(t *testing.T) {
 		o := outputsOf(t, "raft", leaderCrashes, "share(rounds > 9)")
-		wantText(t, "the terminal", o.terminal, "raft 10 none in 10 trials")
-		for _, r := range o.readings(t)[1:] {
+		wantText(t, "the terminal", o.terminal, "it 0 ")
+		for _, r := range o.readings(t) {
 			if r.output == "the LaTeX table" || r.output == "the table in the report" {
 				wantText(t, r.output, r.text, `none.{1,60}in 10 trials`)
 				continue

@@ -145,12 +145,12 @@ func TestRunJSONMatchesText(t *testing.T) {
 	for _, c := range s.Cells {
 		if c.Measure == "longest_wait_ms" { // the terminal takes the elections from the run with probes too
 			waits++
-			system := strings.Replace(c.System, "etcd", "etcd/raft", 1)
-			_, rest, _ := strings.Cut(stalls, fmt.Sprintf("\n  %s  %s  %d  ", system, c.Case, c.N))
-			printed, _, _ := strings.Cut(rest, " [")
+			system := slices.Index([]string{"raft", "zab", "etcd"}, c.System)
+			_, row, _ := strings.Cut(stalls, "  "+c.Case+"  ")
+			printed := regexp.MustCompile(`([\d.]+) (±|\[)`).FindAllStringSubmatch(row, 3)[system][1]
 			// Both are rounded: the terminal to milliseconds, and JSON to a tenth.
 			if want := estimate.OfMedian(&c.Summary).Value; !(math.Abs(number.Parse(printed)-want) <= 0.55) {
-				t.Errorf("%s %s: JSON has the median %v, and the terminal\n%s", system, c.Case, want, text)
+				t.Errorf("%s %s: JSON has the median %v, and the terminal\n%s", c.System, c.Case, want, text)
 			}
 		}
 	}

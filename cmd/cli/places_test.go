@@ -41,10 +41,10 @@ func TestRunSaysWhereFaultsAndClientsWere(t *testing.T) {
 		system, keys, want, not string
 		code                    int
 	}{
-		{"etcd", probes + `fault = [{at = "2s", kind = "disk", target = "leader", fsync = "20s"}]`, `election latency \S+ etcd/raft 10 \d`, "leader survived", 0},
+		{"etcd", probes + `fault = [{at = "2s", kind = "disk", target = "leader", fsync = "20s"}]`, `10 trials median election latency \S+ \d`, "no election", 0},
 		{"raft", probes + `limit = "9s"
 fault = [{at = "2s", kind = "cut", from = "leader", to = "node:1"}]
-observe = "2s"`, "no fault.* raft 10 2 ", "censored", 0},
+observe = "2s"`, "no fault.*: 2 of 10 ", "censored", 0},
 		{"raft", `fault = [{at = "2s", kind = "crash", target = "leader"}]
 sweep."fault[0].for" = ["1s", "2s"]
 figure = [{name = "f", mark = "dots", y = 'mean(where(elect_ms, fault[0].for == "1s"))'}]`, "figures:", "cannot", 0},

@@ -52,7 +52,7 @@ func TestRunOutputFitsTheTerminal(t *testing.T) {
 			t.Errorf("%d characters: %s", n, line)
 		}
 	}
-	if strings.Count(one, "\n  system ") != 1 || !strings.Contains(one, "compared with") {
+	if strings.Count(one, "Δ is the change from Raft") != 1 {
 		t.Errorf("want one table that compares the systems, got\n%s", one)
 	}
 	both = regexp.MustCompile(`(?m)^warning: .*\n(  .*\n)*`).ReplaceAllString(both, "") // the figures of a user keep their warnings

@@ -82,8 +82,8 @@ func TestRunWritesItsManifestAndTrials(t *testing.T) {
 		if *c.Rows != 6 || c.Trials != 3 || len(c.Checksum) != 16 || !bytes.Contains(c.Settings, []byte("{")) {
 			t.Errorf("the manifest has the cell %+v", c)
 		}
-		line := fmt.Sprintf("\n  %s  %s  %s  3  ", strings.Replace(c.System, "etcd", "etcd/raft", 1), c.Case, c.Swept[0].Value)
-		if !strings.Contains(regexp.MustCompile(` {2,}`).ReplaceAllString(summary, "  "), line) {
+		line := fmt.Sprintf(`(?m)^%s +%s( +[\d.]+\*){9}$`, c.Case, c.Swept[0].Value) // three quantities of three systems
+		if !regexp.MustCompile(line).MatchString(summary) {
 			t.Errorf("no line %q in the summary\n%s", line, summary)
 		}
 	}

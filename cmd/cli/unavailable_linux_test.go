@@ -77,8 +77,8 @@ func TestStoredTrialsCountUnlessANewRunIsForced(t *testing.T) {
 	needZooKeeper(t)
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "live.toml"), strings.Replace(onlyZooKeeper, "trials = 2", "trials = 1", 1))
-	wantRun(t, dir, exit.OK, "zookeeper", "run", "live.toml")
-	runWithoutZooKeeper(t, dir, "live.toml", exit.OK, "zookeeper")
+	wantRun(t, dir, exit.OK, "ZooKeeper, live", "run", "live.toml")
+	runWithoutZooKeeper(t, dir, "live.toml", exit.OK, "ZooKeeper, live")
 	runWithoutZooKeeper(t, dir, "live.toml --force", exit.Environment, "none of the trials can run here")
 	runWithoutZooKeeper(t, dir, "live.toml --seed 2", exit.Environment, "none of the trials can run here")
 }

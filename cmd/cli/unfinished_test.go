@@ -82,8 +82,8 @@ figure = [{name = "bar", mark = "bar", y = "mean(elect_ms)"}, {name = "table", m
 		t.Fatalf("n = %d, %d open, %d left out; want 10 trials of all three kinds", n, open, leftOut)
 	}
 	bound, f := int(sum)/n, fmt.Sprintf
-	wantText(t, "the terminal", printed, f(`raft %d of 10 ≥ %d\S* \(%d censored\)`, n, bound, open), "longer limit",
-		f("no leader .* raft 10 %d ", leftOut))
+	wantText(t, "the terminal", printed, f(`%d trials .* mean election latency \(ms\) ≥ %d\S* \(%d censored\)`, n, bound, open),
+		"longer limit", f("no leader .*: %d of 10 ", leftOut))
 	wantInFile(t, dir, "figures/bar.csv", f(`,%d,%d,%d[.\d]*,,%d,no-leader short-warmup$`, n, open, bound, leftOut))
 	wantInFile(t, dir, "figures/bar.txt", f("n = %d ", n), f("%.0f%% of the trials", 100*float64(open)/float64(n)),
 		f("%d trials had no stable initial leader.*excluded", leftOut))
@@ -110,19 +110,19 @@ func TestFiguresShowWhatIsKnown(t *testing.T) {
 	for _, c := range []struct{ name, keys, figure, printed, file, want string }{
 		{"slow clients stay in the mean",
 			leaderCrashes + load + "observe = '1400ms'\nraft.election_timeout = '1s-2s'\ncolumns = ['resume_p50_ms']",
-			"mark = 'bar', y = 'mean(resume_p50_ms)'", `raft 10 ≥ 1[23]\d\d`, "f.csv", `,10,[1-9],1[23]\d\d,,0$`},
+			"mark = 'bar', y = 'mean(resume_p50_ms)'", `median client \(ms\) ≥ 1[23]\d\d`, "f.csv", `,10,[1-9],1[23]\d\d,,0$`},
 		{"a lone server has seen no split vote", oneIsLeft + "limit = '6s'",
-			"mark = 'dots', y = 'share(split_votes > 0)'", `0 to 1 \(10 censored\)`, "f.csv", ",10,10,0,1,0$"},
+			"mark = 'dots', y = 'share(split_votes > 0)'", "split votes no majority", "f.csv", ",10,10,0,1,0$"},
 		{"phases under a workload", leaderCrashes + load + "observe = '2s'",
 			"mark = 'phases', measures = ['detect_ms', 'vote_ms']", "detect", "f.csv", `sum,\d.*,10,0$`},
 		{"an outage without an end", oneIsLeft + "observe = '3s'\nprobe.interval = '20ms'",
-			"mark = 'table', y = 'median(longest_wait_ms)'", `≥ (29\d\d|3000)`, "f.tex", `≥ (29\d\d|3000).*10 of 10 censored`},
+			"mark = 'table', y = 'median(longest_wait_ms)'", `stall \(ms\) no majority`, "f.tex", `≥ (29\d\d|3000).*10 of 10 censored`},
 		{"the write unavailability in a window is known", oneIsLeft + "observe = '3s'\nprobe.interval = '20ms'",
-			"mark = 'table', y = 'median(down_ms)'", `raft 10 (29\d\d|3000)`, "f.tex", `& (29\d\d|3000)`},
+			"mark = 'table', y = 'median(down_ms)'", `unavailability \(ms\) (29\d\d|3000)`, "f.tex", `& (29\d\d|3000)`},
 		{"an open ratio has no winner", oneIsLeft + "limit = '3s'",
-			"mark = 'heatmap', y = 'mean(elect_ms) / mean(detect_ms)'", `≥ \d\S* \(10 censored`, "f.svg", "(?i)#bfbfbf.*unknown"},
+			"mark = 'heatmap', y = 'mean(elect_ms) / mean(detect_ms)'", `detect \(ms\)\) no majority`, "f.svg", "(?i)#bfbfbf.*unknown"},
 		{"a cdf has only bounds", oneIsLeft + "limit = '3s'",
-			"mark = 'cdf', y = 'elect_ms'", "≥ 1000", "f.csv", "p50,,,,10,10,1000,,0"},
+			"mark = 'cdf', y = 'elect_ms'", `latency \(ms\) no majority`, "f.csv", "p50,,,,10,10,1000,,0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, printed, dir := runKeys(t, "raft", c.keys+"\nfigure = [{name = 'f', "+c.figure+"}]")

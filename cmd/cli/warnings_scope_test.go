@@ -58,7 +58,7 @@ func TestOnlyAComparisonOfSystemsWarnsOfTheirDifferences(t *testing.T) {
 	for rule, want := range map[string]bool{"min(raft.elect_ms) > 0": false, "min(raft.elect_ms) < min(zab.elect_ms)": true} {
 		file, out := writeThreeServers(t, leaderFault("power-off")+ownRule(rule))
 		dir := filepath.Join(out, "x")
-		if text := mustRun(t, "run", file, "--out", out); len(regexp.MustCompile(`zab +2 +\d+\*|in 2 trials\*`).FindAllString(text, -1)) != 2 {
+		if text := mustRun(t, "run", file, "--out", out); len(regexp.MustCompile(`(?m)\) +\d+\* +\d+\*$`).FindAllString(text, -1)) != 2 {
 			t.Errorf("each number should have an asterisk: %s", text)
 		}
 		if text := printedBy(t, "compare", dir, dir); strings.Contains(text, name) {
@@ -79,7 +79,7 @@ func TestAVerdictKeepsTheWarningOfItsStatistic(t *testing.T) {
 	file, out := writeThreeServers(t, keys+leaderFault("crash")+ownRule("median(zab.elect_ms) < 900"))
 	mustRun(t, "run", file, "--out", out, "--trials", "40")
 	page, paper := reportAndPaper(t, out, "x")
-	_, opening, _ := strings.Cut(page, "</span>~ It is so.")
+	_, opening, _ := strings.Cut(page, "</span>‡ It is so.")
 	opening, _, _ = strings.Cut(opening, "</section>")
 	for name, text := range map[string]string{
 		"verdicts":   printedBy(t, "verdicts", filepath.Join(out, "x"), "--json"),
@@ -100,7 +100,7 @@ workload = {clients = 2, rate = 100}
 figure = [{name = "f", mark = "table", y = "mean(write_latency_ms)"}]`)
 	for _, state := range []string{"new", "stored"} {
 		text := mustRun(t, "run", file, "--out", out, "--verbose")
-		for _, want := range []string{"mean(write_latency_ms)", "without-failures", "intervals need n = 6"} {
+		for _, want := range []string{"mean(write_latency_ms)", "without-failures", "fewer than 6 trials give no interval"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("the table of %s results lacks %q: %s", state, want, text)
 			}

@@ -18,7 +18,7 @@ type rank int
 
 const (
 	ofMission rank = iota // election latency, rounds and staleness
-	ofStall
+	ofOutage              // the longest write stall, and leader changes
 	ofFirstFigure
 	ofFile // the key columns, and the other figures
 	ofRequests
@@ -34,8 +34,8 @@ func (s *summary) chooseQuantities() {
 		s.drawn = append(s.drawn, figureMeasures(f, s.scope))
 	}
 	s.addMission()
-	s.addDefault(ofStall, "median("+analysis.LongestWait+")", true)
-	s.addDefault(ofStall, "median(outage_ms)", slices.ContainsFunc(s.Cells, s.hasOnlyOutage))
+	s.addDefault(ofOutage, "median("+analysis.LongestWait+")", true)
+	s.addDefault(ofOutage, "median(outage_ms)", slices.ContainsFunc(s.Cells, s.hasOnlyOutage))
 	for _, x := range requestedMeasures(s.Scenario) {
 		if !s.shows(x.column()) && !s.weDraw(func(o measure) bool { return o.column() == x.column() }) {
 			s.add(ofFile, s.estimate(x))
@@ -102,7 +102,11 @@ func (s *summary) addVerbose() {
 	for _, text := range allExpressions {
 		x := newMeasure(text)
 		x.optional = true
-		s.add(ofVerbose, s.estimate(x))
+		if s.BuiltIn { // its reader cannot follow a warning about a median
+			s.addTypical(ofVerbose, x)
+		} else {
+			s.add(ofVerbose, s.estimate(x))
+		}
 	}
 }
 
@@ -115,15 +119,15 @@ func (s *summary) addDefault(r rank, text string, wanted bool) {
 
 // addTypical adds a measure. A median between two modes gives way to the mean, unless censored trials leave that open.
 func (s *summary) addTypical(r rank, x measure) {
-	if s.weDraw(x.asMean().is) && !s.weDraw(x.is) {
+	if x.tree().Function() == "median" && s.weDraw(x.asMean().is) && !s.weDraw(x.is) {
 		x = x.asMean()
 	}
 	q := s.estimate(x)
 	if q != nil && x.tree().Function() == "median" && s.Data != nil {
 		isBetweenModes := func(v *verdict.Value) bool { return v != nil && v.Warning == analysis.BetweenModes }
 		isCensored := func(v *verdict.Value) bool { return v != nil && v.Censored+v.Unfinished > 0 }
-		q.mean = s.estimate(x.asMean())
-		if slices.ContainsFunc(q.values, isBetweenModes) && !slices.ContainsFunc(q.values, isCensored) {
+		q.mean = s.estimate(x.asMean().ofAllRequests())
+		if q.mean != nil && slices.ContainsFunc(q.values, isBetweenModes) && !slices.ContainsFunc(q.values, isCensored) {
 			q = q.mean
 		}
 	}
@@ -177,9 +181,9 @@ func (s *summary) addEvents() {
 	s.addDefault(ofEvents, "mean(writes_failed)", s.anyTrial(hasFailedWrite))
 
 	// A cluster to which nothing happened would have no table at all.
-	s.addDefault(ofEvents, "mean(leader_changes)", s.quantities == nil || slices.ContainsFunc(s.Cells, hasOtherChanges))
-	if !s.shows("leader_changes") && (s.quantities == nil || slices.ContainsFunc(s.Cells, sometimesKeepsLeader)) {
-		s.addTypical(ofEvents, measure{expression: "share(leader_stayed == 0)", heading: "trials with a leader change (%)"})
+	s.addDefault(ofOutage, "mean(leader_changes)", s.quantities == nil || slices.ContainsFunc(s.Cells, hasOtherChanges))
+	if !s.shows("leader_changes") && slices.ContainsFunc(s.Cells, sometimesKeepsLeader) {
+		s.addTypical(ofOutage, measure{expression: "share(leader_stayed == 0)", heading: "trials with a leader change (%)"})
 	}
 	s.addDefault(ofEvents, "share(settled != 'stable')",
 		s.anyTrial(func(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }))
@@ -190,7 +194,7 @@ func (s *summary) shows(name string) bool {
 }
 
 func (s *summary) anyTrial(match func(*results.Trial) bool) bool {
-	return slices.ContainsFunc(s.Cells, func(c runner.Cell) bool { return slices.ContainsFunc(c.Select(true), match) })
+	return slices.ContainsFunc(s.Cells, func(c runner.Cell) bool { return count(c, match) > 0 })
 }
 
 // hasOnlyOutage reports whether a cell has the outage but not the longest wait, as the trials of version 1.4 do.
@@ -202,30 +206,37 @@ func (s *summary) hasOnlyOutage(c runner.Cell) bool {
 	return has("outage_ms") && !has(analysis.LongestWait)
 }
 
+// count counts the trials of a cell in the run that the table shows.
+func count(c runner.Cell, match func(*results.Trial) bool) int {
+	return len(slices.DeleteFunc(c.Select(true), func(t *results.Trial) bool { return !match(t) }))
+}
+
 func hasFault(c runner.Cell) bool          { return len(c.Spec.Settings.Faults) > 0 }
 func hasFailedWrite(t *results.Trial) bool { return t.WritesFailed > 0 }
 
 // hasOtherChanges reports whether a cell has leader changes that its election latency does not tell.
 func hasOtherChanges(c runner.Cell) bool {
 	isFurther := func(t *results.Trial) bool { return t.LeaderChanges > 1 || t.LeaderChanges > 0 && !hasFault(c) }
-	return c.Count(isFurther) > 0 || sometimesKeepsLeader(c)
+	return count(c, isFurther) > 0 || sometimesKeepsLeader(c)
 }
 
 func sometimesKeepsLeader(c runner.Cell) bool {
-	stayed := func(n results.Number) int { return c.Count(func(t *results.Trial) bool { return t.LeaderStayed == n }) }
+	stayed := func(n results.Number) int {
+		return count(c, func(t *results.Trial) bool { return t.LeaderStayed == n })
+	}
 	return stayed(0) > 0 && stayed(1) > 0
 }
 
 // rarelySplits reports whether most elections with several rounds had no split vote. Their candidates were rejected instead,
 // as a server with an old log is when it returns from a partition.
 func rarelySplits(c runner.Cell) bool {
-	rejected := c.Count(func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes == 0 })
-	return rejected > c.Count(func(t *results.Trial) bool { return t.SplitVotes > 0 })
+	rejected := count(c, func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes == 0 })
+	return rejected > count(c, func(t *results.Trial) bool { return t.SplitVotes > 0 })
 }
 
 // hasOtherDowntime reports whether the longest wait misses most of a trial's downtime, as it does with many short outages.
 func hasOtherDowntime(c runner.Cell) bool {
-	return slices.ContainsFunc(c.Rows, func(t *results.Trial) bool {
+	return slices.ContainsFunc(c.Select(true), func(t *results.Trial) bool {
 		if !hasFault(c) {
 			return t.DownMS > 0
 		}
@@ -241,5 +252,5 @@ func hasRareOutage(c runner.Cell) bool {
 
 // canStallUnseen reports whether neither probes nor failed writes would reveal an outage, because the clients sat it out.
 func canStallUnseen(c runner.Cell) bool {
-	return hasFault(c) && c.Spec.Settings.Probe.Interval == 0 && c.Count(hasFailedWrite) == 0
+	return hasFault(c) && c.Spec.Settings.Probe.Interval == 0 && count(c, hasFailedWrite) == 0
 }

@@ -78,13 +78,21 @@ func (p *page) change(q *quantity, cell, base int) string {
 	if p.Verbose && gap.Interval != nil && !(estimate.NoneSeen(q.expression, *a) && estimate.NoneSeen(q.expression, *b)) {
 		text += " (" + gap.String() + ")"
 	}
-	if q.mean != nil && r.Finding != difference.None && p.find(q.mean.measure) == nil {
-		if other := p.compare(q.mean, cell, base); other.Reason == "" && other.Finding != difference.None && other.Difference.Value*gap.Value < 0 {
-			means := estimate.OfValue(*q.mean.values[cell]).Short() + " against " + estimate.OfValue(*q.mean.values[base]).Short()
-			text = withMarks(text, p.notes.mark("the "+q.mean.heading+" has the opposite order", means, p.nameOf(cell)))
-		}
+	if r.Finding != difference.None && p.meansDisagree(q, cell, base, gap.Value) {
+		means := estimate.OfValue(*q.mean.values[cell]).Short() + " against " + estimate.OfValue(*q.mean.values[base]).Short()
+		text = withMarks(text, p.notes.mark("the "+q.mean.heading+" has the opposite order", means, p.nameOf(cell)))
 	}
 	return text
+}
+
+// meansDisagree reports whether the means, which the table lacks, differ in the other direction than two medians.
+func (s *summary) meansDisagree(q *quantity, cell, base int, gap float64) bool {
+	if q.mean == nil || s.find(q.mean.measure) != nil {
+		return false
+	}
+	r := s.compare(q.mean, cell, base)
+	return r.Finding != difference.None && r.Difference.Value*gap < 0 &&
+		q.mean.values[cell].Failed+q.mean.values[base].Failed == 0 // a mean omits failed requests
 }
 
 // relative returns a change in per cent, or as a factor if it is large.

@@ -47,7 +47,8 @@ func hasNoElection(t *results.Trial) bool {
 func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 	v, why := q.values[cell], whyNoValue(q, cell, s.Cells[cell])
 	switch {
-	case why != "" && q.tree().Unit() != "ms" && s.shows("elect_ms"): // the election latency says it
+	case s.Verbose && v != nil:
+	case why != "" && q.optional && q.column() != "elect_ms": // the election latency says it
 		return "", ""
 	case why != "" || v == nil:
 		return cmp.Or(why, q.texts[cell]), ""
@@ -55,8 +56,8 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 	e := q.inUnit(estimate.OfValue(*v))
 	passesOne := v.Interval != nil && v.X <= 1 && 2*v.X-v.Interval.Low > 1 // the short form of the interval does
 	switch {
-	case v.Bounds == nil && math.IsInf(v.X, 1) && v.Failed > 0:
-		text = "too many failed"
+	case v.Bounds == nil && math.IsInf(v.X, 1): // the statistic falls on a failed request
+		return "too many failed", ""
 	case q.inPercent && v.Bounds != nil && v.Bounds.High-v.Bounds.Low == 1:
 		text = number.Unknown
 	case !s.Verbose && estimate.NoneSeen(q.expression, *v): // the interval would only say what more trials could show
@@ -67,15 +68,15 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 		text = e.Short()
 	}
 	var parts []string
-	count := func(format string, n int, isNews bool) {
+	add := func(format string, n int, isNews bool) {
 		if isNews {
 			parts = append(parts, fmt.Sprintf(format, n))
 		}
 	}
-	count("n=%d", v.N, v.N != s.stated[cell])
-	count("%d censored", v.Censored, v.Censored > 0 && (v.Censored < v.N || v.Bounds == nil || s.Verbose))
-	count("%d not recovered", v.NotRecovered, v.NotRecovered > 0 && s.Verbose)
-	count("all %d equal", v.N, s.Verbose && v.X != 0 && estimate.AllEqual(q.expression, *v))
+	add("n=%d", v.N, v.N != s.stated[cell])
+	add("%d censored", v.Censored, v.Censored > 0 && (v.Censored < v.N || s.Verbose))
+	add("%d not recovered", v.NotRecovered, v.NotRecovered > 0 && s.Verbose)
+	add("all %d equal", v.N, s.Verbose && v.X != 0 && estimate.AllEqual(q.expression, *v))
 	if parts == nil {
 		return text, ""
 	}
@@ -90,10 +91,12 @@ func (p *page) entry(q *quantity, cells ...int) string {
 		text, ofCell := p.valueOf(q, cell)
 		value, counts = cmp.Or(value, text), cmp.Or(counts, ofCell)
 		v := q.values[cell]
-		if v == nil || whyNoValue(q, cell, p.Cells[cell]) != "" {
+		if v == nil || text == whyNoValue(q, cell, p.Cells[cell]) || text == "" {
 			continue
 		}
 		p.hasBounds = p.hasBounds || v.Bounds != nil
+		p.hasCensored = p.hasCensored || strings.Contains(ofCell, "censored")
+		p.hasIntervals = p.hasIntervals || strings.ContainsAny(text, "±[")
 		p.hasOtherN = p.hasOtherN || v.N != p.stated[cell]
 		warnings, marks = append(warnings, strings.Fields(v.Warnings)...), warning.Union(marks, p.marks(q, cell))
 		if v.Needs != "" && strings.Contains(text, number.NoBound) {
@@ -112,7 +115,7 @@ func (p *page) marks(q *quantity, cell int) (marks []string) {
 		marks = append(marks, p.notes.mark(d.Reason, d.Detail, p.nameOf(cell)))
 	}
 	if lower, upper := p.groups(q, cell); lower != nil {
-		label := strings.TrimSuffix(analysis.Label(q.column()), " (ms)")
+		label := strings.TrimSuffix(measureLabel(q.column()), " (ms)")
 		detail := label + " " + describeGroup(lower) + ", and " + describeGroup(upper)
 		marks = append(marks, p.notes.mark("two groups", detail, p.nameOf(cell)))
 	}

@@ -81,12 +81,12 @@ func (e *estimator) estimate(x measure) *quantity {
 		} else if q.compiled != nil && (x.selects == nil || x.selects((*verdict.Cell)(&c.ID))) {
 			q.values[i] = e.valueIn(c, q)
 		}
-		hasValue = hasValue || q.values[i] != nil || q.texts[i] != ""
+		hasValue = hasValue || q.values[i] != nil || q.texts[i] != "" || x.column() == "elect_ms" && whyNoValue(q, i, c) != ""
 	}
 	if !hasValue {
 		return nil
 	}
-	q.inPercent = !isText && estimate.SaysPercent(x.heading) && estimate.IsShare(q.compiled)
+	q.inPercent = q.compiled != nil && estimate.SaysPercent(x.heading) && estimate.IsShare(q.compiled)
 	return q
 }
 

@@ -29,7 +29,7 @@ type style struct {
 	sideBySide bool // otherwise each cell has its own line
 }
 
-// layOut returns the lines of the grid in the first style that fits. If the settings alone are too wide, letters stand for them.
+// layOut returns the lines of the grid in the first style that fits. If the settings alone are too wide, numbers stand for them.
 func (g *grid) layOut(all []quantityTexts) (lines []string) {
 	for _, s := range []style{{true, true}, {false, true}, {true, false}, {false, false}} {
 		if lines = g.linesIn(s, all); terminal.Widest(lines) <= terminal.Width {
@@ -38,23 +38,20 @@ func (g *grid) layOut(all []quantityTexts) (lines []string) {
 	}
 	names, groups := g.columnsIn(style{}, all)
 	var key []string
-	for range names {
-		widest := &names[0]
-		for i := range names {
-			if terminal.Widest(names[i].Texts) > terminal.Widest(widest.Texts) {
-				widest = &names[i]
-			}
-		}
-		key = append(key, abbreviate(widest)...)
-		if lines = pack(names, groups); terminal.Widest(lines) <= terminal.Width {
+	for terminal.Widest(lines) > terminal.Width && names != nil {
+		width := func(c terminal.Column) int { return terminal.Widest(c.Texts) }
+		widest := slices.MaxFunc(names, func(a, b terminal.Column) int { return width(a) - width(b) })
+		if width(widest) <= len("#10000") {
 			break
 		}
+		key = append(key, abbreviate(widest)...)
+		lines = pack(names, groups)
 	}
 	return append(lines, key...)
 }
 
 // abbreviate numbers the values of a column, and returns the lines that explain the numbers.
-func abbreviate(c *terminal.Column) (key []string) {
+func abbreviate(c terminal.Column) (key []string) {
 	var values []string
 	for i, text := range c.Texts {
 		if !slices.Contains(values, text) {

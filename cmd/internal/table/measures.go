@@ -65,9 +65,18 @@ func (m measure) is(other measure) bool {
 	return (factorA == factorB || isScaled) && a.String() == b.String()
 }
 
-// asMean returns the measure with the mean in place of the median.
+// asMean returns a default measure with the mean in place of the median.
 func (m measure) asMean() measure {
-	m.expression, m.heading = strings.Replace(m.expression, "median(", "mean(", 1), strings.Replace(m.heading, "median", "mean", 1)
+	mean := newMeasure(strings.Replace(m.expression, "median(", "mean(", 1))
+	mean.optional = m.optional
+	return mean
+}
+
+// ofAllRequests replaces the mean of the trials' median latencies, which is no mean latency. Other measures stay.
+func (m measure) ofAllRequests() measure {
+	if text := strings.NewReplacer("commit_p50", "write_latency", "read_p50", "read_latency").Replace(m.expression); text != m.expression {
+		return newMeasure(text)
+	}
 	return m
 }
 

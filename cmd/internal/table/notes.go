@@ -41,19 +41,24 @@ func (p *page) noteLines() (lines []string) {
 
 // legend explains the signs that the page has.
 func (p *page) legend() (texts []string) {
-	signs := "±, [ ]: 95% interval."
-	if p.hasTies {
-		signs += " " + noDifference + ": no difference shown."
+	var signs []string
+	explain := func(text string, isUsed bool) {
+		if isUsed {
+			signs = append(signs, text)
+		}
 	}
-	if p.hasPoints {
-		signs += " " + points + ": percentage points."
+	explain("±, [ ]: 95% interval.", p.hasIntervals)
+	explain(noDifference+": no difference shown.", p.hasTies)
+	explain(points+": percentage points.", p.hasPoints)
+	explain("All numbers: --verbose", !p.Verbose)
+	if signs != nil {
+		texts = append(texts, strings.Join(signs, " "))
 	}
-	if !p.Verbose {
-		signs += " All numbers: --verbose"
-	}
-	texts = append(texts, signs)
 	if slices.Min(p.stated) < results.LeastForInterval {
 		texts = append(texts, fmt.Sprintf("fewer than %d trials give no interval, and are not compared", results.LeastForInterval))
+	}
+	if p.hasCensored {
+		texts = append(texts, "censored: trials that ended before the measurement did, or whose value is a failed request")
 	}
 	if p.hasBounds {
 		texts = append(texts, `≥, "to", unknown: bounds, as the trials ended first (censored); a longer limit or observe may help`)

@@ -14,10 +14,10 @@ import (
 // A page is one attempt to print the summary. It collects what its texts need explained.
 type page struct {
 	*summary
-	rows, mostRows                int // the limit for each quantity, and the most that one has
-	notes                         footnotes
-	hasBounds, hasTies, hasPoints bool
-	hasOtherN                     bool // in the current grid
+	rows, mostRows                                           int // the limit for each quantity, and the most that one has
+	notes                                                    footnotes
+	hasIntervals, hasBounds, hasCensored, hasTies, hasPoints bool
+	hasOtherN                                                bool // in the current grid
 }
 
 // lines returns the table with some quantities, and with the first rows in which each has values.
@@ -46,11 +46,13 @@ func (p *page) gridLines(g *grid, kept []*quantity) []string {
 	var all []quantityTexts
 	var uniform []string
 	p.hasOtherN = false
+	varies := func(q *quantity) bool { _, isShared := p.sharedValue(q, g); return !isShared }
+	canMerge := len(g.rows) > 1 && slices.ContainsFunc(kept, varies) // some block must name the settings
 	for _, q := range kept {
 		switch value, isShared := p.sharedValue(q, g); {
 		case isShared && value == "":
-		case isShared && all != nil && len(g.rows) > 1:
-			uniform = append(uniform, wrap(q.heading+": "+p.entry(q, g.cells...)+" wherever measured")...)
+		case isShared && canMerge:
+			uniform = append(uniform, wrap(q.heading+": "+p.entry(q, g.cells...)+" throughout")...)
 		default:
 			all = append(all, p.textsOf(q, g))
 		}

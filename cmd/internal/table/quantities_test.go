@@ -28,7 +28,7 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		"rejected candidates": {jitter + probes + "observe = '4s'; " +
 			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "", election + ".*split vote", ""},
 		"another figure":              {far + crash, "mean(votes)", "^" + election + "mean votes", ""},
-		"a figure of a phase":        {crash, "mean(detect_ms)", "^" + election + "mean time to detect", ""},
+		"a figure of a phase":         {crash, "mean(detect_ms)", "^" + election + "mean time to detect", ""},
 		"reads at followers":          {reads, "", "^" + window, "election|needs"},
 		"reads and a figure":          {reads, "median(read_p50_ms)", "^" + window + "median read latency", ""},
 		"a requested column":          {reads + "columns = ['read_hops']", "mean(stale)", "hops per read", "also shows"},

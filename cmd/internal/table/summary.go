@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis/estimate"
 	"raftzab/internal/study/runner"
 	"raftzab/plots/figure"
 )
@@ -130,9 +131,9 @@ func (q *quantity) repeats(o *quantity) (isPositive bool) {
 	if q.tree().Unit() != "ms" || o.tree().Unit() != "ms" || q.tree().Function() != o.tree().Function() {
 		return false
 	}
+	describe := func(v *verdict.Value) string { return fmt.Sprint(v.X, estimate.OfValue(*v).Describe()) }
 	for i, a := range q.values {
-		b := o.values[i]
-		if (a == nil) != (b == nil) || a != nil && (a.Bounds != nil || a.X != b.X || a.N != b.N || a.Warnings != b.Warnings) {
+		if b := o.values[i]; (a == nil) != (b == nil) || a != nil && (math.IsInf(a.X, 0) || describe(a) != describe(b)) {
 			return false
 		}
 		isPositive = isPositive || a != nil && a.X > 0

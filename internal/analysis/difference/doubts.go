@@ -29,7 +29,7 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 	isOfRequests := c.Family == column.WriteLatency || c.Family == column.ReadLatency || c.Family == column.Staleness
 
 	if s.presupposesWork(c) {
-		undone := s.undoneWork(rows)
+		undone := s.undoneWork(rows, c)
 		add(undone != "", "measured while requests failed or stalled", undone)
 	}
 	if c.Family == column.Election && c.Unit == "ms" || c.Family == column.Outage || c.Family == column.Resumption || c.Name == "down_ms" {
@@ -38,6 +38,8 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 	}
 	add(isOfRequests && hasFault && settings.HasClosedLoop(s.Settings),
 		"a closed loop hides stalls, because a client sends nothing while it waits; workload.rate avoids this", "")
+	add(c.Family == column.Staleness && s.X == 0 && s.hasDistantReaders(),
+		"by default, clients are one network delay from their server, which hides brief staleness; see clients.delay", "")
 	add(c.Family == column.Visibility && s.Settings.Cluster.Observers > 0, "replication lag covers followers, and omits observers", "")
 	add(c.Name == "outage_ms" && hasFault && !settings.OnlyKillsLeader(s.Settings),
 		"failover time ends with the first successful write, and omits later stalls", "")
@@ -45,6 +47,13 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 	add(c.Name == analysis.LongestWait && s.X <= s.healthyStall(measure),
 		"even without an outage, a write stall lasts one write latency plus one probe interval", "")
 	return all
+}
+
+// hasDistantReaders reports whether a default lets a follower catch up while a local read is on its way.
+func (s Side) hasDistantReaders() bool {
+	x := s.Settings
+	return x.Workload.ReadMode == "local" && settings.ReadersAttach(x) != "leader" && x.Workload.Reads < 1 &&
+		x.Clients.Delay == nil && x.Readers.Delay == nil && x.Cluster.Regions == nil
 }
 
 // presupposesWork reports whether failing requests can flatter a column. A system that accepts no writes, for example,
@@ -66,7 +75,7 @@ const (
 )
 
 // undoneWork describes the requests that a cell did not serve in time, or returns "".
-func (s Side) undoneWork(rows []*results.Trial) string {
+func (s Side) undoneWork(rows []*results.Trial, c results.Column) string {
 	var parts []string
 	failed := func(requests string) {
 		var part, all float64
@@ -81,7 +90,7 @@ func (s Side) undoneWork(rows []*results.Trial) string {
 	}
 	failed("reads")
 	failed("writes")
-	if parts != nil {
+	if parts != nil || c.Family == column.WriteLatency {
 		return strings.Join(parts, " and ")
 	}
 	stall := meanOf(rows, "commit_p99_ms") // patient clients sit out an outage without a failure

@@ -14,20 +14,25 @@ import (
 
 const writeEqual = `Set conditions = "equal"`
 
-// canEqualize reports whether the shorthand would set a key in all the cells.
-func (g groups) canEqualize(key string) bool {
+// equalRemedy returns the shorthand as a remedy, if it would set a key in all the cells. Otherwise it returns "".
+func (g groups) equalRemedy(key string) (remedy string) {
 	for _, c := range g.all() {
 		all := settings.EqualConditions(c.Settings, c.writing().hasOneSystem, c.wrote)
-		if c.wrote("conditions") || !slices.ContainsFunc(all, func(x settings.Condition) bool { return x.Key == key }) {
-			return false
+		i := slices.IndexFunc(all, func(x settings.Condition) bool { return x.Key == key })
+		if i < 0 || c.wrote("conditions") {
+			return ""
 		}
+		remedy = writeEqual + ", which sets " + all[i].String()
 	}
-	return g.rejection(writeEqual) == ""
+	if g.rejection(remedy) != "" {
+		return ""
+	}
+	return remedy
 }
 
 // Merged returns the warnings for the terminal. Those that have the shorthand as their remedy become one.
 func Merged(all []Warning) []Warning {
-	isCured := func(w Warning) bool { return w.Remedy == writeEqual }
+	isCured := func(w Warning) bool { return strings.HasPrefix(w.Remedy, writeEqual) }
 	var names, sentences []string
 	for _, w := range all {
 		if isCured(w) {

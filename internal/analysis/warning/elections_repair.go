@@ -33,7 +33,7 @@ var backoff = &kind{
 		return c.hasRow(func(t *results.Trial) bool { return c.afterRepairMS(t, column, cut) > notableWaitMS })
 	},
 	sentence: says("Times include the wait for TCP's next retransmission after a partition, which can be as long as the partition"),
-	remedy:   `Real deployments wait just as long; to shorten the wait, set network.rto_max = "1s"`,
+	remedy:   `Real deployments wait just as long; to limit the wait to a second, set network.rto_max = "1s"`,
 	remedyFor: func(g groups) string {
 		for _, c := range g.all() {
 			if c.missedCap() {

@@ -35,8 +35,8 @@ func (k *kind) remedyIn(g groups, columns []string) string {
 	remedy := k.remedy
 	if k.remedyFor != nil && k.remedyFor(g) != "" {
 		remedy = k.remedyFor(g)
-	} else if k.condition != "" && !raisesRelaxedSessions(k, columns) && g.canEqualize(k.condition) {
-		remedy = writeEqual
+	} else if k.condition != "" && !raisesRelaxedSessions(k, columns) {
+		remedy = cmp.Or(g.equalRemedy(k.condition), remedy)
 	}
 	if hopeless := slices.DeleteFunc(g.all(), (*cell).mayKeepMajority); len(hopeless) > 0 && longerTrial.MatchString(remedy) {
 		if len(hopeless) == len(g.all()) {
@@ -67,6 +67,9 @@ func (g groups) feasible(remedy string) string {
 		return remedy
 	}
 	key, end := remedy[keys[0][2]:keys[0][3]], keys[len(keys)-1][1]
+	if strings.Contains(key, "[") && !strings.Contains(reason, "limit") { // only the scenario's own list has this name
+		return strings.ReplaceAll(remedy, " = ", " to ") + ", in the case or run that has the fault"
+	}
 	limit := groups{{cells: g.first().scenario.cells}}.most(func(c *cell) float64 { return time.Duration(c.Limit).Seconds() })
 	for factor := 2.0; factor <= 64 && strings.Contains(reason, "limit"); factor *= 2 {
 		longer := fmt.Sprintf(`%s and limit = "%.0fs"%s`, advisedLimit.ReplaceAllString(remedy[:end], ""), factor*limit, remedy[end:])

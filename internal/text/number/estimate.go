@@ -65,20 +65,21 @@ func (e Estimate) String() string {
 	return t.String()
 }
 
-// Short is like String, for a crowded table. It gives a narrow interval by its longer side, as in "271 ±4%", and rounds that up.
+// Short is like String, for a crowded table. It gives a narrow and even interval by its longer side, as in "271 ±4%", and rounds that up.
 // A percentage keeps its brackets, because per cent of a percentage would be ambiguous.
 func (e Estimate) Short() string {
-	const widest = 50 // per cent
+	const widest, mostSkew = 50, 15 // per cent of the value
 	t := e.Texts()
 	if !e.IsExact() || t.Brackets() == "" || e.HasOpenEnd() {
 		return e.String()
 	}
 	r := e.Interval
-	side := 100 * max(r.High-e.Value, e.Value-r.Low) / math.Abs(e.Value)
+	above, below := 100*(r.High-e.Value)/math.Abs(e.Value), 100*(e.Value-r.Low)/math.Abs(e.Value)
+	side := max(above, below)
 	switch {
 	case e.Unit == Percent && r.High-r.Low >= 3 && shareDecimals(e.Value, 100) == 0:
 		return e.WithDecimals(0).String()
-	case e.Unit == Percent || side > widest:
+	case e.Unit == Percent || side > widest || math.Abs(above-below) > mostSkew:
 		return e.String()
 	case e.Value > 0.9 && e.Value < 1: // one per cent can be all that an availability lacks
 		return t.Value + " ±" + roundWith(math.Ceil, side, 1) + Percent
