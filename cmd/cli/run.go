@@ -60,9 +60,9 @@ If only a scenario's text or figures have changed, the results are updated witho
 --slurm N submits a job array of N shards, plus a job that merges them and draws the figures. You can then close the
 terminal. Repeating the command shows the progress and resubmits any missing or failed shards.
 
-The output shows the statistics that the scenario's figures plot, or otherwise a few that suit its faults and workload,
-and compares each system with the first. When several scenarios run, each gets one line and the three main scenarios get
-a short answer. --verbose prints all numbers, with their expressions as headings.`,
+The table has one line for each setting, and gives each system's change from the first. When several scenarios run, each
+gets one line and the three main scenarios get a short answer. --verbose prints all numbers, with their expressions as
+headings.`,
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -35,7 +35,7 @@ func TwoGroups(s metric.Sample) (lower, upper metric.Sample) {
 		}
 		toMedians := s[i-1] - s[:i].Median() + s[i:].Median() - s[i]
 		isTenfold := gap > 9*below && (below > 0 || gap > toMedians)
-		if isTenfold || smaller >= len(s)/5 && gap > 2*toMedians && gap > below/2 || i == atMedian && gap > toMedians/2 {
+		if isTenfold || smaller >= len(s)/5 && gap > 2*toMedians && gap > below/2 || i == atMedian && gap > max(toMedians/2, below/10) {
 			lower, upper, widest = s[:i], s[i:], gap
 		}
 	}

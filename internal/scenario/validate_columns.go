@@ -72,10 +72,13 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 	if len(s.Faults) == 0 && lacking(cell, column.StalenessWindow) == nil && !x.isBuiltIn() {
 		names = append(names, column.StalenessWindow)
 	}
-	for _, name := range []string{column.Changing, column.UnreadServers, column.NoMajority} {
+	for _, name := range []string{column.Changing, column.UnreadServers} {
 		if lacking(cell, name) == nil && !x.isBuiltIn() {
 			names = append(names, name)
 		}
+	}
+	if len(s.Faults)+len(s.Cluster.Absent) > 0 && !x.isBuiltIn() {
+		names = append(names, column.NoMajority)
 	}
 	// The variant's code can switch on PreVote or CheckQuorum too, so the settings cannot rule this column out.
 	if own != nil && own.Protocol == "raft" {

@@ -53,11 +53,10 @@ func (p *page) change(q *quantity, cell, base int) string {
 	}
 	a, b, gap := q.values[cell], q.values[base], q.inUnit(r.Difference)
 	gap.Signed = true
-	unit := ""
+	text, unit := signed(gap.Value, 2), ""
 	if q.inPercent {
-		unit = points
+		text, unit = signed(gap.Value, 1)+points, points
 	}
-	text := signed(gap.Value, 2) + unit
 	switch {
 	case r.Finding == difference.NotCompared:
 		return withMarks(notCompared, p.notes.mark("not compared: "+r.Reason, "", ""))
@@ -65,16 +64,18 @@ func (p *page) change(q *quantity, cell, base int) string {
 		return withMarks(noDifference, p.notes.mark("no difference shown: "+r.Reason, "", ""))
 	case r.Finding == difference.None:
 		text = noDifference
-	case r.AtLeast && gap.Value > 0:
-		text = strings.Replace(number.Bounded(gap.Value, math.Inf(1), 3), " ", " +", 1) + unit
 	case r.AtLeast:
-		text = number.Bounded(math.Inf(-1), gap.Value, 3) + unit
+		text = number.Bounded(math.Inf(-1), gap.Value, 3)
+		if gap.Value > 0 {
+			text = strings.Replace(number.Bounded(gap.Value, math.Inf(1), 3), " ", " +", 1)
+		}
+		text = withMarks(text+unit, p.notes.mark("the distance between the two intervals, because a value is only a bound", "", ""))
 	case q.inPercent, b.X <= 0, a.X < 0, a.Provisional, b.Provisional: // for the last two, a ratio would only measure the observation
 	default:
 		text = relative(a.X / b.X)
 	}
 	p.hasTies = p.hasTies || text == noDifference
-	p.hasPoints = p.hasPoints || strings.HasSuffix(text, points)
+	p.hasPoints = p.hasPoints || strings.Contains(text, points)
 	if p.Verbose && gap.Interval != nil && !(estimate.NoneSeen(q.expression, *a) && estimate.NoneSeen(q.expression, *b)) {
 		text += " (" + gap.String() + ")"
 	}

@@ -2,6 +2,7 @@ package table
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"raftzab/bench/fault"
@@ -86,6 +87,14 @@ func TestOneSystemIsComparedAlongOneDimension(t *testing.T) {
 func TestASystemThatAKeyDoesNotAffectIsInEachOfItsRows(t *testing.T) {
 	cells := append(sweep([]string{"raft"}, []string{""}, []string{"1ms", "2ms"}), sweep([]string{"etcd", "zab"}, []string{""}, []string{""})[1])
 	wantText(t, printCells("", cells...), "1ms 450 [100, 800] 1350 ±26% 3× 2ms 450 [100, 800] 1350 ±26% 3×")
+}
+
+func TestAValueThatOnlyOneSystemHasIsNotStatedForAll(t *testing.T) {
+	cells := sweep([]string{"raft", "zab"}, []string{""}, []string{"1ms", "2ms"})
+	for _, rows := range slices.Concat(cells[0].trials, cells[2].trials) {
+		rows[0].FailedPreVotes = 1
+	}
+	wantText(t, printCells("", cells...), "pre-vote (%): 100 [68, 100] wherever measured, which is only in Raft")
 }
 
 func TestAMeanWithTheOppositeOrderIsAFootnote(t *testing.T) {

@@ -62,6 +62,8 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 		text = number.Unknown
 	case !s.Verbose && estimate.NoneSeen(q.expression, *v): // the interval would only say what more trials could show
 		text = "0"
+	case !s.Verbose && e.IsExact() && s.isConstant(q, cell): // the same holds for a count that never varied
+		text = number.Format(e.Value)
 	case s.Verbose, !q.inPercent && estimate.IsShare(q.compiled) && passesOne:
 		text = e.String()
 	default:
@@ -81,6 +83,16 @@ func (s *summary) valueOf(q *quantity, cell int) (text, counts string) {
 		return text, ""
 	}
 	return text, " (" + strings.Join(parts, ", ") + ")"
+}
+
+// isConstant reports whether a quantity is the mean of equal values.
+func (s *summary) isConstant(q *quantity, cell int) bool {
+	x := q.tree().Statistic()
+	if x.Name != "mean" || !x.IsBare() || x.OfRequests() {
+		return false
+	}
+	values := s.Cells[cell].ProbedSample(x.Column).Upper.Sample
+	return len(values) > 0 && values[0] == values[len(values)-1]
 }
 
 // entry returns the value that some cells share, with the signs of their warnings and the marks of their footnotes.

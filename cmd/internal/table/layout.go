@@ -32,7 +32,8 @@ type style struct {
 // layOut returns the lines of the grid in the first style that fits. If the settings alone are too wide, numbers stand for them.
 func (g *grid) layOut(all []quantityTexts) (lines []string) {
 	for _, s := range []style{{true, true}, {false, true}, {true, false}, {false, false}} {
-		if lines = g.linesIn(s, all); terminal.Widest(lines) <= terminal.Width {
+		lines = g.linesIn(s, all)
+		if terminal.Widest(lines) <= terminal.Width {
 			return lines
 		}
 	}

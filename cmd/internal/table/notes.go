@@ -73,11 +73,12 @@ func (p *page) legend() (texts []string) {
 
 // countNotes returns a note for each way in which trials did not go as planned.
 func (s *summary) countNotes() (all []*note) {
+	total := func(c runner.Cell) int { return c.Trials() + c.Failed }
 	add := func(text string, count func(runner.Cell) int) {
 		n := &note{text: text}
 		for i, c := range s.Cells {
 			if k := count(c); k > 0 {
-				n.add(fmt.Sprintf("%d of %d", k, c.Trials()+c.Failed), s.nameOf(i))
+				n.add(fmt.Sprintf("%d of %d", k, total(c)), s.nameOf(i))
 			}
 		}
 		if n.details != nil {
@@ -96,12 +97,13 @@ func (s *summary) countNotes() (all []*note) {
 		_, noFault := c.LeftOut()
 		return noFault
 	})
-	add("trials in which a running server neither led nor followed in the last third of observe time", func(c runner.Cell) int {
-		return c.Count(func(t *results.Trial) bool { return t.Outside > 0 })
-	})
 	if s.quantities == nil && all == nil {
-		add("trials that measured nothing (add a fault or a workload)", func(c runner.Cell) int { return c.Trials() })
+		add("trials that measured nothing (add a fault or a workload)", total)
 	}
+	total = func(c runner.Cell) int { return c.Counted() }
+	add("trials in which a running server neither led nor followed in the last third of observe time", func(c runner.Cell) int {
+		return count(c, func(t *results.Trial) bool { return t.Outside > 0 })
+	})
 	return all
 }
 

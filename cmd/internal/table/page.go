@@ -52,7 +52,7 @@ func (p *page) gridLines(g *grid, kept []*quantity) []string {
 		switch value, isShared := p.sharedValue(q, g); {
 		case isShared && value == "":
 		case isShared && canMerge:
-			uniform = append(uniform, wrap(q.heading+": "+p.entry(q, g.cells...)+" throughout")...)
+			uniform = append(uniform, wrap(q.heading+": "+p.entry(q, g.cells...)+" "+p.extentOf(q, g))...)
 		default:
 			all = append(all, p.textsOf(q, g))
 		}
@@ -87,11 +87,32 @@ func (s *summary) sharedValue(q *quantity, g *grid) (value string, isShared bool
 	return value, true
 }
 
+// extentOf says which cells of a grid have a quantity.
+func (s *summary) extentOf(q *quantity, g *grid) string {
+	having := slices.DeleteFunc(slices.Clone(g.cells), func(i int) bool { return !s.has(q, i) })
+	if len(having) == len(g.cells) {
+		return "throughout"
+	}
+	var systems []string
+	for _, i := range having {
+		systems = warning.Union(systems, s.dimensions[0].names[i:i+1])
+	}
+	if len(systems) == len(s.dimensions[0].split(g.cells)) {
+		return "wherever measured"
+	}
+	return "wherever measured, which is only in " + warning.JoinWords(systems)
+}
+
+func (s *summary) has(q *quantity, cell int) bool {
+	text, _ := s.valueOf(q, cell)
+	return text != ""
+}
+
 func (p *page) textsOf(q *quantity, g *grid) quantityTexts {
 	t, filled := quantityTexts{heading: q.heading}, 0
 	for _, r := range g.rows {
 		entries, changes, base := make([]string, len(r)), make([]string, len(r)), r.cells()[0]
-		if slices.ContainsFunc(r.cells(), func(i int) bool { text, _ := p.valueOf(q, i); return text != "" }) {
+		if slices.ContainsFunc(r.cells(), func(i int) bool { return p.has(q, i) }) {
 			filled++
 		}
 		for column, cell := range r {

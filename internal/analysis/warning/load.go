@@ -76,7 +76,7 @@ var failedRequests = &kind{
 		if len(unstable) == len(g.all()) {
 			return forServers + ", or lower the load"
 		}
-		return forServers + ". Other cells kept their leader. " + forClients
+		return forServers + ". Other cells had no leader change. " + forClients
 	},
 }
 

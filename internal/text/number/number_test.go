@@ -93,3 +93,19 @@ func TestFieldsHaveTheDigitsThatATableNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShortFormContainsItsIntervalOrKeepsTheBrackets(t *testing.T) {
+	for want, e := range map[string]Estimate{
+		"346 ±4%":        {Value: 346, Interval: &Range{338, 358}},
+		"657 ±1%":        {Value: 657.3, Interval: &Range{657.1, 657.4}},
+		"0.9987 ±0.04%":  {Value: 0.9987, Interval: &Range{0.9984, 0.999}},
+		"208":            {Value: 208, Interval: &Range{208, 208}},
+		"352 [239, 353]": {Value: 352, Interval: &Range{239, 353}},
+		"100 [40, 160]":  {Value: 100, Interval: &Range{40, 160}},
+		"7 [3, 14]":      {Value: 7, Interval: &Range{3.4, 13.7}, Unit: Percent},
+	} {
+		if got := e.Short(); got != want {
+			t.Errorf("%s is shortened to %q, want %q", e, got, want)
+		}
+	}
+}
