@@ -13,7 +13,7 @@ import (
 	"raftzab/results"
 )
 
-// A rank orders the quantities of the table. A long table loses them from the end, except for the essential ones.
+// A rank orders the quantities of the table. A long table keeps the essential ones.
 type rank int
 
 const (

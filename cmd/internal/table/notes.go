@@ -30,10 +30,10 @@ func (p *page) noteLines() (lines []string) {
 	for i, n := range p.notes {
 		lines = append(lines, n.lines(superscript(i+1)+" ", most)...)
 	}
-	for _, n := range p.countNotes() {
+	for _, n := range p.counts {
 		lines = append(lines, n.lines("", most)...)
 	}
-	for _, text := range slices.Concat(p.conditionNotes(), p.legend(), p.quantityNotes(), modelNotes(p.Cells)) {
+	for _, text := range slices.Concat(p.conditions, p.legend(), p.explanations) {
 		lines = append(lines, wrap(text)...)
 	}
 	return lines

@@ -14,10 +14,11 @@ import (
 // A page is one attempt to print the summary. It collects what its texts need explained.
 type page struct {
 	*summary
-	rows, mostRows                                           int // the limit for each quantity, and the most that one has
-	notes                                                    footnotes
+	rows, mostRows int // the limit for each quantity, and the most that one has
+	notes          footnotes
+	hasOtherN      bool // a value of the current grid states its own n
+
 	hasIntervals, hasBounds, hasCensored, hasTies, hasPoints bool
-	hasOtherN                                                bool // in the current grid
 }
 
 // lines returns the table with some quantities, and with the first rows in which each has values.

@@ -48,6 +48,10 @@ type summary struct {
 	quantities []*quantity
 	stated     []int                // by cell: the number of trials that the title states
 	affectedBy map[string]*quantity // by column; see affected
+
+	// These notes are the same on every page.
+	counts                   []*note
+	conditions, explanations []string
 }
 
 func newSummary(e *estimator, o Options) *summary {
@@ -63,6 +67,8 @@ func newSummary(e *estimator, o Options) *summary {
 func (s *summary) print(out io.Writer) {
 	s.countTrials()
 	s.mergeEqualQuantities()
+	s.counts, s.conditions = s.countNotes(), s.conditionNotes()
+	s.explanations = append(s.quantityNotes(), modelNotes(s.Cells)...)
 	kept, rows := s.quantities, math.MaxInt
 	if !s.Verbose {
 		rows = screen
