@@ -77,7 +77,11 @@ func (p *page) change(q *quantity, cell, base int) string {
 	p.hasTies = p.hasTies || text == noDifference
 	p.hasPoints = p.hasPoints || strings.Contains(text, points)
 	if p.Verbose && gap.Interval != nil && !(estimate.NoneSeen(q.expression, *a) && estimate.NoneSeen(q.expression, *b)) {
-		text += " (" + gap.String() + ")"
+		if text == signed(gap.Value, 2) { // it is in the same unit
+			text = gap.String()
+		} else {
+			text += " (" + gap.String() + ")"
+		}
 	}
 	if r.Finding != difference.None && p.meansDisagree(q, cell, base, gap.Value) {
 		means := estimate.OfValue(*q.mean.values[cell]).Short() + " against " + estimate.OfValue(*q.mean.values[base]).Short()

@@ -82,9 +82,13 @@ func withMarks(text string, marks ...string) string {
 	if last, _ := utf8.DecodeLastRuneInString(text); unicode.IsDigit(last) {
 		text += " "
 	}
-	return strings.TrimSpace(text + strings.Join(marks, " "))
+	return strings.TrimSpace(text + strings.Join(slices.SortedFunc(slices.Values(marks), byNumber), " "))
 }
 
+const superscripts = "⁰¹²³⁴⁵⁶⁷⁸⁹"
+
+func byNumber(a, b string) int { return strings.Index(superscripts, a) - strings.Index(superscripts, b) }
+
 func superscript(n int) string {
-	return strings.Map(func(digit rune) rune { return []rune("⁰¹²³⁴⁵⁶⁷⁸⁹")[digit-'0'] }, strconv.Itoa(n))
+	return strings.Map(func(digit rune) rune { return []rune(superscripts)[digit-'0'] }, strconv.Itoa(n))
 }

@@ -126,7 +126,7 @@ func read(t *testing.T, figure string, cells []testCell) (all reading, checked i
 			base := unit * recompute(q.expression, cells[r.cells()[0]])
 			for column, cell := range r {
 				value, _ := s.valueOf(q, cell)
-				x, change := unit*recompute(q.expression, cells[cell]), strings.TrimRight(texts.changes[k][column], " ⁰¹²³⁴⁵⁶⁷⁸⁹")
+				x, change := unit*recompute(q.expression, cells[cell]), strings.TrimRight(texts.changes[k][column], " "+superscripts)
 				all[fmt.Sprint(q.expression, cell)] = value + " " + change
 				if math.IsNaN(x) || value == "" {
 					continue

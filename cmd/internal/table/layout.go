@@ -38,11 +38,12 @@ func (g *grid) layOut(all []quantityTexts) (lines []string) {
 		}
 	}
 	names, groups := g.columnsIn(style{}, all)
+	const shortName = 15 // as long as the name of a system
 	var key []string
 	for terminal.Widest(lines) > terminal.Width && names != nil {
 		width := func(c terminal.Column) int { return terminal.Widest(c.Texts) }
 		widest := slices.MaxFunc(names, func(a, b terminal.Column) int { return width(a) - width(b) })
-		if width(widest) <= len("#10000") {
+		if width(widest) <= shortName {
 			break
 		}
 		key = append(key, abbreviate(widest)...)

@@ -16,7 +16,7 @@ func (s *summary) recordWarnings() {
 			switch v := q.values[i]; {
 			case q.texts[i] != "":
 				s.Warnings.AddRecovered(c.ID, "", columns...)
-			case v == nil || whyNoValue(q, i, c) == noElection:
+			case v == nil || whyNoValue(q, i, c) != "" && !s.Verbose: // words stand in its place
 			case v.NotRecovered > 0:
 				s.Warnings.Add(c.ID, v.Warning, columns...)
 			default:

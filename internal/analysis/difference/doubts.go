@@ -36,7 +36,7 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 		lost := meanOf(rows, column.NoMajority)
 		add(lost > 0, "the faults left no majority running and connected", "for "+number.Format(lost)+" ms per trial")
 	}
-	add(isOfRequests && hasFault && settings.HasClosedLoop(s.Settings),
+	add(isOfRequests && hasFault && settings.HasClosedLoop(s.Settings) && !strings.Contains(s.Warnings, "coordinated-omission"),
 		"a closed loop hides stalls, because a client sends nothing while it waits; workload.rate avoids this", "")
 	add(c.Family == column.Staleness && s.X == 0 && s.hasDistantReaders(),
 		"by default, clients are one network delay from their server, which hides brief staleness; see clients.delay", "")
