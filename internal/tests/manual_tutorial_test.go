@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode"
 
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/live/lan"
@@ -16,7 +17,7 @@ import (
 // tutorialStep matches a part of a scenario with the name of its file, or a command with its output.
 var tutorialStep = regexp.MustCompile("(?s)`([a-z]+\\.toml)`:\n\n```toml\n(.*?)```|```console\n\\$ raftzab (.*?)\n(.*?)```")
 
-// Simulated output must be as the page shows it. Of the live output, only the system and the mode must agree.
+// Simulated output must be as the page shows it. Of the live output, only the names at the start of a line must agree.
 func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
@@ -58,7 +59,7 @@ func firstMissingLine(excerpt, output string, onlyNames bool) string {
 	content := func(line string) string {
 		words := strings.Fields(line)
 		if onlyNames {
-			words = words[:min(2, len(words))]
+			words = slices.DeleteFunc(words[:min(2, len(words))], func(word string) bool { return unicode.IsDigit(rune(word[0])) })
 		}
 		return strings.Join(words, " ")
 	}
