@@ -92,19 +92,41 @@ func describeRuns(all []reading) string {
 	return strings.TrimSpace(text)
 }
 
-// namingOf names readings by the first dimension that determines their run, or else by all dimensions.
+// namingOf names readings by the first dimension that determines their run, or else by as few dimensions as it finds.
 func namingOf(all []reading) func(reading) string {
-	for i := range all[0].names {
-		runs := map[string]string{}
-		conflicts := func(r reading) bool {
-			runs[r.names[i]] = cmp.Or(runs[r.names[i]], r.run)
-			return runs[r.names[i]] != r.run || r.names[i] == ""
-		}
-		if !slices.ContainsFunc(all, conflicts) {
-			return func(r reading) string { return r.names[i] }
+	by := func(dimensions ...int) func(reading) string {
+		return func(r reading) string {
+			var names []string
+			for _, i := range dimensions {
+				names = append(names, r.names[i])
+			}
+			if len(names) == 1 {
+				return names[0]
+			}
+			return "(" + joinParts(names...) + ")"
 		}
 	}
-	return func(r reading) string { return "(" + joinParts(slices.Clone(r.names)...) + ")" }
+	determines := func(nameOf func(reading) string) bool {
+		runs := map[string]string{}
+		return !slices.ContainsFunc(all, func(r reading) bool {
+			name := nameOf(r)
+			runs[name] = cmp.Or(runs[name], r.run)
+			return runs[name] != r.run || name == ""
+		})
+	}
+	var needed []int
+	for i := range all[0].names {
+		if determines(by(i)) {
+			return by(i)
+		}
+		needed = append(needed, i)
+	}
+	for i := len(needed) - 1; i >= 0; i-- {
+		if fewer := slices.Delete(slices.Clone(needed), i, i+1); determines(by(fewer...)) {
+			needed = fewer
+		}
+	}
+	return by(needed...)
 }
 
 var lastUnit = regexp.MustCompile(`( \([^()]*\))?$`)
