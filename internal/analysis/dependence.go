@@ -72,8 +72,11 @@ func (c *Cell) CompareWithReplaced(column string, replaced []results.Trial) (fin
 	// Even without a disturbance, each further attempt draws other timeouts, and so moves the mean.
 	n := float64(len(reported))
 	standardError := math.Sqrt(2*float64(len(firstAttempts))*squares(reported)/(n-1)) / n
-	difference := first.Mean() - reported.Mean()
-	if math.Abs(difference) <= max(2*standardError, relevantShare*reported.Mean()) || difference < 0 && atLeast != "" {
+	difference, least := first.Mean()-reported.Mean(), max(2*standardError, relevantShare*reported.Mean())
+	switch {
+	case atLeast != "" && difference <= least: // the attempt could have taken any longer time
+		return averages(column, reported) + ", but a disturbed attempt that had not finished was replaced"
+	case math.Abs(difference) <= least:
 		return ""
 	}
 	return fmt.Sprintf("%s, but %s%s ms before disturbed trials were replaced", averages(column, reported), atLeast, number.Format(first.Mean()))

@@ -58,13 +58,14 @@ func TestAReplacedAttemptIsNotComparedWithAFewTrials(t *testing.T) {
 }
 
 func TestAnUnfinishedAttemptCountsWithItsBound(t *testing.T) {
-	for bound, want := range map[float64]string{100: "", 60_000: "the failover time averages 1972 ms, but at least 2942 ms before"} {
+	for bound, want := range map[float64]string{100: "the failover time averages 1972 ms, but a disturbed attempt that had not finished",
+		60_000: "the failover time averages 1972 ms, but at least 2942 ms before"} {
 		var list states.List
 		list.AddBound("outage_ms", bound)
 		attempt := results.NewTrial()
 		attempt.Trial, attempt.Outcome, attempt.States = 3, results.OK, list.String()
 		got := liveTrials(1, 1).CompareWithReplaced("outage_ms", []results.Trial{attempt})
-		if !strings.HasPrefix(got, want) || want == "" && got != "" {
+		if !strings.HasPrefix(got, want) {
 			t.Errorf("an attempt of at least %v ms gives the finding %q, want %q", bound, got, want)
 		}
 	}

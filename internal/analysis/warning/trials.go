@@ -63,17 +63,17 @@ var replacedAttempts = dependence(&kind{
 func dependence(k *kind, control func(c *cell, column string) string) *kind {
 	findingIn := func(c *cell, columns ...string) (finding string) {
 		for _, column := range columns {
-			if c.Mode == "live" && finding == "" && strings.HasSuffix(column, "_ms") {
-				finding = control(c, cmp.Or(medianOfRequests[column], column))
+			column = cmp.Or(medianOfRequests[column], column)
+			if c.Mode == "live" && finding == "" && slices.Contains(analysis.MainTimes, column) {
+				finding = control(c, column)
 			}
 		}
 		return finding
 	}
 	k.columns = allColumns
-	k.class = where(func(c *cell) bool { return findingIn(c, analysis.MainTimes...) != "" })
-	k.affects = func(c *cell, column string) bool { return findingIn(c, column) != "" }
+	k.class = func(c *cell) string { return findingIn(c, analysis.MainTimes...) }
 	k.sentence = func(g groups) string { return "The measurement procedure affects a result of " + g.first().Title() }
-	k.example = func(g groups, columns []string) string { return findingIn(g.first(), columns...) }
+	k.example = func(g groups, columns []string) string { return cmp.Or(findingIn(g.first(), columns...), g[0].class) }
 	return k
 }
 

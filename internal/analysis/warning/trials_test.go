@@ -7,7 +7,7 @@ import (
 	"raftzab/results"
 )
 
-func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
+func TestDependentTrialsGiveAShownTimeAsTheirExample(t *testing.T) {
 	d := &results.Data{Run: results.Run{Corrections: Corrections()}}
 	d.Manifest.Cells = []results.Cell{{Mode: "live", System: "zab", Settings: []byte(`{"Workload": {"Clients": 1, "Reads": 0.5}}`)}}
 	for i := range 60 {
@@ -21,7 +21,7 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 		row.CommitP50 = row.ElectMS
 		d.Trials = append(d.Trials, row)
 	}
-	for shown, want := range map[string]string{"leader": "", "stale": "", "vote_ms": "", "commit_p99_ms": "",
+	for shown, want := range map[string]string{"leader": "election latency averages",
 		"elect_ms": "the election latency averages 103 ms in the first trial", "write_latency_ms": "write latency averages"} {
 		sheet, got := In(d).Sheet(), ""
 		sheet.AddAll(shown)
@@ -30,7 +30,7 @@ func TestDependentTrialsConcernOnlyTheTimesThatDiffer(t *testing.T) {
 				got = w.Text
 			}
 		}
-		if !strings.Contains(got, want) || want == "" && got != "" {
+		if !strings.Contains(got, want) {
 			t.Errorf("a figure of %s has the warning %q, want one about %q", shown, got, want)
 		}
 	}
