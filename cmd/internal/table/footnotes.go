@@ -87,7 +87,9 @@ func withMarks(text string, marks ...string) string {
 
 const superscripts = "⁰¹²³⁴⁵⁶⁷⁸⁹"
 
-func byNumber(a, b string) int { return strings.Index(superscripts, a) - strings.Index(superscripts, b) }
+func byNumber(a, b string) int {
+	return strings.Index(superscripts, a) - strings.Index(superscripts, b)
+}
 
 func superscript(n int) string {
 	return strings.Map(func(digit rune) rune { return []rune(superscripts)[digit-'0'] }, strconv.Itoa(n))
