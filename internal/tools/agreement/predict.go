@@ -13,6 +13,7 @@ import (
 	"raftzab/experiments"
 	"raftzab/internal/analysis"
 	"raftzab/internal/analysis/warning"
+	"raftzab/internal/column"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/number"
@@ -111,6 +112,9 @@ func (c *cell) fingerprint(ctx context.Context) (string, error) {
 	s.Added = slices.DeleteFunc(slices.Clone(s.Added), func(name string) bool {
 		return name == analysis.LongestWait || name == "failed_prevotes"
 	})
+	for i := range s.Cells { // the faults alone decide this one
+		s.Cells[i].DefaultColumns = slices.DeleteFunc(s.Cells[i].DefaultColumns, func(name string) bool { return name == column.NoMajority })
+	}
 	trials, err := runner.Fingerprint(ctx, s)
 	revision := warning.Revision("sim", c.system, c.fault != "")
 	return owned.Sum(fmt.Appendf(c.scenario(), "%s %d", trials, revision))[:16], err
