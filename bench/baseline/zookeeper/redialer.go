@@ -37,6 +37,12 @@ func (r *redialer) wait() {
 	}
 }
 
+func (r *redialer) isBlocked() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.unblocked != nil
+}
+
 // unblock records that the server has accepted a session. It releases all waiting sessions.
 func (r *redialer) unblock() {
 	r.mu.Lock()

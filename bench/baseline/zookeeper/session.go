@@ -24,8 +24,8 @@ const (
 
 // A session is one client's go-zookeeper/zk connection. It always connects to the same server.
 //
-// Submitting a request never blocks. If there is no connection, the session refuses the request at once. The
-// library would queue the request instead.
+// Submitting a request never blocks. If there is no connection, the session refuses the request at once, where
+// the library would queue it. Only the first attempt to connect makes requests wait, as in package clientconn.
 //
 // The library's calls block, so each request has its own goroutine. A request starts only after the previous
 // request has been written to the socket. So requests stay in order, although many can be in flight.
@@ -40,6 +40,9 @@ type session struct {
 	queue   chan *pendingRequest
 	up      atomic.Bool                    // the server has accepted the session
 	sending atomic.Pointer[pendingRequest] // request that the library has not yet fully written
+
+	opened     chan struct{} // closed when the first attempt to connect has ended
+	endOpening func()        // closes it, once
 
 	serverLines func(protocols.Configuration) []string
 
@@ -64,7 +67,11 @@ type pendingRequest struct {
 type dialer func(timeout time.Duration) (net.Conn, error)
 
 func newSession(node protocols.NodeID, dial dialer, redialer *redialer, in *inbox) (*session, error) {
-	s := &session{node: node, in: in, queue: make(chan *pendingRequest, queueLength)}
+	s := &session{node: node, in: in, queue: make(chan *pendingRequest, queueLength), opened: make(chan struct{})}
+	s.endOpening = sync.OnceFunc(func() { close(s.opened) })
+	if redialer.isBlocked() { // the server refuses the other sessions too
+		s.endOpening()
+	}
 	s.server = &pinnedProvider{open: dial, redialer: redialer, session: s}
 	var err error
 	s.client, err = s.server.connect(s.onEvent)
@@ -81,7 +88,7 @@ func (s *session) submit(r bench.Request) {
 	if r.Op == kv.Get && r.Mode == protocols.ReadSync {
 		a.packets = 2
 	}
-	if !s.up.Load() {
+	if s.isOpened() && !s.up.Load() {
 		a.finish(bench.Reply{Outcome: bench.Refused})
 		return
 	}
@@ -92,10 +99,20 @@ func (s *session) submit(r bench.Request) {
 	}
 }
 
+func (s *session) isOpened() bool {
+	select {
+	case <-s.opened:
+		return true
+	default:
+		return false
+	}
+}
+
 // sendLoop passes the queued requests to the library, one at a time.
 func (s *session) sendLoop() {
 	before := make(chan struct{}) // done channel of the previous request
 	close(before)
+	<-s.opened
 	for a := range s.queue {
 		s.sending.Store(a)
 		// The method onEvent clears s.up and then loads s.sending. This loop uses the opposite order, so at least
@@ -119,8 +136,12 @@ func (s *session) sendLoop() {
 func (s *session) onEvent(e zk.Event) {
 	if e.State == zk.StateHasSession {
 		s.up.Store(true)
+		s.endOpening()
 		s.server.redialer.unblock()
 		return
+	}
+	if e.State == zk.StateDisconnected {
+		s.endOpening()
 	}
 	if e.Type != zk.EventSession || !s.up.Swap(false) {
 		return
@@ -131,6 +152,10 @@ func (s *session) onEvent(e zk.Event) {
 	if a := s.sending.Load(); a != nil {
 		a.finish(bench.Reply{Outcome: bench.Unknown})
 	}
+	s.refuseQueued()
+}
+
+func (s *session) refuseQueued() {
 	for {
 		select {
 		case a := <-s.queue:
@@ -175,14 +200,18 @@ func (a *pendingRequest) finish(r bench.Reply) {
 	a.session.in.put(inboxEvent{isReply: true, session: a.session, generation: a.generation, reply: r})
 }
 
-// dropPending discards the replies to all requests in flight.
-func (s *session) dropPending() { s.generation++ }
+// dropPending discards the requests that wait, and the replies to those in flight.
+func (s *session) dropPending() {
+	s.generation++
+	s.refuseQueued()
+}
 
 // close closes the session and stops the library's goroutines. It waits at most a second for the server's
 // answer.
 func (s *session) close() {
 	s.server.closed.Store(true)
 	s.up.Store(false)
+	s.endOpening()
 	s.client.Close()
 	s.server.disconnect()
 	close(s.queue)
@@ -233,6 +262,9 @@ func (p *pinnedProvider) dial(_, _ string, timeout time.Duration) (net.Conn, err
 	}
 	c, err := p.open(timeout)
 	if err != nil {
+		if p.session != nil {
+			p.session.endOpening()
+		}
 		return nil, err
 	}
 	p.mu.Lock()

@@ -69,9 +69,9 @@ func TestRequestsAreRefusedWhileThereIsNoServer(t *testing.T) {
 	}
 }
 
-// The fake server grants the session and reads requests, but never answers. Therefore many requests are in
-// flight, and they must arrive in the order of submission. When the server crashes, the outcome of these
-// requests is unknown. Later requests are refused.
+// The fake server grants the session and reads requests, but never answers. The first ones wait for the session.
+// Many requests are then in flight, and they must arrive in the order of submission. When the server crashes, the
+// outcome of these requests is unknown. Later requests are refused.
 func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 	const n = 200
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -116,11 +116,6 @@ func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.close()
-	for deadline := time.Now().Add(testTimeout); !s.up.Load(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("no session")
-		}
-	}
 	var want []uint64
 	for seq := range uint32(n) {
 		s.submit(put(seq))
