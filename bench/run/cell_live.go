@@ -20,25 +20,67 @@ import (
 // AutoJobs is the value of Cell.LiveJobs with which the number of clusters follows the cores, the memory and the load.
 const AutoJobs = -1
 
-// bootCount returns how often the servers of the cell start.
+// bootCount returns how often the servers of the cell start at least.
 func (c *Cell) bootCount() int {
-	if hasFreshServers(&c.Settings) {
+	if c.needsNewCluster() {
 		return c.Trials
 	}
 	return max(c.Boots, 1)
 }
 
+// needsNewCluster reports whether trials cannot share servers. A search for bugs profits from what earlier trials leave behind.
+func (c *Cell) needsNewCluster() bool {
+	if c.unmeasured {
+		return settings.NeedsUnusedServers(&c.Settings)
+	}
+	return settings.NeedsNewCluster(&c.Settings, c.facts())
+}
+
 func (c *Cell) bootsForEachTrial() bool { return c.bootCount() >= c.Trials }
+
+func (c *Cell) naturalLeader() NodeID {
+	if c.unmeasured {
+		return protocols.None
+	}
+	return settings.NaturalLeader(&c.Settings, c.facts(), c.Loopback)
+}
 
 // needsWarmupTrial reports whether an unmeasured trial follows each boot. A JVM must compile its code, and a measurement of
 // throughput needs grown heaps and buffers. If servers have several trials, the first one then has a predecessor too.
 func (c *Cell) needsWarmupTrial() bool {
 	s := &c.Settings
-	if countsLostWrites(s) && c.bootsForEachTrial() { // every row would count the losses of two trials
+	if c.unmeasured || !c.hasClients() || settings.NeedsUnusedServers(s) {
 		return false
 	}
-	startsSlowly := c.runtime() == catalog.JVM || settings.HasClosedLoop(s)
-	return !c.unmeasured && !hasFreshServers(s) && (startsSlowly || !c.bootsForEachTrial())
+	if countsLostWrites(s) && c.bootsForEachTrial() { // such a scenario decides exactly what the logs contain
+		return false
+	}
+	return c.runtime() == catalog.JVM || settings.HasClosedLoop(s) || !c.bootsForEachTrial()
+}
+
+func (c *Cell) hasClients() bool {
+	return c.Settings.Probe.Interval > 0 || c.Settings.Workload.Clients > 0
+}
+
+// A trial with faults mostly waits for timeouts, so its warm-up trial is shorter unless it measures throughput.
+const (
+	shortestWarmup = Duration(time.Second)
+	longestWarmup  = Duration(3 * time.Second)
+)
+
+// warmupTrial returns the cell of the unmeasured trial, which has the clients but no faults.
+func (c *Cell) warmupTrial() *Cell {
+	warmup := *c
+	s := &warmup.Settings
+	if len(s.Faults) == 0 {
+		return &warmup
+	}
+	s.Faults, s.Warmup, s.Observe = nil, Duration(settings.ClientLead), max(s.Observe, shortestWarmup)
+	if !settings.HasClosedLoop(s) {
+		s.Observe = min(s.Observe, longestWarmup)
+	}
+	s.Limit += s.Warmup + s.Observe
+	return &warmup
 }
 
 func (c *Cell) runtime() catalog.Runtime {
@@ -125,8 +167,8 @@ func (c *Cell) trialPhase() pool.Phase {
 func (c *Cell) canIdle() bool {
 	s := &c.Settings
 	isOther := func(f FaultSpec) bool { return f.Kind != fault.Crash && f.Kind != fault.PowerOff }
-	hasClients := s.Probe.Interval > 0 || s.Workload.Clients > 0
-	return !hasClients && len(s.Faults) <= 1 && !slices.ContainsFunc(s.Faults, isOther) && c.firstLeader(0) == protocols.None
+	placesLeader := c.firstLeader(0) != protocols.None || c.naturalLeader() != protocols.None
+	return !c.hasClients() && len(s.Faults) <= 1 && !slices.ContainsFunc(s.Faults, isOther) && !placesLeader
 }
 
 // needsWholeMachine reports whether a cluster of the cell fills the cores, or measures how much work they can do.
@@ -204,7 +246,7 @@ func (c *Cell) firstState() firstState {
 
 // canShareServers reports whether two cells differ only in their clients' requests.
 func (c *Cell) canShareServers(o *Cell) bool {
-	return c.System == o.System && c.Loopback == o.Loopback && c.Network == o.Network && !hasFreshServers(&c.Settings) &&
+	return c.System == o.System && c.Loopback == o.Loopback && c.Network == o.Network && !c.needsNewCluster() &&
 		reflect.DeepEqual(serverSettings(&c.Settings), serverSettings(&o.Settings))
 }
 

@@ -41,7 +41,8 @@
 //
 // # Live trials
 //
-// docs/live.md describes live runs for users, and leaves out the following rules.
+// docs/live.md describes live runs for users, and leaves out the following rules. internal/settings/reuse.go lists what a
+// trial can leave behind in its cluster.
 //
 // If only a majority follows the leader, a trial waits for the other servers, and begins without them if they do not
 // join in time. At the start of the servers, they get the time of a simulated server, plus 15 s, plus twice the time

@@ -54,8 +54,11 @@ type liveWorker struct {
 	onTrialEnd  func()          // is called when a trial's measurements are complete; may be nil
 	violation   *Violation      // a violation that is not yet reported
 	lastRecord  *safety.Record  // of the last trial that has ended
+	wear        wear
+	firstLeader NodeID // the server that must lead before a Zab trial although no key names it, or None
 
-	auditLogs func(*Cell) (logFinding, error) // nil if the harness cannot read the servers' logs
+	commitOnce func() error                    // commits a transaction without a lasting session; nil if the servers do not need that
+	auditLogs  func(*Cell) (logFinding, error) // nil if the harness cannot read the servers' logs
 
 	// The function wantSettings returns the settings that the servers of a product must report. It is nil for
 	// this project's nodes.
@@ -142,23 +145,6 @@ func (w *liveWorker) waitReady() error {
 	return w.inject(clockFaults(&w.cell.Settings))
 }
 
-// warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
-// reads, so that a JVM compiles the code for both reads and writes.
-func (w *liveWorker) warmUp() error {
-	cell := w.cell
-	d := cell.Settings.Workload.Warmup + cell.Settings.Zab.JVMWarmup
-	if d == 0 {
-		return nil
-	}
-	warmup := *cell
-	warmup.Settings.Faults, warmup.Settings.Observe, warmup.Settings.Limit = nil, d, warmup.Settings.Limit+d
-	warmup.Settings.Workload.Reads = 0.5
-	w.switchCell(&warmup)
-	_, err := w.runOnce(-2, false)
-	w.switchCell(cell)
-	return err
-}
-
 // inject applies faults between two trials.
 func (w *liveWorker) inject(faults []fault.Fault) error {
 	var failed error
@@ -204,9 +190,10 @@ func (w *liveWorker) close() error {
 }
 
 func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	w.firstLeader = w.cell.naturalLeader()
 	if !w.warm[w.cell] && w.cell.needsWarmupTrial() {
 		w.warm[w.cell] = true
-		_, err = w.runOnce(-1, probed)
+		err = w.runUnmeasured(w.cell.warmupTrial(), -1, probed)
 	}
 	if err == nil {
 		row, err = w.runOnce(trial, probed)
@@ -220,16 +207,11 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 
 // prepare waits until the servers are ready for a trial, have its first leader, and have settled.
 func (w *liveWorker) prepare(trial int) error {
-	if err := w.renewConnections(); err != nil {
-		return err
-	}
 	if err := w.waitVerified(); err != nil {
 		return err
 	}
-	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" {
-		if err := w.installLeader(want); err != nil {
-			return err
-		}
+	if err := w.placeZabLeader(trial); err != nil {
+		return err
 	}
 	if trial >= 0 {
 		w.enter(w.cell.trialPhase())
@@ -284,7 +266,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 		return row, err
 	}
 	w.enter(pool.Preparing)
-	if err := w.inject(h.schedule.State.Repairs()); err != nil {
+	if err := w.repair(); err != nil {
 		return row, err
 	}
 	measured := h.resultRow()

@@ -156,22 +156,19 @@ func (r *liveRun) describe(c *pooledCell) *pool.Cell {
 
 // boot starts the servers of a cell.
 func (r *liveRun) boot(c *pooledCell, at pool.Placement) (pool.Cluster, error) {
-	system, err := SystemOf(c.cell)
-	if err != nil {
+	p := &pooledCluster{run: r, owner: c, placement: at}
+	if err := p.start(); err != nil {
 		return nil, err
 	}
-	w, err := system.boot(c.ctx, system, c.cell, at)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", c.cell, err)
-	}
-	return &pooledCluster{run: r, worker: w.(sharedWorker), owner: c, firstTrials: map[*pooledCell]int{}}, nil
+	return p, nil
 }
 
 // A sharedWorker is a worker whose servers can serve several cells.
 type sharedWorker interface {
 	worker
 	switchCell(cell *Cell)
-	stop() error // adds the servers' notes to the statistics of the cell, and closes the worker
+	isSpent() bool // reports whether a trial has left something behind that would affect the next one
+	stop() error   // adds the servers' notes to the statistics of the cell, and closes the worker
 }
 
 // A rechecker is a worker whose servers can still reveal a violation after their last trial.
@@ -179,10 +176,11 @@ type rechecker interface {
 	recheck(last *results.Trial) *Violation // also enters the violation into the row
 }
 
-// A pooledCluster is a worker as a pool.Cluster.
+// A pooledCluster is a worker as a pool.Cluster. It replaces a worker that is spent.
 type pooledCluster struct {
 	run         *liveRun
-	worker      sharedWorker
+	placement   pool.Placement
+	worker      sharedWorker        // nil if the servers have stopped
 	owner       *pooledCell         // the cell that has started the servers, and gets their notes
 	firstTrials map[*pooledCell]int // for each cell, its first trial on these servers
 
@@ -197,8 +195,36 @@ type attempt struct {
 	result *TrialResult
 }
 
+func (p *pooledCluster) start() error {
+	c := p.owner
+	system, err := SystemOf(c.cell)
+	if err != nil {
+		return err
+	}
+	w, err := system.boot(c.ctx, system, c.cell, p.placement)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.cell, err)
+	}
+	p.worker, p.firstTrials = w.(sharedWorker), map[*pooledCell]int{}
+	return nil
+}
+
+// renew replaces the servers before a trial.
+func (p *pooledCluster) renew(t pool.Trial) error {
+	if err := p.Stop(); err != nil {
+		return err
+	}
+	p.placement.FirstTrial = t.Number
+	return p.start()
+}
+
 func (p *pooledCluster) Attempt(cell int, t pool.Trial) (_ pool.Outcome, err error) {
 	defer panics.Recover(&err)
+	if p.worker.isSpent() {
+		if err := p.renew(t); err != nil {
+			return pool.Unrated, err
+		}
+	}
 	p.release()
 	c := p.run.cells[cell]
 	if _, known := p.firstTrials[c]; !known {
@@ -233,10 +259,15 @@ func (p *pooledCluster) release() {
 }
 
 func (p *pooledCluster) Stop() error {
+	w := p.worker
+	if w == nil {
+		return nil
+	}
 	err := p.recheck()
 	p.release()
-	p.worker.switchCell(p.owner.cell)
-	return errors.Join(err, p.worker.stop())
+	p.worker = nil
+	w.switchCell(p.owner.cell)
+	return errors.Join(err, w.stop())
 }
 
 // recheck adds a violation that has appeared since the latest attempt to that attempt.

@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -19,6 +20,22 @@ import (
 
 // maxHandovers limits the forced elections before one trial.
 const maxHandovers = 5
+
+// placeZabLeader gives a Zab ensemble the first leader of a trial. A warm-up gets that of the boot's first trial, because an
+// election would replace the connections that it has warmed up.
+func (w *liveWorker) placeZabLeader(trial int) error {
+	if trial < 0 {
+		trial = w.placement.FirstTrial
+	}
+	want := w.cell.firstLeader(trial)
+	if !slices.Contains(w.waiter.Late, w.firstLeader) { // a server that cannot join would not win in the simulator either
+		want = cmp.Or(want, w.firstLeader)
+	}
+	if want == protocols.None || w.protocol != "zab" {
+		return nil
+	}
+	return w.installLeader(want)
+}
 
 // installLeader makes a server the leader of a Zab ensemble that is ready.
 func (w *liveWorker) installLeader(want NodeID) error {
@@ -65,6 +82,7 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 		status, ok := w.servers.Status(id)
 		return ok && status.Active
 	}
+	began := w.servers.Now()
 	for _, step := range []struct {
 		groups [][]NodeID
 		until  func() bool
@@ -91,5 +109,10 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 			return err
 		}
 	}
-	return w.inject([]fault.Fault{{Kind: fault.Heal}})
+	if err := w.inject([]fault.Fault{{Kind: fault.Heal}}); err != nil || len(voters) <= 3 {
+		return err
+	}
+	// Votes still wait in TCP's back-off, and would hold up those of the trial. With three voters, the old leader cannot
+	// join before they have all arrived.
+	return w.between(min(w.servers.Now()-began, s.Network.RTOMax.Time()), func(Time) {})
 }

@@ -57,10 +57,7 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 // estimateLive computes the time of a live cell from its settings. The constants were measured on two cores.
 func estimateLive(cell *Cell) time.Duration {
 	s := &cell.Settings
-	boots, uncounted := max(1, cell.bootCount()), 0
-	if cell.needsWarmupTrial() {
-		uncounted = boots
-	}
+	boots := max(1, cell.bootCount())
 	restart := 100 * time.Millisecond // until a server serves again
 	if catalog.Of(cell.System).Product == catalog.Of("zookeeper").Product {
 		restart = time.Duration(s.Cluster.Servers()) * 350 * time.Millisecond // the JVMs share the cores
@@ -90,8 +87,12 @@ func estimateLive(cell *Cell) time.Duration {
 		each += restart
 	}
 	const hops = 15 // one-way delays in an election and in the checks after a trial
-	all := time.Duration(cell.Trials+uncounted) * (each + hops*time.Duration(s.Network.Delay.Mean()))
-	all += time.Duration(cell.Trials) * time.Duration(cell.waitBeforeTrial())
+	delays := hops * time.Duration(s.Network.Delay.Mean())
+	all := time.Duration(cell.Trials) * (each + delays + time.Duration(cell.waitBeforeTrial()))
+	if cell.needsWarmupTrial() {
+		warmup := &cell.warmupTrial().Settings
+		all += time.Duration(boots) * (time.Duration(warmup.Warmup+warmup.Observe) + delays)
+	}
 	if cell.Turns { // cells that take turns share their servers
 		return all
 	}

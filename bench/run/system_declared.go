@@ -27,16 +27,9 @@ func SystemOf(c *Cell) (*System, error) {
 }
 
 // facts returns the description of the cell's system.
-func (c *Cell) facts() *catalog.System { return factsOf(c.System, c.Settings.Declared) }
+func (c *Cell) facts() *catalog.System { return declared.FactsOf(c.System, c.Settings.Declared) }
 
-func (s *System) facts() *catalog.System { return factsOf(s.Name, s.declared) }
-
-func factsOf(name string, p *declared.Program) *catalog.System {
-	if p != nil {
-		return p.Facts()
-	}
-	return catalog.Of(name)
-}
+func (s *System) facts() *catalog.System { return declared.FactsOf(s.Name, s.declared) }
 
 // Declare returns the system of a [[system]] section. The system is not added to Systems.
 func Declare(p *declared.Program) *System {
@@ -177,12 +170,4 @@ func hideUnknown(p *declared.Program, row *meter.Row) {
 // countsVersions reports whether the versions in a program's replies count the writes to a key.
 func countsVersions(p *declared.Program) bool {
 	return p.Client == declared.Etcd || p.Client == declared.ZooKeeper
-}
-
-// hasFreshServers reports whether each live trial has new servers. A voter that starts late needs an empty
-// disk. A Maelstrom node that restarts has usually lost its state, which would spoil the following trials, and so
-// would a JVM that has run out of memory.
-func hasFreshServers(x *Settings) bool {
-	return len(x.Cluster.Absent) > 0 || x.ChangesMembers() || hasColumn(x, "out_of_memory_ms") ||
-		x.Declared != nil && x.Declared.Client == declared.Maelstrom
 }

@@ -202,6 +202,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 		}
 		w.logs = logAudit{compare: w.servers.Compare, version: inst.ZooKeeperVersion}
 		w.auditLogs = w.logs.check
+		w.commitOnce = func() error { return w.servers.CommitOnce(ctx) }
 		w.serverNotes = func() []string {
 			cell.stats.update(func() { cell.stats.zookeeper.logs.Add(w.logs.last) })
 			return w.network.Observed()

@@ -17,7 +17,7 @@ import (
 //   - Live Zab servers are forced to elect the server before the trial; see driver_live_leader.go.
 
 // placedLeader returns the server that the key cluster.leader chooses for a trial, or None. It is the same in all systems.
-// The unmeasured trials that warm live servers up have negative numbers, and need no particular leader.
+// The unmeasured trials that warm live servers up have negative numbers, and get None.
 func (c *Cell) placedLeader(trial int) NodeID { return c.drawLeader(c.Settings.Cluster.Leader, trial) }
 
 // firstLeader is like placedLeader, but also obeys the key zab.first_leader.

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/scenario"
+	"raftzab/internal/settings"
 	"raftzab/internal/study/runner"
 	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
@@ -164,7 +165,7 @@ func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p.Seconds = runner.OutputTime(s).Seconds()
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		c := plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, times[cell].Seconds(),
+		c := plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, plannedBoots(cell), times[cell].Seconds(),
 			whyUnavailable(*cell), nonNilCopy(scenario.Conditions(s, cell)), cell.String()}
 		if c.Unavailable == "" {
 			p.Seconds += c.Seconds
@@ -172,6 +173,13 @@ func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 		p.Cells = append(p.Cells, c)
 	}
 	return p, nil
+}
+
+func plannedBoots(cell *run.Cell) int {
+	if cell.Mode == run.Live && settings.NeedsNewCluster(&cell.Settings, declared.FactsOf(cell.System, cell.Settings.Declared)) {
+		return cell.Trials
+	}
+	return cell.Boots
 }
 
 // whyUnavailable returns why a run would skip a cell, or "". check may not start a declared program, so it judges only the

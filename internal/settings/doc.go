@@ -9,6 +9,7 @@
 //	clients.go     where clients connect, and how long they wait
 //	asymmetry.go   whether it matters which voter leads
 //	catch_up.go    what a returning server has missed
+//	reuse.go       whether live trials can share a cluster
 //	conditions.go  the keys that conditions = "equal" stands for
 //	decode.go      the settings in a manifest
 //	keys.go        the same as texts, by their keys

@@ -14,11 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/go-zookeeper/zk"
-
 	"raftzab/bench"
 	"raftzab/bench/fault"
-	"raftzab/bench/internal/znode"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
@@ -120,55 +117,6 @@ func (e *Ensemble) newDialer(from lan.Dialer, to protocols.NodeID) dialer {
 			e.in.put(inboxEvent{err: err})
 		}
 		return conn, err
-	}
-}
-
-// makeKeys creates the znodes, 200 per transaction. It enforces a timeout, because the library would wait
-// forever for a server that accepts no clients.
-func (e *Ensemble) makeKeys(ctx context.Context) error {
-	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() && s.current.view.status().Active })
-	if at < 0 {
-		at = slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() })
-	}
-	server := &pinnedProvider{open: e.newDialer(e.network, e.servers[at].id), redialer: new(redialer)}
-	client, err := server.connect(nil)
-	if err != nil {
-		return fmt.Errorf("zookeeper: %w", err)
-	}
-	stop := func() {
-		server.closed.Store(true)
-		server.disconnect()
-		client.Close()
-	}
-	defer stop()
-	ctx, cancel := context.WithTimeoutCause(ctx, e.cfg.Boot, fmt.Errorf("server %d accepts no clients after %v", e.servers[at].id, e.cfg.Boot))
-	defer cancel()
-	defer context.AfterFunc(ctx, stop)()
-	for from := 0; from < e.cfg.Keys; from += 200 {
-		var creations []any
-		for key := from; key < min(from+200, e.cfg.Keys); key++ {
-			creations = append(creations, &zk.CreateRequest{Path: znode.Path(uint32(key)),
-				Data: znode.Data(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
-		}
-		if err := createZnodes(ctx, client.Multi, creations); err != nil {
-			return fmt.Errorf("zookeeper: create the znodes: %w", cmp.Or(context.Cause(ctx), err))
-		}
-	}
-	return nil
-}
-
-// createZnodes creates znodes in one transaction. It retries if the server closes the connection. A server
-// closes connections when it loses its leader, which can happen on a busy machine. If a retry finds that the
-// znodes exist, the first attempt has succeeded.
-func createZnodes(ctx context.Context, multi func(...any) ([]zk.MultiResponse, error), creations []any) error {
-	for again := false; ; again = true {
-		_, err := multi(creations...)
-		switch {
-		case again && errors.Is(err, zk.ErrNodeExists):
-			return nil
-		case !errors.Is(err, zk.ErrConnectionClosed) && !errors.Is(err, zk.ErrSessionExpired), ctx.Err() != nil:
-			return err
-		}
 	}
 }
 
@@ -342,8 +290,8 @@ func (e *Ensemble) leaderAt(leaderAddr netip.Addr) protocols.NodeID {
 	return protocols.None
 }
 
-// Submit implements bench.System. A session's first request to a server opens the connection. All requests
-// are refused until the server has accepted the session. Submit ignores r.Seen, because ZooKeeper checks the
+// Submit implements bench.System. A session's first request to a server opens the connection, and waits for
+// that attempt. Submit ignores r.Seen, because ZooKeeper checks the
 // last seen zxid only when a client connects.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	if int(r.Key) >= e.cfg.Keys || r.Op != kv.Put && r.Op != kv.Get && r.Op != protocols.OpReconfigure {

@@ -96,6 +96,14 @@ func (p *Program) ClientPort() int {
 	return clients[p.Client].port
 }
 
+// FactsOf describes the system of a cell, whose program is nil unless the scenario declares it.
+func FactsOf(system string, p *Program) *catalog.System {
+	if p != nil {
+		return p.Facts()
+	}
+	return catalog.Of(system)
+}
+
 // Facts returns what the table of systems would say about the program. The program is not in that table,
 // because it belongs to one scenario.
 func (p *Program) Facts() *catalog.System {

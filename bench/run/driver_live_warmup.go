@@ -1,0 +1,24 @@
+//go:build !js
+
+package run
+
+// warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
+// reads, so that a JVM compiles the code for both reads and writes.
+func (w *liveWorker) warmUp() error {
+	d := w.cell.Settings.Workload.Warmup + w.cell.Settings.Zab.JVMWarmup
+	if d == 0 {
+		return nil
+	}
+	warmup := *w.cell
+	warmup.Settings.Faults, warmup.Settings.Observe, warmup.Settings.Limit = nil, d, warmup.Settings.Limit+d
+	warmup.Settings.Workload.Reads = 0.5
+	return w.runUnmeasured(&warmup, -2, false)
+}
+
+// runUnmeasured runs a trial of a variant of the worker's cell.
+func (w *liveWorker) runUnmeasured(variant *Cell, trial int, probed bool) error {
+	defer w.switchCell(w.cell)
+	w.switchCell(variant)
+	_, err := w.runOnce(trial, probed)
+	return err
+}
