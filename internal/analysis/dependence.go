@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/stat/distuv"
+
 	"raftzab/bench/metric"
 	"raftzab/internal/text/number"
 	"raftzab/results"
@@ -24,27 +26,48 @@ const (
 
 // CompareFirstWithLater compares the first trial after each start of the servers with the later trials. It returns "" if they agree.
 func (c *Cell) CompareFirstWithLater(column string) (finding string) {
-	var first, later metric.Sample
-	for _, row := range c.Select(true) {
-		switch x := RangeOf(row, column).Value(); {
-		case math.IsNaN(x) || math.IsInf(x, 0):
-		case row.Boot == results.Number(row.Trial):
-			first = append(first, x)
-		default:
-			later = append(later, x)
-		}
-	}
-	if min(len(first), len(later)) < results.LeastForInterval {
-		return ""
-	}
-	// If the trials are independent, both groups have the same variance. The few first trials alone would estimate it badly.
-	variance := (squares(first) + squares(later)) / float64(len(first)+len(later)-2)
-	standardError := math.Sqrt(variance/float64(len(first)) + variance/float64(len(later)))
-	if difference := math.Abs(first.Mean() - later.Mean()); difference <= max(significantScore*standardError, relevantShare*later.Mean()) {
+	first, later := c.splitByPosition(column, func(earlier int) bool { return earlier == 0 })
+	if min(len(first), len(later)) < results.LeastForInterval || !differ(first, later, significantScore) {
 		return ""
 	}
 	return fmt.Sprintf("%s in the first trial after a cluster start, but %s ms in later trials",
 		averages(column, first), number.Format(later.Mean()))
+}
+
+// CompareOddWithEven compares the first, third and so on trial of each cluster with the others. They differ if each trial hands
+// something to the next, such as its leader. It returns "" if they agree.
+func (c *Cell) CompareOddWithEven(column string) (finding string) {
+	odd, even := c.splitByPosition(column, func(earlier int) bool { return earlier%2 == 0 })
+	if min(len(odd), len(even)) < 3 {
+		return ""
+	}
+	student := distuv.StudentsT{Sigma: 1, Nu: float64(len(odd) + len(even) - 2)}
+	if !differ(odd, even, student.Quantile(distuv.UnitNormal.CDF(significantScore))) {
+		return ""
+	}
+	return fmt.Sprintf("%s in the odd trials of a cluster, but %s ms in the even ones", averages(column, odd), number.Format(even.Mean()))
+}
+
+// splitByPosition divides the values of a column by the number of earlier trials since the start of the servers.
+func (c *Cell) splitByPosition(column string, matches func(earlier int) bool) (matching, others metric.Sample) {
+	for _, row := range c.Select(true) {
+		switch x := RangeOf(row, column).Value(); {
+		case math.IsNaN(x) || math.IsInf(x, 0):
+		case matches(row.Trial - int(row.Boot)):
+			matching = append(matching, x)
+		default:
+			others = append(others, x)
+		}
+	}
+	return matching, others
+}
+
+// differ reports whether two means are more than score standard errors apart, and far enough to matter.
+func differ(a, b metric.Sample, score float64) bool {
+	// If the trials are independent, both groups have the same variance. The smaller group alone would estimate it badly.
+	variance := (squares(a) + squares(b)) / float64(len(a)+len(b)-2)
+	standardError := math.Sqrt(variance/float64(len(a)) + variance/float64(len(b)))
+	return math.Abs(a.Mean()-b.Mean()) > max(score*standardError, relevantShare*b.Mean())
 }
 
 // CompareWithReplaced compares the mean with that of the first attempts. Long trials are disturbed more often, so repeating them

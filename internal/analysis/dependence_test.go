@@ -37,6 +37,25 @@ func TestLaterTrialsThatDifferFromTheFirstGetAWarning(t *testing.T) {
 	}
 }
 
+func TestTrialsThatAlternateGetAWarning(t *testing.T) {
+	warned := map[results.Number]int{}
+	for seed := range uint64(100) {
+		for _, factor := range []results.Number{1, 2.5} {
+			c := liveTrials(seed, 1)
+			c.Rows = c.Rows[:8]
+			for i := 1; i < len(c.Rows); i += 2 {
+				c.Rows[i].OutageMS *= factor
+			}
+			if c.CompareOddWithEven("outage_ms") != "" {
+				warned[factor]++
+			}
+		}
+	}
+	if warned[1] > 1 || warned[2.5] < 90 {
+		t.Errorf("of 100 cells, %d independent and %d alternating ones got a warning; want at most 1 and at least 90", warned[1], warned[2.5])
+	}
+}
+
 func TestReplacedAttemptsThatChangeTheMeanGetAWarning(t *testing.T) {
 	for outage, want := range map[results.Number]bool{2500: false, 20_000: true} {
 		attempt := results.NewTrial()

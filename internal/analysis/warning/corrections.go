@@ -45,6 +45,12 @@ const (
 	release17 = 15
 )
 
+// The corrections that other conditions ask for.
+const (
+	resetLinks  = 14 // the connections on changed links are reset between live trials
+	newClusters = 16 // every live trial starts as on a new cluster
+)
+
 var corrections = []correction{
 	// The errors of version 1.0.
 	{number: release11, name: "loss-repair", columns: allColumns, applies: simulatesLoss,
@@ -311,7 +317,7 @@ var corrections = []correction{
 		was: "lost writes were not counted if they appeared only when the servers stopped"},
 	{number: 14, name: "shrinking-window", columns: allColumns, applies: mayNeedWindowAgain,
 		was: "simulated TCP shrank the congestion window of a connection that was still in use"},
-	{number: 14, name: "inherited-window", columns: allColumns, applies: mayInheritWindow,
+	{number: resetLinks, name: "inherited-window", columns: allColumns, applies: mayInheritWindow,
 		was: "a live trial with a delay step could inherit the previous trial's congestion window"},
 	{number: 14, name: "zookeeper-refusals", columns: failover.and(stability, recovery),
 		was: "the ZooKeeper model took too long to give up on a leader that had crashed during its election",
@@ -322,4 +328,8 @@ var corrections = []correction{
 	{number: 15, name: "disconnect-draws", columns: failover.and(stability),
 		was:     "a simulated Raft follower drew its disconnect timeout again at each reset, so it campaigned too early",
 		applies: func(c *cell) bool { return c.isSimulated() && !c.isZab() && c.Raft.Disconnect != settings.Range{} }},
+
+	// The errors of version 1.7.
+	{number: newClusters, name: "inherited-state", columns: allColumns, applies: inheritedState,
+		was: "a live trial could inherit the leader, congestion windows, timeouts or logs of an earlier trial"},
 }

@@ -8,7 +8,6 @@ import (
 	"raftzab/bench/random"
 	"raftzab/internal/model/tcp"
 	"raftzab/internal/settings"
-	"raftzab/results"
 )
 
 // mayDelayAcks reports whether a simulated round trip can jump: through a fault, a queue, or jitter beyond rto_min.
@@ -57,7 +56,6 @@ func mayNeedWindowAgain(c *cell) bool {
 // mayInheritWindow reports whether a delay step can have met the connections of an earlier trial. A JVM's first trial follows an
 // unmeasured one.
 func mayInheritWindow(c *cell) bool {
-	sharesStart := func(t *results.Trial) bool { return t.Boot < results.Number(t.Trial) }
 	hasJVMs := c.System == "zookeeper" || c.System == "mixed"
 	return c.Switch && c.countFaults(stepsDelay) > 0 && (hasJVMs || c.hasRow(sharesStart))
 }

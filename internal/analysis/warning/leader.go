@@ -96,7 +96,7 @@ func (c *cell) leaderRule() string {
 		return c.Zab.FirstLeader.String()
 	case c.isZab():
 		return greatestNumber
-	case c.Mode == "live": // the leader of the last trial stays
+	case c.Mode == "live" && c.corrections < newClusters: // the leader of the last trial stayed
 		return c.System
 	}
 	return "random"

@@ -79,6 +79,8 @@ func (x *correction) lastVersion() string {
 		return "1.4"
 	case x.number <= release16:
 		return "1.5"
+	case x.number <= release17:
+		return "1.6"
 	}
-	return "1.6"
+	return "1.7"
 }
