@@ -112,7 +112,7 @@ zookeeper: $(BIN) ## measure the ZooKeeper in ZOOKEEPER_HOME, into results/refer
 	@$(ZOOKEEPER) --trials 10 experiments/standstill.toml
 
 agreement: ## compare the simulator with real servers, in random scenarios; missing live trials take an hour, and need make servers
-	@RAFTZAB_SERVERS=$(call quote,$(CURDIR)/bin) $(GO) run ./internal/tools/agreement
+	@RAFTZAB_SERVERS=$(call quote,$(CURDIR)/bin) $(GO) run -buildvcs=true ./internal/tools/agreement
 
 # Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
 TEST    = $(SHARED) $(GO) run ./internal/tools/testrun -vet=off -timeout 40m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)

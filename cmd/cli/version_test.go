@@ -93,7 +93,7 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 			t.Errorf("built with %s, raftzab version prints\n%s", how, says)
 		}
 	}
-	if says := mustExec(t, dir, "go", "run", "./cmd/raftzab", "version"); !strings.Contains(says, "\ncommit "+first+"\n") {
+	if says := mustExec(t, dir, "go", "run", "./cmd/raftzab", "version"); !strings.Contains(says, "\ncommit unknown\n") {
 		t.Errorf("go run ./cmd/raftzab version prints\n%s", says)
 	}
 

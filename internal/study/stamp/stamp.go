@@ -2,10 +2,9 @@
 package stamp
 
 import (
+	"cmp"
 	"os"
-	"path/filepath"
 	"runtime/debug"
-	"strings"
 	"sync"
 
 	"raftzab/internal/catalog/registry"
@@ -32,50 +31,31 @@ func (c Checkout) String() string {
 	return c.Commit
 }
 
-// Source returns the checkout from which this program was built. If the build has not recorded it, Source
-// asks Git. The commit is "unknown" if that fails too.
-var Source = sync.OnceValue(func() Checkout {
+// Unknown stands for the commit if the build has not recorded it.
+const Unknown = "unknown"
+
+// Source returns the checkout from which this program was built. Only the build knows it: a clone that is near the program when
+// it runs can be at any commit.
+func Source() Checkout {
 	if commit != "" {
 		return Checkout{commit, changes != ""}
 	}
-	if c := recordedCheckout(); c.Commit != "" {
-		return c
-	}
-	for _, dir := range likelyCheckouts() {
-		if _, err := Git(dir, "cat-file", "-e", "HEAD:cmd/raftzab/main.go"); err != nil {
-			continue // not a checkout of raftzab
-		}
-		if head, err := Git(dir, "rev-parse", "HEAD"); err == nil {
-			// Runs change the reference results, so these do not count.
-			status, err := Git(dir, "status", "--porcelain", "--untracked-files=no", "--ignore-submodules", "--", ":/", ":(top,exclude)results/reference")
-			return Checkout{strings.TrimSpace(string(head)), err != nil || len(status) > 0}
-		}
-	}
-	return Checkout{Commit: "unknown"}
-})
-
-// likelyCheckouts returns the folders that may be inside raftzab's checkout. The most likely folder comes
-// first.
-func likelyCheckouts() (dirs []string) {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, m := range info.Deps {
-			if m.Path == module && m.Replace != nil { // another program imports raftzab
-				dirs = append(dirs, m.Replace.Path)
-			}
-		}
-	}
-	path, _ := os.Executable() // after an error, the current folder is listed twice, which is harmless
-	return append(dirs, filepath.Dir(path), ".")
+	return cmp.Or(recordedCheckout(), Checkout{Commit: Unknown})
 }
 
 const module = "raftzab"
 
 // recordedCheckout returns the checkout that the go command has recorded in the executable. The result is
-// empty after "go run". It is also empty in a program that imports raftzab, because the recorded commit then
-// belongs to another repository.
-func recordedCheckout() (c Checkout) {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Path != module {
+// empty after "go run" or -buildvcs=false.
+var recordedCheckout = sync.OnceValue(func() Checkout {
+	info, _ := debug.ReadBuildInfo()
+	return checkoutIn(info)
+})
+
+// checkoutIn ignores the commit of another repository. The go command records one for a program that imports raftzab, and for a
+// copy of raftzab's source inside another repository, whose module then gets no version.
+func checkoutIn(info *debug.BuildInfo) (c Checkout) {
+	if info == nil || info.Main.Path != module || info.Main.Version == "(devel)" {
 		return c
 	}
 	for _, setting := range info.Settings {

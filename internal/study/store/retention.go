@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"raftzab/internal/files/owned"
-	"raftzab/internal/study/stamp"
 )
 
 // worthKeeping reports whether the old results contain anything that the staged results lack. Old reference
@@ -61,7 +60,8 @@ func liveFiles(l *owned.List) []string {
 
 // inGit reports whether the named files of a folder are committed and unchanged.
 func inGit(dir string, names []string) bool {
-	changes, err := stamp.Git(dir, append([]string{"status", "--porcelain", "--ignored", "--untracked-files=all", "--ignore-submodules", "--"}, names...)...)
+	status := []string{"status", "--porcelain", "--ignored", "--untracked-files=all", "--ignore-submodules", "--"}
+	changes, err := readGit(dir, append(status, names...)...)
 	return err == nil && len(changes) == 0
 }
 

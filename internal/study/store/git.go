@@ -1,4 +1,4 @@
-package stamp
+package store
 
 import (
 	"errors"
@@ -11,11 +11,11 @@ import (
 
 var ownFilter = regexp.MustCompile(`(?m)^(local|worktree)\s+filter\.`)
 
-// Git runs a command of Git that only reads, and returns its output.
+// readGit runs a command of Git that only reads, and returns its output.
 //
 // The folder may come from another person, and the settings of a repository can name commands. So Git runs without hooks,
 // monitors and transports, and not at all in a repository that defines filters. Callers must ignore submodules.
-func Git(dir string, args ...string) ([]byte, error) {
+func readGit(dir string, args ...string) ([]byte, error) {
 	git := func(args ...string) ([]byte, error) {
 		cmd := exec.Command("git", append([]string{"-C", dir, "--no-optional-locks", "-c", "core.fsmonitor=", "-c", "core.hooksPath=" + os.DevNull}, args...)...)
 		cmd.Env = append(os.Environ(), "GIT_ALLOW_PROTOCOL=")
