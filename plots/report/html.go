@@ -193,8 +193,10 @@ func liveOrigins(s *Scenario) (lines []string) {
 // Versions returns the versions of Go, Java, the live products and the libraries.
 func (s *Scenario) Versions() (all []string) {
 	all = append(all, s.Data.Run.Go)
-	if java := s.Data.Run.Java; java != "" {
-		all = append(all, "Java "+java)
+	for _, c := range s.Data.Run.Cells {
+		if java := s.Data.OriginOf(&c).Versions["java"]; java != "" && !slices.Contains(all, "Java "+java) {
+			all = append(all, "Java "+java)
+		}
 	}
 	all = append(all, figure.Products(figure.MeasuredIn(s.Data, nil))...)
 	for _, module := range slices.Sorted(maps.Keys(s.Data.Manifest.Versions)) {

@@ -45,8 +45,10 @@ func notesOf(d *results.Data) (all []note) {
 			addNote("run", c.System, "live trials of an earlier run: "+o.String())
 		}
 	}
-	if r.ZooKeeper != "" {
-		addNote("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", r.ZooKeeper, r.Java))
+	for _, c := range r.Cells {
+		if v := d.OriginOf(&c).Versions; c.Mode == "live" && v["zookeeper"] != "" {
+			addNote("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", v["zookeeper"], v["java"]))
+		}
 	}
 	if r.Deferred > 0 {
 		addNote("run", "all", fmt.Sprintf("live trials that did not fit into the time budget: %d", r.Deferred))
