@@ -51,7 +51,7 @@ type Breach struct {
 type Session struct {
 	Seconds  float64     `json:"seconds"`
 	Live     *LiveRun    `json:"live,omitempty"`
-	Versions [][2]string `json:"versions,omitempty"` // pairs of product name and version
+	Versions [][2]string `json:"versions,omitempty"` // pairs of product name and version; versions after 1.7 use only Origin
 	Observed []string    `json:"observed,omitempty"`
 	Origin   *Origin     `json:"origin,omitempty"`
 }
@@ -110,6 +110,15 @@ func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, ot
 // HasJournal reports whether a folder has a journal, which means that its run is unfinished.
 func HasJournal(dir string) bool {
 	return owned.Dir(dir).Exists(journalName)
+}
+
+// ReadJournal returns the first line of a folder's journal, and its records by cell. Both are empty if the folder has no
+// readable journal.
+func ReadJournal(dir string) (id []byte, cells map[int]*JournalCell) {
+	text, _ := owned.Dir(dir).Read(journalName)
+	id = text[:bytes.IndexByte(text, '\n')+1]
+	cells, _ = parseJournal(text, id)
+	return id, cells
 }
 
 // parseJournal returns the complete entries of a journal, and the offset at which they end. The argument head

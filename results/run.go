@@ -14,6 +14,8 @@ import (
 
 // A Run describes the part of a run that depends on the machine. It is stored in run.json. Another machine or
 // another day gives a different Run, but the same Manifest.
+//
+// Java, ZooKeeper and Servers omit a version on which the live cells disagree. Data.OriginOf has the versions of each cell.
 type Run struct {
 	Machine   Machine `json:"machine"`
 	Go        string  `json:"go"`

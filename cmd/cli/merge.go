@@ -16,7 +16,9 @@ func mergeCommand() *cobra.Command {
   raftzab merge /tmp/one/split-votes /tmp/two/split-votes --out /tmp/whole`,
 		Long: `Merge all shards of a run (raftzab run --shard i/n) into OUT/<scenario>/. The rows, their order, the
 checksums, verdicts and figures are the same as for an unsharded run, and for deterministic systems the data files and
-manifest are byte-identical. As with run, existing results move to the subdirectory earlier.`,
+manifest are byte-identical. As with run, existing results move to the subdirectory earlier.
+
+The shards of each cell must come from the same versions of raftzab, Java and the measured product.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if err := checkOut(out); err != nil {

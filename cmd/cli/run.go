@@ -48,9 +48,12 @@ are allowed to finish, so the run can exceed the budget. Repeating the command, 
 missing trials.
 
 If the directory already holds results from the same flags, seed and program, they are printed instead of being measured
-again, unless you pass --force. Live trials must also come from the same machine, Java and ZooKeeper, and those that
---keep-live carried over from another program are rerun when you omit that flag. --tier quick never replaces full-tier
-results without --force. Stored live trials are kept if their system cannot run here.
+again, unless you pass --force. --tier quick never replaces full-tier results without --force.
+
+A finished live cell is kept until its settings, seed, machine or network change, a release corrects its measurement, or
+you pass --force. After an upgrade of raftzab, Java or a product, a warning names the version that measured it, and the
+unfinished cells that the upgrade affects start again. --keep-live also keeps cells from another machine or network, and
+those with a corrected error. Stored live trials are always kept if their system cannot run here.
 
 A server program declared in [[system]] starts only with --allow-commands; otherwise its commands are just printed. Its
 trials are rerun whenever the program or its files change, even with --keep-live.

@@ -71,6 +71,8 @@ func TestARunWithABudgetIsAResult(t *testing.T) {
 	h.run("", 0, 0)
 	h.upgrade()
 	h.run(shortBudget, 0, 0)
+	h.upgrade()
+	h.run("--force "+shortBudget, 0, 0)
 }
 
 const (
@@ -220,7 +222,10 @@ func (h *history) check(before *results.Data, flags string, succeeded bool, out 
 	}
 	aboutResults := strings.ReplaceAll(out, "writes_lost stays empty", "")
 	must(!strings.Contains(aboutResults, " stay"), "the output must not say that replaced results stay")
-	if upgraded && len(trialsByCell(before, "live")) > 0 { // simulated results can be copies of the new ones, which are dropped
+	keepsLive := !shrunk && !slices.ContainsFunc(after.Run.Cells, func(c results.CellRun) bool {
+		return c.Mode == "live" && after.OriginOf(&c).Program == stamp.Program()
+	})
+	if upgraded && len(trialsByCell(before, "live")) > 0 && !keepsLive { // results that are copies of the new ones are dropped
 		must(slices.ContainsFunc(foldersIn(filepath.Join(h.dir, "earlier")), func(dir string) bool {
 			d := load(h.t, dir)
 			return !hasMore(before, d, "sim", "live") && d.Manifest.Text == before.Manifest.Text

@@ -67,7 +67,7 @@ func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
 			return recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, nil, nil)
 		}
 	}
-	origin := sr.originOf(c, sum)
+	origin := sr.originOf(c)
 	if hasRun := sum.Live != nil || c.final > len(c.finished.trials); hasRun && sr.journal != nil {
 		err = sr.journal.Note(c.index, newSession(sum, origin))
 	}

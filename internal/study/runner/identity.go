@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 
@@ -44,6 +45,57 @@ func (j *job) identity(s *scenario.Scenario) identity {
 		}
 	}
 	return id
+}
+
+// A journal has the records of an unfinished run.
+type journal struct {
+	versions []run.Version                // as in identity
+	cells    map[int]*results.JournalCell // by index in the scenario
+}
+
+// journalOf returns the journal in a scenario's folder, if it is of this run apart from the versions of Java and the products.
+// Otherwise the result is empty.
+func (j *job) journalOf(s *scenario.Scenario) *journal {
+	head, cells := results.ReadJournal(j.dirOf(s))
+	var was identity
+	if json.Unmarshal(head, &was) != nil {
+		return &journal{}
+	}
+	id := j.identity(s)
+	id.Versions = was.Versions
+	if !store.HasJournal(j.dirOf(s), id) {
+		return &journal{}
+	}
+	return &journal{was.Versions, cells}
+}
+
+// originOf returns the origin of a cell's trials. A killed run has recorded none, so that of this run stands in, with the
+// journal's versions.
+func (l *journal) originOf(e *results.JournalCell, here results.Origin) results.Origin {
+	for _, session := range e.Sessions {
+		if session.Origin != nil {
+			return *session.Origin
+		}
+	}
+	for _, v := range l.versions {
+		if here.Versions[v.Of] != "" {
+			here.Versions[v.Of] = v.Is
+		}
+	}
+	return here
+}
+
+// hasBegun reports whether the run that this job continues has begun to measure a cell. The answer is fixed at the first call for
+// a scenario, so that the job's own journal does not change its plan.
+func (j *job) hasBegun(s *scenario.Scenario, cell *run.Cell) bool {
+	if j.begun[s.Name] == nil {
+		j.begun[s.Name] = map[string]bool{}
+		cells := j.journalOf(s).cells
+		for i := range s.Cells {
+			j.begun[s.Name][keyOf(&s.Cells[i])] = cells[i] != nil
+		}
+	}
+	return j.begun[s.Name][keyOf(cell)]
 }
 
 // canonicalScenario returns the part of a scenario that determines its results. It omits figures, descriptive

@@ -11,7 +11,6 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
-	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
 	"raftzab/internal/settings"
 	"raftzab/internal/study/exit"
@@ -185,20 +184,6 @@ func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell
 			c.Checksum = fmt.Sprintf("%016x", sum.Checksum)
 		}
 		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin, Violations: breachesOf(sum.Breaches)})
-		for _, v := range sum.Versions {
-			switch product := catalog.ProductOf(v.Of); {
-			case product != nil && product.Library != "": // the manifest already records library versions
-			case v.Of == "java":
-				info.Java = v.Is
-			case v.Of == "zookeeper":
-				info.ZooKeeper = v.Is
-			default:
-				if info.Servers == nil {
-					info.Servers = map[string]string{}
-				}
-				info.Servers[v.Of] = v.Is
-			}
-		}
 		info.Observed = append(info.Observed, sum.Observed...)
 	}
 	m.Cells = append(m.Cells, c)

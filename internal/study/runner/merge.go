@@ -57,7 +57,7 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		m := &s.Manifest
 		for _, field := range []struct{ what, a, b string }{
 			{"scenario", first.Scenario, m.Scenario}, {"scenario text", canonicalScenario(first.Text), canonicalScenario(m.Text)}, {"delay files", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
-			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit}, {"declared programs", declaredVersions(shards[0].Data), declaredVersions(s.Data)},
+			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)},
 		} {
 			if field.a != field.b {
 				return nil, exit.Errorf(exit.Usage, "merge: %s and %s are not from the same run: they differ in the %s; specify shards from a single run", shards[0].dir, s.dir, field.what)
@@ -76,7 +76,8 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		y, _ := parseShard(b.Manifest.Shard)
 		return x[0] - y[0]
 	})
-	return shards, cmp.Or(checkComplete(shards, part[1]), checkSameNetwork(shards), checkSameBackoffCap(shards))
+	return shards, cmp.Or(checkComplete(shards, part[1]),
+		checkSameVersions(shards), checkSameNetwork(shards), checkSameBackoffCap(shards))
 }
 
 // checkSameBackoffCap returns an error if the shards of a cell capped TCP's back-off differently, as on different kernels.
@@ -147,14 +148,6 @@ func checkComplete(shards []shard, n int) error {
 	}
 	return exit.Errorf(exit.Usage, "merge: %d shards are missing: %s; run each (e.g. --shard %s) and include their directories",
 		n-len(shards), strings.Join(ranges, ", "), first)
-}
-
-// declaredVersions describes the versions and files of the declared programs in results.
-func declaredVersions(d *results.Data) (text string) {
-	for _, c := range d.Manifest.Cells {
-		text += fmt.Sprintln(d.Run.Servers[results.VersionKey(c.System)], d.Run.Servers[results.ChecksumKey(c.System)])
-	}
-	return text
 }
 
 // Merge combines the results of all shards of a run and writes them to c.Out. The output is the same as that
@@ -271,12 +264,7 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 		}
 		for _, c := range s.Run.Cells {
 			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil {
-				origin := s.OriginOf(&c)
-				session := results.Session{Seconds: c.Seconds, Live: c.Live, Origin: &origin}
-				for product, version := range origin.Versions {
-					session.Versions = append(session.Versions, [2]string{product, version})
-				}
-				k.sessions = append(k.sessions, session)
+				k.sessions = append(k.sessions, results.Session{Seconds: c.Seconds, Live: c.Live, Origin: new(s.OriginOf(&c))})
 				for _, b := range analysis.ViolationsOf(s.Data, &c) {
 					if t := k.trials[b.Trial]; t != nil { // startCell sets the field Cell
 						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, Probed: b.Probed, What: b.What})
@@ -292,7 +280,10 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 // on a different machine than the first shard.
 func mergeRuns(info *results.Run, shards []shard) {
 	first := &shards[0].Run
-	info.Machine, info.Go, info.Java, info.ZooKeeper, info.Servers, info.Program, info.Started, info.Ended, info.Load, info.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false
+	info.Machine, info.Load = first.Machine, first.Load
+	info.Started, info.Ended = first.Started, first.Ended
+	info.Go, info.Program = first.Go, first.Program
+	info.Dirty = false
 	info.File, info.Corrections = first.File, first.Corrections
 	for _, s := range shards {
 		r := &s.Run

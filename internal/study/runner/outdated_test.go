@@ -2,18 +2,19 @@ package runner
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/run"
+	"raftzab/internal/analysis/warning"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/stamp"
 	"raftzab/internal/tests/need"
 	"raftzab/results"
 )
 
-// Live results of ZooKeeper are outdated if the version of Java or ZooKeeper changes.
-func TestNewZooKeeperOrJavaVersionOutdatesResults(t *testing.T) {
+func TestFinishedResultsSurviveANewZooKeeperOrJavaWithAWarning(t *testing.T) {
 	_, err := zookeeper.Find()
 	need.Found(t, "zookeeper", err)
 	versions := run.Installed("zookeeper")
@@ -32,18 +33,19 @@ voters = 3
 	if err != nil {
 		t.Fatal(err)
 	}
-	j := newJob(t.Context(), Config{})
+	var log strings.Builder
+	j := newJob(t.Context(), Config{Log: &log})
 	is := j.identity(s)
 	if is.Machine == nil || !slices.Equal(is.Versions, versions) {
 		t.Errorf("it is %+v, and there are %v", is, versions)
 	}
 	for what, c := range map[string]struct {
 		java, zookeeper string
-		unchanged       bool
+		warning         string
 	}{
-		"the same":          {versions[0].Is, versions[1].Is, true},
-		"another Java":      {versions[0].Is + "1", versions[1].Is, false},
-		"another ZooKeeper": {versions[0].Is, "0", false},
+		"the same":          {versions[0].Is, versions[1].Is, ""},
+		"another Java":      {"1", versions[1].Is, "with Java 1, but you now have Java " + versions[0].Is},
+		"another ZooKeeper": {versions[0].Is, "0", "with ZooKeeper 0, but you now have ZooKeeper " + versions[1].Is},
 	} {
 		folder, err := results.Open(s.Name)
 		if err != nil {
@@ -51,18 +53,24 @@ voters = 3
 		}
 		r := results.NewRun()
 		r.Program, r.Java, r.ZooKeeper = stamp.Program(), c.java, c.zookeeper
+		r.Corrections = warning.Corrections()
 		for i := range s.Cells {
 			x := &s.Cells[i]
 			r.Cells = append(r.Cells, results.CellRun{Mode: string(x.Mode), Case: x.Case, System: x.System, Swept: x.Swept, Rows: x.Trials * len(x.Passes())})
 			origin := (&results.Data{Run: r}).OriginOf(&r.Cells[i])
-			origin.Network = x.World().NetworkHere()
+			origin.Network, origin.Revision = x.World().NetworkHere(), revisionOf(x)
 			r.Cells[i].Origin = &origin
 		}
 		if err := folder.Finish(results.Manifest{Scenario: s.Name, Text: text, Seed: s.Seed}, r); err != nil {
 			t.Fatal(err)
 		}
-		if why := j.outdatedReason(s, s.Name); (why == "") != c.unchanged {
+		if why := j.outdatedReason(s, s.Name); why != "" {
 			t.Errorf("%s: outdated because of %q", what, why)
+		}
+		log.Reset()
+		j.logOtherVersions([]*scenario.Scenario{s})
+		if !strings.Contains(log.String(), c.warning) || strings.Contains(log.String(), "--force") != (c.warning != "") {
+			t.Errorf("%s: the log is %q", what, &log)
 		}
 	}
 }

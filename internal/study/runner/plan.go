@@ -2,13 +2,11 @@ package runner
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"sync"
 
 	"raftzab/bench/run"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/stamp"
 	"raftzab/results"
 )
 
@@ -53,7 +51,7 @@ func (j *job) planCell(old *storedResults, s *scenario.Scenario, cell *run.Cell)
 		if j.isReference() && p.action == runCell {
 			p.reason = cmp.Or(old.repeatReason(s, cell), supersededReason(cell, origin), "trials are missing or changed")
 		} else if !j.isReference() && cell.Mode == run.Live && canRun(cell) {
-			p.reason = j.liveMismatch(cell, origin)
+			p.reason = j.liveMismatch(old, cell)
 		}
 	}
 	if isReproducible(cell) && j.isReference() {
@@ -82,26 +80,28 @@ func (j *job) mayKeep(old *storedResults, s *scenario.Scenario, cell *run.Cell) 
 		return true
 	case cell.Mode == run.Live && j.KeepLive:
 		return !codeChanged(cell.System, origin)
+	case cell.Mode == run.Live && !j.isReference():
+		isViolated := old.cellRuns[keyOf(cell)].Violations != nil && j.failsOn(old.Data)
+		return !j.Force && !isViolated && j.liveMismatch(old, cell) == "" && !j.hasBegun(s, cell)
 	}
 	return j.isReference() && !j.Force && old.repeatReason(s, cell) == ""
 }
 
-// liveMismatch says how stored live trials differ from those that would run here, or returns "".
-func (j *job) liveMismatch(cell *run.Cell, origin results.Origin) string {
-	switch {
+// liveMismatch says why the stored trials of a live cell are outdated, or returns "". Another version of raftzab, Java or the
+// product is no such reason, because the cell records its own.
+func (j *job) liveMismatch(old *storedResults, cell *run.Cell) string {
+	switch origin := old.OriginOf(old.cellRuns[keyOf(cell)]); {
 	case programChanged(cell, origin):
 		return "the program of " + cell.System + " or its files have changed"
 	case j.KeepLive:
-	case origin.Program != stamp.Program():
-		return "live trials made by another program"
+		return ""
 	case origin.Machine != thisMachine():
 		return "live trials made on another machine"
 	case origin.Network != cell.World().NetworkHere():
 		return "live trials measured on another network"
-	case !maps.Equal(origin.Versions, installedVersions(cell)):
-		return "live trials used different server versions"
+	default:
+		return cmp.Or(otherMethod(cell, origin), old.correctionOf(cell))
 	}
-	return ""
 }
 
 var thisMachine = sync.OnceValue(func() results.Machine { return results.NewRun().Machine })

@@ -7,12 +7,10 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis/warning"
-	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
 	"raftzab/internal/study/citations"
 	"raftzab/internal/study/exit"
-	"raftzab/results"
 )
 
 // Reference results do not become outdated when the checksum of the program changes. A simulated result is
@@ -101,16 +99,4 @@ func (j *job) changedSinceRun(s *scenario.Scenario, old *storedResults) (why str
 
 func revisionOf(cell *run.Cell) int {
 	return warning.Revision(string(cell.Mode), cell.System, len(cell.Settings.Faults) > 0)
-}
-
-// installedVersions returns the versions of the product and of Java that a cell would use on this machine.
-func installedVersions(cell *run.Cell) map[string]string {
-	versions := map[string]string{}
-	if p := catalog.Of(cell.System).Product; p != nil && results.Versions()[p.Library] != "" {
-		versions[p.Name] = results.Versions()[p.Library]
-	}
-	for _, v := range run.InstalledFor(cell) {
-		versions[v.Of] = v.Is
-	}
-	return versions
 }

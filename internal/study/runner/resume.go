@@ -55,6 +55,58 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 	}
 }
 
+// carryOver copies trials from the journal of the same run with other versions of Java or a product. A finished cell keeps its
+// versions. An unfinished cell continues only if its own versions are unchanged, and otherwise starts again.
+func (sr *scenarioRun) carryOver(from *journal, dest *store.Run, journaled map[int]*results.JournalCell) (err error) {
+	for index := range sr.s.Cells {
+		cell, e := &sr.s.Cells[index], from.cells[index]
+		if e == nil || len(e.Kept) == 0 || journaled[index] != nil || !canRun(cell) {
+			continue
+		}
+		if cell.Mode == run.Live {
+			origin := from.originOf(e, sr.originHere(cell))
+			was, now := differingVersions(origin, versionsHere(cell))
+			if was != "" && (finalTrials(e) < sr.trialsOf(cell) || programChanged(cell, origin)) {
+				fmt.Fprintf(sr.Log, "%s began with %s, and starts again with %s\n", cell, was, now)
+				continue
+			}
+			e.Sessions = slices.Insert(e.Sessions, 0, results.Session{Origin: &origin})
+		}
+		for _, session := range e.Sessions { // first, so that no trial is ever recorded without its origin
+			err = cmp.Or(err, dest.Note(index, session))
+		}
+		for _, trial := range e.Kept {
+			err = cmp.Or(err, dest.Keep(index, trial))
+		}
+		journaled[index] = e
+	}
+	return err
+}
+
+// finalTrials returns the number of a cell's trials that need no further attempt.
+func finalTrials(e *results.JournalCell) int {
+	final := map[int]bool{}
+	for _, trial := range e.Kept {
+		if !trial.Provisional {
+			final[trial.Index] = true
+		}
+	}
+	return len(final)
+}
+
+// markReplaced records in the journal which stored live cells this run measures again. Otherwise the command that resumes a
+// run with --force would keep the cells that the run had not reached.
+func (sr *scenarioRun) markReplaced(old *storedResults, dest *store.Run, journaled map[int]*results.JournalCell) (err error) {
+	for index := range sr.s.Cells {
+		cell := &sr.s.Cells[index]
+		isStored := cell.Mode == run.Live && old.rowsOf(keyOf(cell)) > 0 && old.hasAllTrials(sr.s, cell)
+		if isStored && journaled[index] == nil && sr.planCell(old, sr.s, cell).action == runCell {
+			err = cmp.Or(err, dest.Note(index, results.Session{}))
+		}
+	}
+	return err
+}
+
 // toJournal converts the result of the i-th trial to a journal entry.
 func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial {
 	k := results.JournalTrial{Index: i, Checksum: result.Checksum, Breaches: breachesOf(result.Breaches), Saturated: result.Saturated, Provisional: result.Provisional}
@@ -101,22 +153,18 @@ func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finished
 	return k, nil
 }
 
-// addToSummary adds the durations, live statistics, notes and versions of earlier sessions to a cell's
-// summary.
+// addToSummary adds the durations, live statistics and notes of earlier sessions to a cell's summary.
 func (k *finishedTrials) addToSummary(sum *run.Summary) {
 	for _, s := range k.sessions {
 		sum.Wall += time.Duration(s.Seconds * float64(time.Second))
 		sum.Live = s.Live.Plus(sum.Live)
 		sum.Observed = append(slices.Clone(s.Observed), sum.Observed...)
-		for _, v := range s.Versions {
-			sum.Versions = append(sum.Versions, run.Version{Of: v[0], Is: v[1]})
-		}
 	}
 }
 
 // originOf returns when and where the trials of a cell were measured. It returns nil if the trials are
-// reproducible. If they come from several sessions, it returns the origin of the first session.
-func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
+// reproducible. If they come from several sessions, which all have the same versions, it returns the origin of the first.
+func (sr *scenarioRun) originOf(c *cellRun) *results.Origin {
 	if isReproducible(c.cell) {
 		return nil
 	}
@@ -125,28 +173,26 @@ func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
 			return s.Origin
 		}
 	}
-	origin := sr.origin
-	origin.Network = c.cell.World().NetworkHere()
-	origin.Revision, origin.Versions = revisionOf(c.cell), installedVersions(c.cell)
-	for _, v := range sum.Versions {
-		origin.Versions[v.Of] = v.Is
-	}
-	if c.cell.Mode == run.Live {
-		origin.RTOMaxMS = float64(c.cell.RTOMaxHere()) / float64(time.Millisecond)
+	return new(sr.originHere(c.cell))
+}
+
+// originHere returns the origin of the trials that this process measures in a cell.
+func (sr *scenarioRun) originHere(cell *run.Cell) results.Origin {
+	origin := versionsHere(cell)
+	origin.Date, origin.Machine = sr.runInfo.Started, thisMachine()
+	origin.Network, origin.Revision = cell.World().NetworkHere(), revisionOf(cell)
+	if cell.Mode == run.Live {
+		origin.RTOMaxMS = float64(cell.RTOMaxHere()) / float64(time.Millisecond)
 		for _, r := range sr.s.Rules {
 			origin.Rules = append(origin.Rules, outline.RuleSum(r.Holds, r.Limited, r.Refuted))
 		}
 	}
-	return &origin
+	return origin
 }
 
 // newSession converts the summary of a cell to the record that ends the cell in the journal.
 func newSession(sum *run.Summary, origin *results.Origin) results.Session {
-	s := results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed, Origin: origin}
-	for _, v := range sum.Versions {
-		s.Versions = append(s.Versions, [2]string{v.Of, v.Is})
-	}
-	return s
+	return results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed, Origin: origin}
 }
 
 // trialFailed reports whether a trial failed because of the machine or its servers. Such a trial must run

@@ -135,7 +135,11 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 		case cell.Mode != run.Live:
 		case k != nil:
 			live = append(live, cell.String())
-			if why := supersededReason(cell, *k.sessions[0].Origin); why != "" && !sr.isReference() {
+			why := otherMethod(cell, *k.sessions[0].Origin) // logOtherVersions reports the versions of built-in systems
+			if cell.Settings.Declared != nil {
+				why = supersededReason(cell, *k.sessions[0].Origin)
+			}
+			if why != "" && !sr.isReference() {
 				sr.warn(fmt.Sprintf("%s: its trials are kept, but they are outdated: %s", cell, why))
 			}
 		case UnavailableReason(cell) == "":
@@ -155,7 +159,7 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 		}
 		return loadFinished(index, w)
 	}
-	if len(live) > 0 || runs > 0 && old != nil && (sr.KeepLive || sr.isReference()) {
+	if !sr.Terse && (len(live) > 0 || runs > 0 && old != nil && (sr.KeepLive || sr.isReference())) {
 		fmt.Fprintf(sr.Log, "%s: live cells: %d are kept from the stored results, %d will run\n", sr.s.Name, len(live), runs)
 	}
 	if len(live) == 0 {

@@ -38,11 +38,20 @@ func rerun(t *testing.T, dir string) *scenario.Scenario {
 	return s
 }
 
-func TestKeptLiveTrialsOfAnotherProgramAreCurrentOnlyWithKeepLive(t *testing.T) {
+func TestKeptLiveTrialsOfAnotherMachineAreCurrentOnlyWithKeepLive(t *testing.T) {
 	need.Linux(t) // elsewhere the trials cannot be repeated, so they stay current
 	dir := copyReleasedLive(t, t.TempDir())
 	s := rerun(t, dir)
-	for keep, want := range map[bool]string{true: "", false: "live trials made by another program"} {
+	old := readStored(dir)
+	for _, c := range old.Run.Cells {
+		if c.Origin != nil {
+			c.Origin.Machine.Cores = 0
+		}
+	}
+	if err := old.Rewrite(dir); err != nil {
+		t.Fatal(err)
+	}
+	for keep, want := range map[bool]string{true: "", false: "live trials made on another machine"} {
 		if why := newJob(t.Context(), Config{Out: filepath.Dir(dir), KeepLive: keep}).outdatedReason(s, dir); why != want {
 			t.Errorf("with KeepLive %t, the results are outdated because of %q; want %q", keep, why, want)
 		}

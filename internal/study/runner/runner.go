@@ -53,7 +53,7 @@ type Config struct {
 	Shard    string           // "i/n" runs only part i of n
 	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
 	Force    bool             // run scenarios even if their results are up to date
-	KeepLive bool             // keep stored live trials that have the same settings
+	KeepLive bool             // keep stored live trials of the same settings, even from another machine or with Force
 	Budget   *Budget          // limits the time of the live trials; can be nil
 	Prepared bool             // the caller has called PrepareLive for the scenarios
 
@@ -123,11 +123,14 @@ type job struct {
 	allowance *allowance          // nil if there is no budget
 	written   map[string]string   // results folder of each scenario, by name
 	added     map[string][]string // names of the cells from addKeptCells, by scenario
+
+	begun map[string]map[string]bool // results of hasBegun, by scenario and cell
 }
 
 func newJob(ctx context.Context, c Config) *job {
 	c.Log = cmp.Or(c.Log, io.Discard)
-	return &job{Config: c, ctx: ctx, flags: flagsOf(c.Options), reasons: map[string][]string{}, written: map[string]string{}, added: map[string][]string{}}
+	return &job{Config: c, ctx: ctx, flags: flagsOf(c.Options), reasons: map[string][]string{}, written: map[string]string{},
+		added: map[string][]string{}, begun: map[string]map[string]bool{}}
 }
 
 // Run runs the scenarios whose results are outdated, one after the other. It returns a map from scenario name
@@ -163,6 +166,7 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 	if len(outdated) > 0 {
 		errs = errors.Join(errs, j.runAll(outdated))
 	}
+	j.logOtherVersions(scenarios)
 	return errors.Join(errs, noTrial)
 }
 

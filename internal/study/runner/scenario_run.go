@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path/filepath"
@@ -28,8 +29,7 @@ type scenarioRun struct {
 	journal      *store.Run                                          // receives finished trials; can be nil
 	selected     func(cell *run.Cell) bool                           // nil selects all cells
 
-	origin       results.Origin // origin of the trials that this process measures
-	scenarioFS   fs.FS          // folder of the scenario, with published values for figures
+	scenarioFS   fs.FS // folder of the scenario, with published values for figures
 	manifest     results.Manifest
 	runInfo      results.Run
 	writers      map[string]*outputs
@@ -56,7 +56,6 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.runInfo.Corrections = warning.Corrections()
 	sr.runInfo.Omitted = scenario.OmittedLive(s)
-	sr.origin = results.Origin{Corrections: sr.runInfo.Corrections, Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
 	sr.scenarioFS, sr.evidence = texts.Beside(s.Path), map[string][]string{}
 	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {
 		sr.runInfo.File = path
@@ -67,28 +66,44 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 	return sr
 }
 
-// runScenario runs one scenario and writes its results. It skips the trials that the journal or the stored
-// results provide.
+// runScenario runs one scenario and writes its results.
 func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
+	sr, err := j.startScenario(s, dest)
+	if err != nil {
+		return err
+	}
+	return sr.runAndCommit(dest)
+}
+
+// startScenario returns a run that skips the trials that the journal or the stored results provide.
+func (j *job) startScenario(s *scenario.Scenario, dest *store.Run) (*scenarioRun, error) {
 	old := readStored(dest.Dir)
 	kept, err := j.keptTrials(old, s)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	id := j.identity(s)
 	wasDeferred := endedAtBudget(dest.Dir, id)
+	beforeUpgrade := &journal{}
+	if !j.Force && !store.HasJournal(dest.Dir, id) {
+		beforeUpgrade = j.journalOf(s)
+	}
 	journaled, err := dest.Resume(id, j.Force)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	folder, err := dest.Stage()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	sr := j.newScenarioRun(s, folder)
+	if err := cmp.Or(sr.carryOver(beforeUpgrade, dest, journaled), sr.markReplaced(old, dest, journaled)); err != nil {
+		folder.Abandon()
+		return nil, writeFailure(err)
+	}
 	sr.resume(dest, journaled, wasDeferred)
 	sr.reuseStored(old, kept, journaled)
-	return sr.runAndCommit(dest)
+	return sr, nil
 }
 
 // manyRows is the number of rows whose summary and figures take about a second.
@@ -99,6 +114,7 @@ const manyRows = 5000
 func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 	defer func() { err = sr.reportOutcome(err) }()
 	err = sr.runCells()
+	recordVersions(&sr.runInfo)
 	sr.logViolations()
 	if err == nil && sr.isReference() && !sr.manifest.Interrupted {
 		sr.manifest.Fingerprint, err = Fingerprint(sr.ctx, sr.s)

@@ -82,7 +82,7 @@ func losesTrials(before, after *storedResults) bool {
 }
 
 // hasMoreCurrentTrials reports whether the old results have more trials than the staged ones in one of the given cells.
-// Trials do not count if their files are damaged, or if raftzab or the measured server has been upgraded since.
+// Trials do not count if their files are damaged, or if raftzab, Java or the measured server has been upgraded since.
 func hasMoreCurrentTrials(old, staged *storedResults, cells []*run.Cell) bool {
 	if old == nil || old.Run.Program != stamp.Program() {
 		return false
@@ -91,7 +91,8 @@ func hasMoreCurrentTrials(old, staged *storedResults, cells []*run.Cell) bool {
 		if old.rowsOf(keyOf(cell)) <= staged.rowsOf(keyOf(cell)) {
 			return false
 		}
-		origin := old.OriginOf(old.cellRuns[keyOf(cell)]) // --keep-live can have kept the trials of another program
-		return origin.Program == stamp.Program() && supersededReason(cell, origin) == ""
+		origin := old.OriginOf(old.cellRuns[keyOf(cell)]) // a kept cell can be older than its run
+		was, _ := differingVersions(origin, versionsHere(cell))
+		return was == "" && otherMethod(cell, origin) == ""
 	}) && dataIntact(old.Data, old.dir)
 }
