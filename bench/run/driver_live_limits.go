@@ -5,6 +5,7 @@ package run
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"syscall"
 
 	"raftzab/internal/machine/limit"
@@ -49,7 +50,7 @@ func (w *liveWorker) withRemedy(err error) error {
 	case errors.Is(err, syscall.ENFILE):
 		return fmt.Errorf("%w; %s", err, limit.FileRemedy(syscall.ENFILE))
 	case errors.Is(err, syscall.EAGAIN): // of fork
-		return fmt.Errorf("%w; raise the limit on processes (ulimit -u, or pids.max in a container)", err)
+		return fmt.Errorf("%w; %s, or raise pids.max in a container", err, limit.Processes.Remedy("unlimited"))
 	}
 	return err
 }
@@ -62,12 +63,12 @@ func (c *Cell) openFilesRemedy(most, clusters int) string {
 	if need <= most { // the clusters of other cells have taken the rest
 		need = 2 * most
 	}
-	text := fmt.Sprintf("raise ulimit -n from %d to %d", most, need)
+	var remedies []string // those that need no administrator come first
 	if fit := (most/clusters - fixed) / perClient; fit > 0 && fit < clients {
-		text += fmt.Sprintf(", or reduce workload.clients from %d to %d", clients, fit)
+		remedies = append(remedies, fmt.Sprintf("reduce workload.clients from %d to %d", clients, fit))
 	}
 	if clusters > 1 && fixed+perClient*clients <= most {
-		text += ", or use --live-jobs 1"
+		remedies = append(remedies, "use --live-jobs 1")
 	}
-	return text
+	return strings.Join(append(remedies, limit.Descriptors.Remedy(fmt.Sprint(need))), ", or ")
 }

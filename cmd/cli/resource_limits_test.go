@@ -23,7 +23,8 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB
 	full.Env = run.Env
 	said, err := full.CombinedOutput()
-	if err == nil || strings.Count(string(said), "file too large") != 1 || !strings.Contains(string(said), "(ulimit -f), then run") {
+	const advice = "(ulimit -Hf) from 204800 to unlimited"
+	if err == nil || strings.Count(string(said), "file too large") != 1 || !strings.Contains(string(said), advice) {
 		t.Fatalf("%v; the output should have one message:\n%.2000s", err, said)
 	}
 	said, err = run.CombinedOutput()
@@ -37,10 +38,11 @@ func TestRunningOutOfDescriptorsFailsWithTheLimitThatTheRunNeeds(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "many.toml")
 	for _, network := range []string{"relay", "loopback"} {
-		run, want := "loopback = true", "raise ulimit -n from 128 to 974, or reduce workload.clients from 150 to 9"
+		run, want := "loopback = true", "reduce workload.clients from 150 to 9, or have an administrator raise the hard limit "+
+			"on open files (ulimit -Hn) from 128 to 974 (for this shell: sudo prlimit --pid $$ --nofile=974;"
 		args := []string{"run", file, "--out", t.TempDir()}
 		if network == "relay" {
-			run, want, args = "boots = 1", "raise ulimit -n from 128 to 2810", append(args, "--network", "relay")
+			run, want, args = "boots = 1", "(ulimit -Hn) from 128 to 2810", append(args, "--network", "relay")
 		}
 		writeFile(t, file, "observe = '1s'\nrun = [{mode = 'live', systems = ['raft'], trials = 1, "+run+"}]\n"+
 			"cluster = {voters = 3}\nworkload = {clients = 150, reads = 0.5}\n")

@@ -1,10 +1,6 @@
 package limit
 
-import (
-	"math"
-
-	"golang.org/x/sys/unix"
-)
+import "golang.org/x/sys/unix"
 
 // FreeSpace returns the number of bytes that an unprivileged user can still write in a folder.
 func FreeSpace(dir string) (uint64, error) {
@@ -13,11 +9,12 @@ func FreeSpace(dir string) (uint64, error) {
 	return s.Bavail * uint64(s.Bsize), err
 }
 
-// OpenFiles returns how many file descriptors a process may have. It uses the hard limit, to which Go raises the soft one.
-func OpenFiles() int {
+// read returns the soft and the hard limit. It does not use /proc, because the process may have no free descriptor.
+func (u Ulimit) read() (soft, hard uint64) {
+	resources := map[Ulimit]int{Descriptors: unix.RLIMIT_NOFILE, FileSize: unix.RLIMIT_FSIZE, Processes: unix.RLIMIT_NPROC}
 	var l unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_NOFILE, &l) != nil {
-		return math.MaxInt32
+	if unix.Getrlimit(resources[u], &l) != nil {
+		return unlimited, unlimited
 	}
-	return int(min(l.Max, math.MaxInt32))
+	return l.Cur, l.Max
 }

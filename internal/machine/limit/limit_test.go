@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -78,5 +79,22 @@ func TestATrialChecksTheMemoryIfTheWatcherDoesNotRun(t *testing.T) {
 	PollMemory(ctx)
 	if err := context.Cause(ctx); !errors.Is(err, ErrMemory) {
 		t.Errorf("the context ended with %v, want %v", err, ErrMemory)
+	}
+}
+
+func TestOnlyAnAdministratorIsAskedToRaiseAHardLimit(t *testing.T) {
+	for _, c := range []struct {
+		limit      Ulimit
+		soft, hard uint64
+		want       string
+	}{
+		{Descriptors, 4095, 4096, "have an administrator raise the hard limit on open files (ulimit -Hn) from 4096 to 9000"},
+		{Processes, 50, 50, "sudo prlimit --pid $$ --nproc=9000"},
+		{Processes, 50, 800, "raise the limit on processes (ulimit -u) to its hard limit"},
+		{FileSize, 512, unlimited, "raise the limit on file size (ulimit -f)"},
+	} {
+		if got := c.limit.remedyAt(c.soft, c.hard, "9000"); !strings.Contains(got, c.want) {
+			t.Errorf("the limits %d and %d give %q, want %q", c.soft, c.hard, got, c.want)
+		}
 	}
 }

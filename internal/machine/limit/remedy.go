@@ -2,6 +2,7 @@ package limit
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"syscall"
 )
@@ -11,25 +12,23 @@ func IsOutOfFiles(err error) bool {
 	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
 }
 
-var remedies = []struct {
-	cause error
-	text  string
-}{
-	{syscall.ENOSPC, "free up disk space"},
-	{syscall.EDQUOT, "free up space within your disk quota"},
-	{syscall.EFBIG, "raise the limit on file size (ulimit -f)"},
-	{syscall.EMFILE, "raise the limit on open files (ulimit -n)"},
-	{syscall.ENFILE, "stop other programs, or raise the system's limit on open files (fs.file-max)"},
-	{syscall.EROFS, "make the file system writable"},
-	{fs.ErrPermission, "correct the permissions"},
-}
-
 // FileRemedy returns what to do about an error from writing a file. It does not guess if the cause is unknown.
 func FileRemedy(err error) string {
-	for _, r := range remedies {
-		if errors.Is(err, r.cause) {
-			return r.text
-		}
+	switch {
+	case errors.Is(err, syscall.ENOSPC):
+		return "free up disk space"
+	case errors.Is(err, syscall.EDQUOT):
+		return "free up space within your disk quota"
+	case errors.Is(err, syscall.EFBIG):
+		return FileSize.Remedy("unlimited")
+	case errors.Is(err, syscall.EMFILE):
+		return Descriptors.Remedy(fmt.Sprint(2 * int64(OpenFiles())))
+	case errors.Is(err, syscall.ENFILE):
+		return "stop other programs, or raise the system's limit on open files (fs.file-max)"
+	case errors.Is(err, syscall.EROFS):
+		return "make the file system writable"
+	case errors.Is(err, fs.ErrPermission):
+		return "correct the permissions"
 	}
 	return "correct this"
 }
