@@ -264,7 +264,7 @@ func (r *runner) count(t *TrialResult) {
 	r.sum.Checksum += t.Checksum
 	for _, b := range t.Breaches {
 		// One example of a loss that may not fail the run is enough, and more could crowd out a violation that does.
-		if n := len(r.sum.Breaches); n == 0 || n < maxViolations && !b.IsMeasured() && !loss.IsOnlyInLogs(b.What) {
+		if n := len(r.sum.Breaches); n == 0 || n < maxViolations && !b.IsMeasured() && !loss.IsTolerable(b.What) {
 			r.sum.Breaches = append(r.sum.Breaches, b)
 		}
 	}

@@ -200,7 +200,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 		if err != nil {
 			return nil, "", err
 		}
-		w.logs = logAudit{compare: w.servers.Compare, version: inst.ZooKeeperVersion}
+		w.logs = logAudit{compare: w.servers.Compare, version: inst.ZooKeeperVersion, jvm: cfg.JVMFlags()}
 		w.auditLogs = w.logs.check
 		w.commitOnce = func() error { return w.servers.CommitOnce(ctx) }
 		w.serverNotes = func() []string {

@@ -18,7 +18,8 @@ import (
 // trials, so the audit reports each transaction only once.
 type logAudit struct {
 	compare func() (zookeeper.Comparison, error)
-	version string // of ZooKeeper
+	version string   // of ZooKeeper
+	jvm     []string // flags of the servers
 
 	last           zookeeper.Comparison
 	reported       map[protocols.EntryID]bool
@@ -39,17 +40,13 @@ func (a *logAudit) check(cell *Cell) (logFinding, error) {
 	if err != nil {
 		return logFinding{}, err
 	}
-	if loss.IgnoreKnownBugs && zkinstall.LossBugs(a.version) != nil && !countsLostWrites(&cell.Settings) {
+	if loss.IgnoreKnownBugs && !countsLostWrites(&cell.Settings) && a.isExplained(c, a.unreported(c.Lost)) {
+		a.markReported(c.Lost)
 		c.Lost = nil
 	}
 	a.last = c
 	lost, different := a.unreported(c.Lost, c.Gone), a.unreported(c.Different)
-	if a.reported == nil {
-		a.reported = map[protocols.EntryID]bool{}
-	}
-	for _, z := range slices.Concat(lost, different) {
-		a.reported[z] = true
-	}
+	a.markReported(slices.Concat(lost, different))
 	found := logFinding{lost: len(lost)}
 	switch {
 	case isNewDefect(c) && (a.isFinal || len(lost) > 0), len(different) > 0:
@@ -57,8 +54,35 @@ func (a *logAudit) check(cell *Cell) (logFinding, error) {
 		found.what = loss.LogsDiffer + ": " + c.String()
 	case len(lost) > 0:
 		found.what = describeLogLoss(c, lost)
+		if !a.isExplained(c, lost) {
+			found.what += "\n  " + loss.Unexplained
+		}
 	}
 	return found, nil
+}
+
+// isExplained reports whether a known bug of ZooKeeper can have lost all the given writes.
+func (a *logAudit) isExplained(c zookeeper.Comparison, lost []protocols.EntryID) bool {
+	others := setOf(lost)
+	for _, z := range c.Transferred {
+		delete(others, z)
+	}
+	return zkinstall.Loss{Version: a.version, JVMFlags: a.jvm, CaughtUp: c.CaughtUp, Snapshot: len(others) == 0}.IsExplained()
+}
+
+func (a *logAudit) markReported(list []protocols.EntryID) {
+	if a.reported == nil {
+		a.reported = map[protocols.EntryID]bool{}
+	}
+	maps.Copy(a.reported, setOf(list))
+}
+
+func setOf(list []protocols.EntryID) map[protocols.EntryID]bool {
+	set := map[protocols.EntryID]bool{}
+	for _, z := range list {
+		set[z] = true
+	}
+	return set
 }
 
 func (a *logAudit) unreported(lists ...[]protocols.EntryID) []protocols.EntryID {

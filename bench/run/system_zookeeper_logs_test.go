@@ -60,6 +60,35 @@ func TestTheLogsDecideATrialWhoseRepliesPassed(t *testing.T) {
 	}
 }
 
+func TestAGapIsToleratedOnlyIfAKnownBugCanExplainIt(t *testing.T) {
+	defer func(was bool) { loss.IgnoreKnownBugs = was }(loss.IgnoreKnownBugs)
+	type logs = zookeeper.Comparison
+	lost := []protocols.EntryID{{Epoch: 1, Index: 7}, {Epoch: 1, Index: 8}}
+	afterSnapshot := logs{Lost: lost, Transferred: lost, CaughtUp: true}
+	for name, c := range map[string]struct {
+		version, flag string
+		found         logs
+		explained     bool
+	}{
+		"an old version after a catch-up":   {"3.8.0", "", logs{Lost: lost, CaughtUp: true}, true},
+		"an old version without a catch-up": {"3.8.0", "", logs{Lost: lost}, false},
+		"a catch-up without a snapshot":     {"3.9.6", "", logs{Lost: lost, CaughtUp: true}, false},
+		"a snapshot with one of two writes": {"3.9.6", "", logs{Lost: lost, Transferred: lost[:1], CaughtUp: true}, false},
+		"a snapshot with both writes":       {"3.9.6", "", afterSnapshot, true},
+		"the workaround":                    {"3.9.6", "-Dzookeeper.snapshotSizeFactor=-1", afterSnapshot, false},
+		"the workaround on an old version":  {"3.9.3", "-Dzookeeper.snapshotSizeFactor=-1", afterSnapshot, true},
+	} {
+		for _, loss.IgnoreKnownBugs = range []bool{false, true} {
+			audit := logAudit{compare: func() (logs, error) { return c.found, nil }, version: c.version, jvm: []string{c.flag}}
+			found, _ := audit.check(&Cell{System: "zookeeper"})
+			isIgnored := found.what == ""
+			if isIgnored != (c.explained && loss.IgnoreKnownBugs) || !isIgnored && loss.IsTolerable(found.what) != c.explained {
+				t.Errorf("%s, IgnoreKnownBugs = %t: %q", name, loss.IgnoreKnownBugs, found.what)
+			}
+		}
+	}
+}
+
 func TestALossInTheLogsDoesNotHideOneThatClientsSaw(t *testing.T) {
 	for _, order := range [][]string{{loss.InLogs, loss.Title}, {loss.Title, loss.InLogs}} {
 		w := &liveWorker{cell: &Cell{}}

@@ -121,7 +121,7 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 	defer func() { err = errors.Join(err, done()) }()
 	config.Prepared = true
 	config.Terse = true
-	config.TolerateKnownLoss = true // every version has such a bug
+	config.TolerateKnownLoss = true // every version has a known data-loss bug
 	var failures error
 	for _, s := range stages {
 		fmt.Fprintf(out, "\nSTAGE %d OF %d: %s\n", s.number, lastStage, s.title)

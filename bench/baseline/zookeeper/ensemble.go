@@ -39,6 +39,7 @@ type Ensemble struct {
 	redialers   []redialer     // one per server, indexed by ID minus 1
 	established uint64         // highest epoch established so far
 	committed   zxidSet        // zxids of successful replies; all of them are committed
+	caughtUp    bool           // see Comparison.CaughtUp
 	linksCut    bool           // an injected fault has cut some links between servers
 	faultAt     protocols.Time // when Inject was last called, or 0
 	hindrances  Hindrances
@@ -105,6 +106,7 @@ func Start(ctx context.Context, inst Installation, cfg Config) (_ *Ensemble, err
 }
 
 func (e *Ensemble) boot(s *server) (err error) {
+	e.noteJoining()
 	s.current, err = s.boot(e.inst, e.flags, e.network, e.in)
 	return err
 }
@@ -260,6 +262,9 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 	case x.record.kind == kindSetting:
 		inc.settings[x.record.name] = x.record.state
 	default:
+		if x.record.kind == kindNewElection || x.record.kind == kindConnected {
+			e.noteJoining()
+		}
 		e.recordHindrance(x)
 		inc.view.apply(x.record, e.established, e.leaderAt, func(ev protocols.Event) { observe(inc.server.id, ev) })
 		e.established = max(e.established, inc.view.epoch)

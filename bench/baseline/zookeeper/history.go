@@ -110,6 +110,9 @@ type Comparison struct {
 	Gone         []protocols.EntryID        // writes that clients saw committed, but that are in no log
 	Lost         []protocols.EntryID        // writes that clients saw committed, but that are missing in some logs
 	Servers      map[protocols.NodeID]Flaws // counts of missing and repeated transactions, by server
+
+	Transferred []protocols.EntryID // the writes of Lost that some server has received in a snapshot instead of logging them
+	CaughtUp    bool                // a server has joined or rejoined since the first write; only Ensemble.Compare sets it
 }
 
 // Flaws counts the faulty transactions of one server.
@@ -147,11 +150,13 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 	lost := map[protocols.EntryID]bool{}
 	// Reads of preloaded keys return the zxid of the first snapshot, which was never logged.
 	endsSnapshot := map[protocols.EntryID]bool{{}: true}
+	missing := map[protocols.NodeID][]transaction{}
 	for id, h := range histories {
 		for _, z := range h.Snapshots {
 			endsSnapshot[z] = true
 		}
 		holes := findMissing(sorted, id)
+		missing[id] = holes
 		c.Servers[id] = Flaws{len(holes), len(h.log) - len(sorted[id].log)}
 		for _, t := range holes {
 			lost[t.zxid] = true
@@ -162,6 +167,18 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 			c.Gone = append(c.Gone, z)
 		} else if lost[z] {
 			c.Lost = append(c.Lost, z)
+		}
+	}
+	for _, z := range c.Lost {
+		for id, h := range sorted {
+			// A log skips a transaction without missing it only if a snapshot covers the gap.
+			next, isLogged := slices.BinarySearchFunc(h.log, transaction{zxid: z}, byZxid)
+			_, isMissing := slices.BinarySearchFunc(missing[id], transaction{zxid: z}, byZxid)
+			isCovered := slices.ContainsFunc(h.Snapshots, func(last protocols.EntryID) bool { return !last.Less(z) })
+			if !isLogged && !isMissing && isCovered && next < len(h.log) {
+				c.Transferred = append(c.Transferred, z)
+				break
+			}
 		}
 	}
 	return c
@@ -272,5 +289,10 @@ func (e *Ensemble) Compare() (Comparison, error) {
 			return Comparison{}, err
 		}
 	}
-	return Compare(histories, e.committed.all), nil
+	c := Compare(histories, e.committed.all)
+	c.CaughtUp = e.caughtUp
+	return c, nil
 }
+
+// noteJoining records that a server is joining the ensemble. It has to catch up if clients have written before.
+func (e *Ensemble) noteJoining() { e.caughtUp = e.caughtUp || len(e.committed) > 0 }

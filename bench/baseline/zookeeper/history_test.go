@@ -60,6 +60,38 @@ func TestHistoriesAreCompared(t *testing.T) {
 	}
 }
 
+func TestALossIsTracedToASnapshotOnlyIfAnotherLogSkipsTheWrite(t *testing.T) {
+	whole, gap := history(at(1, 1), at(1, 2), at(2, 1)), history(at(1, 1), at(2, 1))
+	for name, c := range map[string]struct {
+		third    History
+		snapshot protocols.EntryID
+		want     int
+	}{
+		"a snapshot in the gap":       {gap, at(1, 2), 1},
+		"a snapshot of a whole log":   {whole, at(1, 2), 0},
+		"a snapshot after a true gap": {gap, at(2, 1), 0},
+		"a log that ends early":       {history(at(1, 1)), at(1, 2), 0},
+	} {
+		c.third.Snapshots = []protocols.EntryID{c.snapshot}
+		got := Compare(map[protocols.NodeID]History{1: whole, 2: gap, 3: c.third}, slices.Values([]protocols.EntryID{at(1, 2)}))
+		if len(got.Lost) != 1 || len(got.Transferred) != c.want {
+			t.Errorf("%s: lost %v, transferred %v", name, got.Lost, got.Transferred)
+		}
+	}
+}
+
+func TestAServerCatchesUpOnlyIfItJoinsAfterAWrite(t *testing.T) {
+	e := newFakeEnsemble(0)
+	e.committed = zxidSet{}
+	for _, want := range []bool{false, true} {
+		e.feedLog(1, 0, earlyDialLog)
+		if e.caughtUp != want {
+			t.Errorf("caughtUp = %t with the writes %v", e.caughtUp, e.committed)
+		}
+		e.committed.add(at(1, 1))
+	}
+}
+
 // A log file ends with zeros, or with a record that a crash left incomplete.
 func TestTransactionsAreReadFromLogFiles(t *testing.T) {
 	dir := t.TempDir()

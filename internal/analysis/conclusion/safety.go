@@ -45,7 +45,8 @@ func SafetyOf(d *results.Data) (n Safety) {
 		for _, v := range analysis.ViolationsOf(d, &d.Run.Cells[i]) {
 			n.Proofs = append(n.Proofs, fmt.Sprintf("%s, trial %d: %s", idOf(&d.Run.Cells[i]), v.Trial, v.What))
 			version := d.OriginOf(&d.Run.Cells[i]).Versions["zookeeper"]
-			if version != "" && strings.HasPrefix(v.What, loss.Title) && catalog.RunsZooKeeper(d.Run.Cells[i].System) {
+			mayBeKnown := strings.HasPrefix(v.What, loss.Title) && !loss.IsUnexplained(v.What)
+			if version != "" && mayBeKnown && catalog.RunsZooKeeper(d.Run.Cells[i].System) {
 				n.knownBugs = " " + zkinstall.ExplainLoss(version)
 			}
 		}

@@ -20,7 +20,15 @@ const (
 
 // A lossBug loses acknowledged writes in a range of versions. The range ends at the first release whose tag in ZooKeeper's
 // repository contains the fix. A bug without such a release has a workaround instead.
-type lossBug struct{ name, from, fixed, workaround string }
+type lossBug struct {
+	name, from, fixed, workaround string
+
+	needsSnapshot bool // all bugs need a server that catches up, and some need it to catch up from a snapshot
+}
+
+func (b lossBug) affects(version string) bool {
+	return !before(version, b.from) && (b.fixed == "" || before(version, b.fixed))
+}
 
 var lossBugs = []lossBug{
 	// A follower logs the leader's history only after the leader has begun to serve.
@@ -33,21 +41,37 @@ var lossBugs = []lossBug{
 	// A server that has caught up has a gap in its committed log, and propagates the gap when it leads.
 	{name: "ZOOKEEPER-4925", from: "3.9.3", fixed: "3.9.4"},
 	// A snapshot transfer leaves a gap in the log on disk, from which the server later synchronizes others.
-	{name: "ZOOKEEPER-2846", from: oldest, workaround: "-Dzookeeper.snapshotSizeFactor=-1"},
+	{name: "ZOOKEEPER-2846", from: oldest, workaround: "-Dzookeeper.snapshotSizeFactor=-1", needsSnapshot: true},
 }
 
 // LossBugs describes the known data-loss bugs of a ZooKeeper version, each with its fix or workaround.
 func LossBugs(version string) (all []string) {
 	for _, bug := range lossBugs {
 		switch {
-		case before(version, bug.from):
+		case !bug.affects(version):
 		case bug.fixed == "":
 			all = append(all, fmt.Sprintf("%s (no version is free of it; workaround: %s)", bug.name, bug.workaround))
-		case before(version, bug.fixed):
+		default:
 			all = append(all, fmt.Sprintf("%s (fixed in %s)", bug.name, bug.fixed))
 		}
 	}
 	return all
+}
+
+// A Loss describes the circumstances in which writes went missing from the logs of an ensemble.
+type Loss struct {
+	Version  string
+	JVMFlags []string
+	CaughtUp bool // a server has joined or rejoined the ensemble since the first write
+	Snapshot bool // for each of the writes, some server has received it in a snapshot instead of logging it
+}
+
+// IsExplained reports whether the circumstances include everything that some known bug needs.
+func (l Loss) IsExplained() bool {
+	return l.CaughtUp && slices.ContainsFunc(lossBugs, func(b lossBug) bool {
+		isAvoided := b.workaround != "" && slices.Contains(l.JVMFlags, b.workaround)
+		return b.affects(l.Version) && !isAvoided && (l.Snapshot || !b.needsSnapshot)
+	})
 }
 
 // DescribeBugs returns a phrase that can follow "ZooKeeper VERSION has".

@@ -16,9 +16,11 @@ const (
 	LogsDiffer = "the logs differ"
 	// AtStop ends the text of a violation that the last comparison of the logs has found.
 	AtStop = "This was found after the trial, when the servers stopped."
+	// Unexplained is part of a text that begins with InLogs, if the circumstances rule out all known bugs.
+	Unexplained = "No known bug of this ZooKeeper version explains the loss."
 )
 
-// IgnoreKnownBugs makes trials overlook gaps in the logs of a ZooKeeper with known data-loss bugs. Only this project's
+// IgnoreKnownBugs makes trials overlook the gaps in ZooKeeper's logs that a known data-loss bug explains. Only this project's
 // tests set it, because they crash whichever version is installed while they test something else.
 var IgnoreKnownBugs bool
 
@@ -32,3 +34,9 @@ func IsStudied(what string, columns []string) bool {
 
 // IsOnlyInLogs reports whether a violation is a loss that no client saw.
 func IsOnlyInLogs(what string) bool { return strings.HasPrefix(what, InLogs) }
+
+// IsUnexplained reports whether a violation includes a loss that none of ZooKeeper's known bugs can have caused.
+func IsUnexplained(what string) bool { return strings.Contains(what, Unexplained) }
+
+// IsTolerable reports whether a violation is a loss that no client saw, and that a known bug of ZooKeeper can explain.
+func IsTolerable(what string) bool { return IsOnlyInLogs(what) && !IsUnexplained(what) }

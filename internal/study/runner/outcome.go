@@ -16,10 +16,8 @@ import (
 	"raftzab/results"
 )
 
-// tolerates reports whether the job succeeds despite a violation under the given ZooKeeper version.
-func (j *job) tolerates(what, zooKeeper string) bool {
-	return j.TolerateKnownLoss && loss.IsOnlyInLogs(what) && zkinstall.LossBugs(zooKeeper) != nil
-}
+// tolerates reports whether the job succeeds despite a violation.
+func (j *job) tolerates(what string) bool { return j.TolerateKnownLoss && loss.IsTolerable(what) }
 
 // failsOn reports whether stored results have a violation that fails the job.
 func (j *job) failsOn(d *results.Data) bool {
@@ -30,7 +28,7 @@ func (j *job) failsOn(d *results.Data) bool {
 	for i := range d.Run.Cells {
 		c := &d.Run.Cells[i]
 		for _, b := range analysis.ViolationsOf(d, c) {
-			if !j.tolerates(b.What, d.OriginOf(c).Versions["zookeeper"]) {
+			if !j.tolerates(b.What) {
 				return true
 			}
 			tolerated = true
@@ -68,7 +66,7 @@ func (sr *scenarioRun) reportOutcome(stopped error) error {
 	}
 	var violated, failed error
 	known := sr.explainKnownLoss()
-	fails := func(b *run.Violation) bool { return !b.IsMeasured() && !sr.tolerates(b.What, sr.zooKeeperOf(b.Cell)) }
+	fails := func(b *run.Violation) bool { return !b.IsMeasured() && !sr.tolerates(b.What) }
 	if slices.ContainsFunc(sr.violations, fails) {
 		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, known)
 	} else if known != "" {
@@ -93,7 +91,8 @@ func (sr *scenarioRun) explainKnownLoss() string {
 	for _, b := range sr.violations {
 		isZooKeeper := catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live
 		version := sr.zooKeeperOf(b.Cell)
-		if isZooKeeper && strings.Contains(b.What, loss.Title) && len(zkinstall.LossBugs(version)) > 0 {
+		mayBeKnown := strings.Contains(b.What, loss.Title) && !loss.IsUnexplained(b.What)
+		if isZooKeeper && mayBeKnown && len(zkinstall.LossBugs(version)) > 0 {
 			return ". " + zkinstall.ExplainLoss(version)
 		}
 	}

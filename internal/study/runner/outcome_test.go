@@ -22,6 +22,7 @@ func TestWhichLossesFailACommand(t *testing.T) {
 		{what: loss.InLogs, version: "3.9.3", studied: true},
 		{what: loss.InLogs, version: "3.9.6", fails: true},
 		{what: loss.InLogs, version: "3.9.6", tolerant: true},
+		{what: loss.InLogs + "\n  " + loss.Unexplained, version: "3.9.6", tolerant: true, fails: true},
 		{what: loss.Title, version: "3.9.3", tolerant: true, fails: true},
 		{what: loss.LogsDiffer, version: "3.9.3", tolerant: true, studied: true, fails: true},
 	} {
