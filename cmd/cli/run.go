@@ -61,7 +61,7 @@ trials are rerun whenever the program or its files change, even with --keep-live
 If only a scenario's text or figures have changed, the results are updated without running any trials.
 
 --slurm N submits a job array of N shards, plus a job that merges them and draws the figures. You can then close the
-terminal. Repeating the command shows the progress and resubmits any missing or failed shards.
+terminal. Repeating the command shows the progress and resubmits the shards that lack trials.
 
 The table has one line for each setting, and gives each system's change from the first. When several scenarios run, each
 gets one line and the three main scenarios get a short answer. --verbose prints all numbers, with their expressions as

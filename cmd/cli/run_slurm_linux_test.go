@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"raftzab/internal/study/store"
 	"raftzab/internal/tests/clitest"
 	"raftzab/internal/tests/need"
 )
@@ -200,6 +202,60 @@ func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
 			if !bytes.Equal(read(t, filepath.Join(c.work, out, "my study", name)), read(t, filepath.Join(c.work, "whole", "my study", name))) {
 				t.Errorf("%s in %s differs from that of one run", name, out)
 			}
+		}
+	}
+	c.stopAndResumeALiveShard()
+}
+
+const shortLiveTrials = `observe = "500ms"
+cluster.voters = 3
+workload = {clients = 1, rate = 10}
+run = [{mode = "live", systems = ["raft"], trials = 4, loopback = true}]
+`
+
+func (c *slurmCluster) stopAndResumeALiveShard() {
+	writeFile(c.t, filepath.Join(c.work, "live.toml"), shortLiveTrials)
+	submit := []string{"raftzab", "run", "live.toml", "--slurm", "1", "--live-jobs", "1", "--", "--quiet", "-W"}
+	inShards := func(pattern string) []byte {
+		paths, _ := fs.Glob(os.DirFS(c.work), "results/live/shards/*/"+pattern)
+		if paths == nil {
+			return nil
+		}
+		return read(c.t, filepath.Join(c.work, paths[0]))
+	}
+	first, printed, rest := c.follow(`merges`, submit...)
+	c.await("a trial is finished", func() bool { return bytes.Contains(inShards("1/live/"+store.Journal), []byte(",live,")) })
+	c.run("scancel", regexp.MustCompile(`job (\d+) runs`).FindStringSubmatch(printed)[1])
+	text := rest()
+	if first.ProcessState.ExitCode() != 3 || !regexp.MustCompile(`(?s)CANCELLED AT.*--nodelist=localhost`).MatchString(text) {
+		c.t.Fatalf("the command ended with %v, want exit 3, Slurm's reason and the node:\n%s", first.ProcessState, text)
+	}
+	text = c.run(submit...)
+	log := inShards("shard-1.log")
+	if !strings.Contains(text, "4 trials") || !bytes.Contains(log, []byte("continuing an interrupted")) {
+		c.t.Errorf("the shard should continue, but the command printed:\n%s\nand the log is:\n%s", text, log)
+	}
+}
+
+// A limit on the number of jobs needs Slurm's database, so a wrapper of sbatch rejects the merge.
+func TestNoShardsStayInTheQueueWithoutTheirMerge(t *testing.T) {
+	need.Slow(t)
+	t.Parallel()
+	c := startSlurm(t)
+	sbatch, _ := exec.LookPath("sbatch")
+	wrapper := "#!/bin/sh\ncase $* in *--dependency*) echo too many jobs >&2; exit 1; esac\nexec " + sbatch + ` "$@"`
+	if err := os.WriteFile(filepath.Join(c.work, "sbatch"), []byte(wrapper), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(c.work, "s.toml"), slurmScenario)
+	submit := []string{"raftzab", "run", "s.toml", "--slurm", "2"}
+	writeFile(t, filepath.Join(c.work, "submit.sh"), c.run(append(submit, "--print-script", "--", "-HQ")...))
+	for _, args := range [][]string{append(submit, "--", "-HQ"), {"sh", "submit.sh"}} {
+		cmd := c.command(args...)
+		cmd.Env = append(cmd.Env, "PATH="+c.work+":"+os.Getenv("PATH"), "SBATCH_WAIT=1")
+		out, err := cmd.CombinedOutput()
+		if queue := c.run("squeue", "-h"); err == nil || !bytes.Contains(out, []byte("too many jobs")) || queue != "" {
+			t.Errorf("%q ended with %v:\n%s\nand the queue is:\n%s", args, err, out, queue)
 		}
 	}
 }

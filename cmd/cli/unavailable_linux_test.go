@@ -97,6 +97,40 @@ func TestSlurmExits3IfNoNodeCanRunATrial(t *testing.T) {
 	}
 }
 
+func TestSlurmSubmitsAShardAgainThatSkippedASystem(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "x.toml"), alsoSimulated)
+	printScript := []string{"run", "x.toml", "--slurm", "1", "--print-script"}
+	_, script := runIn(t, dir, printScript...)
+	_, shards, _ := strings.Cut(script, "mkdir -p ")
+	shard := strings.Fields(shards)[0] + "/1"
+	runWithoutZooKeeper(t, dir, "x.toml --shard 1/1 --out "+shard, exit.OK, "zookeeper is skipped")
+	wantRun(t, dir, exit.OK, "", "merge", shard+"/x", "--out", "results")
+	wantRun(t, dir, exit.OK, "--array=1 ", printScript...)
+}
+
+func TestAShardRunsOnlyTheSystemThatItHadSkipped(t *testing.T) {
+	need.Slow(t)
+	t.Parallel()
+	needZooKeeper(t)
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "x.toml"), "observe = '200ms'\nworkload = {clients = 1, rate = 10}\n"+
+		strings.Replace(alsoSimulated, `"zookeeper"`, `"raft", "zookeeper"`, 1))
+	runWithoutZooKeeper(t, dir, "x.toml --shard 2/2", exit.OK, "zookeeper is skipped")
+	out := filepath.Join(dir, "results", "x")
+	kept := func() string {
+		live, sim := read(t, filepath.Join(out, "trials-live-raft.csv")), read(t, filepath.Join(out, "trials-sim-raft.csv"))
+		cells := load(t, out).Manifest.Cells
+		return string(live) + string(sim) + cells[len(cells)-1].Checksum
+	}
+	before := kept()
+	wantRun(t, dir, exit.OK, "1 are kept from the stored results, 1 will run", "run", "x.toml", "--shard", "2/2")
+	if after := kept(); after != before || liveTrialsIn(t, out) != 2 {
+		t.Errorf("there are %d live trials, and Raft's trials changed from\n%s\nto\n%s", liveTrialsIn(t, out), before, after)
+	}
+}
+
 func TestAnIncompleteCellStaysWhereItsSystemCannotRun(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()

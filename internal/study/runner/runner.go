@@ -59,7 +59,7 @@ type Config struct {
 
 	AllowCommands bool // start the programs that the scenarios declare
 
-	// TolerateKnownLoss reports a loss that only the logs of a ZooKeeper with known data-loss bugs show, but returns no error.
+	// TolerateKnownLoss reports a loss that only ZooKeeper's logs show and that a known bug explains, but returns no error.
 	TolerateKnownLoss bool
 
 	Log      io.Writer // receives progress and warnings; can be nil
@@ -188,7 +188,7 @@ func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Sc
 			why = j.outdatedReason(s, dir)
 		}
 		switch {
-		case why == "":
+		case why == "", j.retryAddsNothing(s):
 			current = append(current, s)
 		case !j.Force && j.hasFullTier(s, dir):
 			fmt.Fprintf(j.Log, "%s: %s contains full-tier results, which --tier quick does not overwrite; use --force to replace them\n", s.Name, dir)

@@ -78,7 +78,11 @@ func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 // startScenario returns a run that skips the trials that the journal or the stored results provide.
 func (j *job) startScenario(s *scenario.Scenario, dest *store.Run) (*scenarioRun, error) {
 	old := readStored(dest.Dir)
-	kept, err := j.keptTrials(old, s)
+	keptTrials := j.keptTrials
+	if j.isShardWithSkips(old, s) {
+		keptTrials = j.trialsOfShard
+	}
+	kept, err := keptTrials(old, s)
 	if err != nil {
 		return nil, err
 	}

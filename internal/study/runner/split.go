@@ -81,40 +81,81 @@ func (p *Split) dirOf(shard int) string {
 	return filepath.Join(p.Dir, strconv.Itoa(shard), p.Scenario.Name)
 }
 
-// Finished returns the number of shards that have ended without an interruption. Unlike Missing, it reads no
-// data files.
-func (p *Split) Finished() (n int) {
+// Finished returns the number of shards that have ended without an interruption, apart from the given ones. Unlike
+// Missing, it reads no data files.
+func (p *Split) Finished(except ...int) (n int) {
 	for shard := 1; shard <= p.Shards; shard++ {
-		if store.Finished(p.dirOf(shard)) {
+		if !slices.Contains(except, shard) && store.Finished(p.dirOf(shard)) {
 			n++
 		}
 	}
 	return n
 }
 
-// Missing returns the shards that lack trials. A system that can run in no shard is not missing.
+// Missing returns the shards that lack trials, whether they were stopped, had an error or skipped a system. Only a node can
+// tell whether the cause is gone.
 func (p *Split) Missing() (shards []int) {
-	stored, ran := make([]*storedResults, p.Shards), map[string]bool{}
-	for i := range stored {
-		stored[i] = p.read(p.dirOf(i+1), fmt.Sprintf("%d/%d", i+1, p.Shards))
-		if stored[i] != nil {
-			for key := range stored[i].cellRuns {
-				ran[key] = true
-			}
-		}
-	}
-	for i, old := range stored {
-		if old == nil || p.lacksTrials(old, [2]int{i, p.Shards}, ran) {
+	for i, old := range p.readShards() {
+		if old == nil || old.Run.Warnings != nil || p.lacksTrials(old, [2]int{i, p.Shards}, nil) {
 			shards = append(shards, i+1)
 		}
 	}
 	return shards
 }
 
-// Merged reports whether the scenario's folder has the complete results.
+// Unmergeable returns the missing shards that prevent a merge. A system that all shards have skipped does not prevent it.
+func (p *Split) Unmergeable() (shards []int) {
+	stored := p.readShards()
+	skipped := skippedByAll(stored)
+	for i, old := range stored {
+		if old == nil || p.lacksTrials(old, [2]int{i, p.Shards}, skipped) {
+			shards = append(shards, i+1)
+		}
+	}
+	return shards
+}
+
+// Merged reports whether the scenario's folder has all results that the shards have.
 func (p *Split) Merged() bool {
-	old := p.read(p.job.dirOf(p.Scenario), "")
-	return old != nil && !p.lacksTrials(old, [2]int{}, nil) && p.samePrograms(old)
+	merged, stored := p.read(p.job.dirOf(p.Scenario), ""), p.readShards()
+	if merged == nil || p.lacksTrials(merged, [2]int{}, skippedByAll(stored)) || !p.samePrograms(merged) {
+		return false
+	}
+	// Merged results end when their last shard has ended.
+	isNewer := func(old *storedResults) bool { return old != nil && old.Run.Ended.After(merged.Run.Ended) }
+	return !slices.ContainsFunc(stored, isNewer)
+}
+
+// Complete reports whether the scenario's folder has all trials, so that no job is needed. The shards may have been deleted.
+func (p *Split) Complete() bool {
+	merged := p.read(p.job.dirOf(p.Scenario), "")
+	if merged == nil || p.lacksTrials(merged, [2]int{}, nil) || !p.samePrograms(merged) {
+		return false
+	}
+	// A failed trial has a row, but leaves a warning. Since a merge adds warnings of its own, the shards must decide.
+	return merged.Run.Warnings == nil || p.Finished() == 0 || p.Missing() == nil && p.Merged()
+}
+
+// readShards returns what read returns for each shard.
+func (p *Split) readShards() []*storedResults {
+	stored := make([]*storedResults, p.Shards)
+	for i := range stored {
+		stored[i] = p.read(p.dirOf(i+1), fmt.Sprintf("%d/%d", i+1, p.Shards))
+	}
+	return stored
+}
+
+// skippedByAll returns a function that reports whether no shard has run a cell.
+func skippedByAll(stored []*storedResults) func(key string) bool {
+	ran := map[string]bool{}
+	for _, old := range stored {
+		if old != nil {
+			for key := range old.cellRuns {
+				ran[key] = true
+			}
+		}
+	}
+	return func(key string) bool { return !ran[key] }
 }
 
 // samePrograms reports whether results are of the present declared programs. The nodes can have another
@@ -138,15 +179,16 @@ func (p *Split) read(dir, shard string) *storedResults {
 	return old
 }
 
-// lacksTrials reports whether results lack trials of a shard. They may leave out a system, unless ran has the key
-// of one of its cells.
-func (p *Split) lacksTrials(old *storedResults, shard [2]int, ran map[string]bool) bool {
+// lacksTrials reports whether results lack trials of a shard. They may have skipped the cells whose keys maySkip accepts,
+// or none if it is nil.
+func (p *Split) lacksTrials(old *storedResults, shard [2]int, maySkip func(key string) bool) bool {
 	options := run.Options{Shard: shard}
 	return slices.ContainsFunc(p.Scenario.Cells, func(cell run.Cell) bool {
 		if c := old.cellRuns[keyOf(&cell)]; c != nil {
 			return c.Rows != options.Trials(&cell)*len(cell.Passes())
 		}
-		return ran[keyOf(&cell)] || !slices.ContainsFunc(old.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System })
+		isCell := func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System }
+		return maySkip == nil || !maySkip(keyOf(&cell)) || !slices.ContainsFunc(old.Run.LeftOut, isCell)
 	})
 }
 

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,36 +16,54 @@ import (
 	"raftzab/internal/study/exit"
 )
 
-// call runs a command of Slurm and returns its output.
-func call(ctx context.Context, input, name string, args ...string) (string, error) {
+// call runs a command of Slurm and returns its standard output and standard error.
+func call(ctx context.Context, input, name string, args ...string) (stdout, stderr string, err error) {
 	cmd := exec.CommandContext(ctx, name, args...)
-	for _, v := range os.Environ() {
-		if !strings.HasPrefix(v, "SQUEUE_") && !strings.HasPrefix(v, "SCANCEL_") { // these would hide jobs
-			cmd.Env = append(cmd.Env, v)
-		}
-	}
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
+		name, _, _ := strings.Cut(v, "=")
+		hidesJobs := strings.HasPrefix(name, "SQUEUE_") || strings.HasPrefix(name, "SCANCEL_")
+		return hidesJobs || slices.Contains(ignoredVariables, name)
+	})
 	var out, errs bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errs
 	switch err := proctree.Run(cmd); {
 	case err == nil:
-		return strings.TrimSpace(out.String()), nil
+		return strings.TrimSpace(out.String()), strings.TrimSpace(errs.String()), nil
 	case ctx.Err() != nil:
-		return "", run.ErrInterrupted
+		return "", "", run.ErrInterrupted
 	case errors.Is(err, exec.ErrNotFound):
-		return "", exit.Errorf(exit.Environment, "--slurm: %s is not installed; run this command on a login node of the cluster, or add --print-script", name)
+		return "", "", exit.Errorf(exit.Environment,
+			"--slurm: %s is not installed; run this command on a login node of the cluster, or add --print-script", name)
 	default:
-		return "", exit.Errorf(exit.Environment, "%s failed (%w): %s", name, err, strings.TrimSpace(errs.String()))
+		return "", "", exit.Errorf(exit.Environment, "%s failed (%w): %s", name, err, strings.TrimSpace(errs.String()))
 	}
 }
 
+// jobLine matches the output of sbatch --parsable. A site's wrapper can print further lines.
+var jobLine = regexp.MustCompile(`(?m)^(\d+)(?:;(.*))?$`)
+
 // submit submits a job and returns its id. It also returns the job's cluster, unless that is the default one.
 func submit(ctx context.Context, j job) (id, cluster string, err error) {
-	out, err := call(ctx, j.script, "sbatch", j.options...)
-	id, cluster, _ = strings.Cut(out[strings.LastIndex(out, "\n")+1:], ";")
-	if _, notNumber := strconv.Atoi(id); err == nil && notNumber != nil {
-		return "", "", exit.Errorf(exit.Usage, "sbatch printed %q instead of the id of a job; check the options after --", out)
+	stdout, stderr, err := call(ctx, j.script, "sbatch", j.options...)
+	if err != nil {
+		return "", "", err
 	}
-	return id, cluster, err
+	lines := jobLine.FindAllStringSubmatch(stdout, -1)
+	if lines == nil { // as with --test-only
+		return "", "", exit.Errorf(exit.Usage, "sbatch printed no job ID; check the options after --. Its output was:\n%s",
+			strings.TrimSpace(stdout+"\n"+stderr))
+	}
+	last := lines[len(lines)-1]
+	return last[1], last[2], nil
+}
+
+// cancel cancels jobs, which may have ended already.
+func cancel(ctx context.Context, cluster string, ids []string) error {
+	if ids == nil {
+		return nil
+	}
+	_, _, err := call(ctx, "", "scancel", append(on(cluster, "--quiet"), ids...)...)
+	return err
 }
 
 // on returns the arguments of a command for the given cluster.
@@ -54,22 +74,33 @@ func on(cluster string, args ...string) []string {
 	return append([]string{"--clusters=" + cluster}, args...)
 }
 
-// A task is a shard or a merge that waits or runs.
+// A task is a job of a shard or of a merge.
 type task struct {
-	id      string // of the job or of the job array
-	shard   int    // 0 for a merge
-	pending bool
-	reason  string // why the task is pending
+	id     string // of the job or of the job array
+	shard  int    // 0 for a merge
+	state  string // a job state code of squeue
+	reason string // why the task is pending
 }
 
-// queue returns the user's tasks, by the name of their job.
+// stoppedStates are the states of jobs that Slurm has ended.
+var stoppedStates = []string{"BOOT_FAIL", "CANCELLED", "DEADLINE", "NODE_FAIL", "OUT_OF_MEMORY", "PREEMPTED", "TIMEOUT"}
+
+func (t task) isPending() bool { return t.state == "PENDING" }
+
+func (t task) hasEnded() bool {
+	return t.state == "COMPLETED" || t.state == "FAILED" || slices.Contains(stoppedStates, t.state)
+}
+
+// queue returns the user's tasks, by the name of their job. It includes the ended tasks that Slurm still remembers.
 func queue(ctx context.Context, cluster string) (map[string][]task, error) {
-	out, err := call(ctx, "", "squeue", on(cluster, "--user="+strconv.Itoa(os.Getuid()), "--all", "--array", "--noheader", "--format=%F|%K|%T|%r|%j")...)
+	args := []string{"--user=" + strconv.Itoa(os.Getuid()), "--all", "--states=all", "--array", "--noheader",
+		"--format=%F|%K|%T|%r|%j"}
+	out, _, err := call(ctx, "", "squeue", on(cluster, args...)...)
 	tasks := map[string][]task{}
 	for line := range strings.Lines(out) {
 		if fields := strings.SplitN(strings.TrimSpace(line), "|", 5); len(fields) == 5 {
 			shard, _ := strconv.Atoi(fields[1]) // a job outside an array has N/A
-			tasks[fields[4]] = append(tasks[fields[4]], task{fields[0], shard, fields[2] == "PENDING", fields[3]})
+			tasks[fields[4]] = append(tasks[fields[4]], task{fields[0], shard, fields[2], fields[3]})
 		}
 	}
 	return tasks, err

@@ -29,6 +29,8 @@ type study struct {
 	dir     string // absolute path of Split.Dir
 	program string // shell commands that enter the working directory and start this program
 	cluster string // that has its jobs; "" for the default one
+
+	latest map[int]task // the last job that this process has submitted or seen active, by shard; 0 is the merge
 }
 
 func newStudy(split *runner.Split, c *Config) (*study, error) {
@@ -48,7 +50,8 @@ func newStudy(split *runner.Split, c *Config) (*study, error) {
 	}
 	cluster, _ := owned.Dir(dir).Read(clusterFile) // usually missing
 	program := "cd " + escape.Shell(cwd) + " &&\nexec " + escape.Shell(self)
-	return &study{split, c, fmt.Sprintf("raftzab-%.10s", owned.Sum([]byte(dir))), dir, program, string(cluster)}, err
+	name := fmt.Sprintf("raftzab-%.10s", owned.Sum([]byte(dir)))
+	return &study{split, c, name, dir, program, string(cluster), map[int]task{}}, err
 }
 
 // clusterFile holds the cluster that sbatch has named, so a later command finds the jobs.
@@ -57,11 +60,18 @@ const clusterFile = "cluster"
 // newJob returns a job that runs this program. Its options override the user's.
 func (s *study) newJob(log, arguments string, options ...string) job {
 	log = filepath.Join(strings.ReplaceAll(s.dir, "%", "%%"), log) // Slurm reads the whole path as a pattern
-	common := []string{"--parsable", "--job-name=" + s.name, "--chdir=" + s.dir, "--output=" + log, "--open-mode=append", "--nodes=1", "--ntasks=1"}
+	common := []string{"--job-name=" + s.name, "--chdir=" + s.dir, "--output=" + log, "--error=" + log, "--open-mode=append",
+		"--nodes=1", "--ntasks=1"}
 	if s.config.Run.Jobs > 0 {
 		common = append(common, "--cpus-per-task="+strconv.Itoa(s.config.Run.Jobs))
 	}
-	return job{slices.Concat(s.config.Options, on(s.cluster, common...), options), "#!/bin/sh\n" + s.program + " " + arguments + "\n"}
+	// If the user's last option lacks its value, it takes the second --parsable.
+	users := slices.Concat([]string{"--parsable"}, withoutQuietAndWait(s.config.Options))
+	if len(users) > 1 {
+		users = append(users, "--parsable")
+	}
+	script := "#!/bin/sh\n" + announceAttempt + "\n" + s.program + " " + arguments + "\n"
+	return job{slices.Concat(users, on(s.cluster, common...), options), script}
 }
 
 // shardJob returns the job array that runs the given shards.
@@ -90,9 +100,21 @@ func (s *study) mergeJob(after []string) job {
 	return s.newJob("merge.log", fmt.Sprintf("merge --out=%s %s/*/%s", escape.Shell(s.config.Run.Out), escape.Shell(s.dir), escape.Shell(s.Scenario.Name)), options...)
 }
 
+// scriptHeader precedes the commands of all studies.
+var scriptHeader = "#!/bin/sh\nset -e\nunset " + strings.Join(ignoredVariables, " ") + `
+
+cancel_shards() {
+	case $shards in
+	*";"*) scancel --clusters="${shards#*;}" "${shards%%;*}" ;;
+	?*) scancel "$shards" ;;
+	esac
+	exit 1
+}
+`
+
 // script returns shell commands that submit the missing shards and the merge.
 func (s *study) script() string {
-	if s.Merged() {
+	if s.Complete() {
 		return "\n# " + strconv.Quote(s.Scenario.Name) + " already has its results.\n"
 	}
 	s.cluster = "" // the options choose it
@@ -104,7 +126,8 @@ func (s *study) script() string {
 	if missing == nil {
 		return text + command(s.mergeJob(nil), "")
 	}
-	return text + "shards=$(" + command(s.shardJob(missing), "") + ")\n" + command(s.mergeJob(nil), ` --dependency="afterany:${shards%%;*}"`)
+	text += "shards=$(" + command(s.shardJob(missing), "") + ")\n"
+	return text + "{\n" + command(s.mergeJob(nil), ` --dependency="afterany:${shards%%;*}"`) + "} || cancel_shards\n"
 }
 
 func quoteAll(words []string) string {

@@ -9,15 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench/run"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/scenario"
-	"raftzab/internal/study/exit"
 	"raftzab/internal/study/runner"
 )
 
@@ -47,7 +44,7 @@ func PrintScript(ctx context.Context, w io.Writer, scenarios []*scenario.Scenari
 	if err != nil {
 		return err
 	}
-	text := "#!/bin/sh\nset -e\n"
+	text := scriptHeader
 	for _, s := range studies {
 		text += s.script()
 	}
@@ -64,34 +61,48 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 	}
 	var open []*study
 	for _, s := range studies {
-		if s.Merged() {
+		if s.Complete() {
 			s.logf("the directory already has the results of this scenario, flags and program")
 			continue
 		}
 		if err := s.submit(ctx); err != nil {
+			logHowToStop(open)
 			return nil, err
 		}
 		open = append(open, s)
 	}
 	if err := wait(ctx, open); err != nil {
-		fmt.Fprintln(c.Run.Log, "the jobs continue; to see their progress, run the same command again")
-		for _, s := range open {
-			s.logf("to stop its jobs: scancel %s", quoteAll(on(s.cluster, "--name", s.name)))
-		}
+		logHowToStop(open)
 		return nil, err
 	}
 	dirs = map[string]string{}
 	var splits []*runner.Split
 	for _, s := range studies {
 		splits = append(splits, s.Split)
-		if !s.Merged() {
-			err = errors.Join(err, s.failure())
-			continue
+		isOpen := slices.Contains(open, s)
+		if isOpen {
+			if failure := s.failure(); failure != nil {
+				err = errors.Join(err, failure)
+				continue
+			}
 		}
 		dir, showErr := s.Show()
+		if isOpen && !s.Complete() {
+			s.logf("some trials were skipped or have failed; after you fix the cause, run the same command again to add them")
+		}
 		dirs[s.Scenario.Name], err = dir, errors.Join(err, showErr)
 	}
 	return dirs, errors.Join(err, runner.CheckAnyTrial(splits))
+}
+
+// logHowToStop tells the user about jobs that outlive this process.
+func logHowToStop(studies []*study) {
+	for i, s := range studies {
+		if i == 0 {
+			fmt.Fprintln(s.config.Run.Log, "the jobs continue; to see their progress, run the same command again")
+		}
+		s.logf("to stop its jobs: scancel %s", quoteAll(on(s.cluster, "--name", s.name)))
+	}
 }
 
 func (s *study) logf(format string, args ...any) {
@@ -104,9 +115,9 @@ func (s *study) submit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	missing := s.Missing()
+	active, missing := s.active(tasks[s.name]), s.Missing()
 	var arrays, merges []string
-	for _, t := range tasks[s.name] {
+	for _, t := range active {
 		missing = slices.DeleteFunc(missing, func(shard int) bool { return shard == t.shard })
 		if t.shard == 0 {
 			merges = append(merges, t.id)
@@ -118,40 +129,85 @@ func (s *study) submit(ctx context.Context) error {
 		s.logf("all jobs are already submitted")
 		return nil
 	}
-	if tasks[s.name] == nil { // the options can choose another cluster now
+	if active == nil { // the options can choose another cluster now
 		s.cluster = ""
 	}
 	if err := owned.Dir(s.dir).Make(); err != nil {
 		return err
 	}
+	s.logEarlierStop(missing)
 	ctx = context.WithoutCancel(ctx) // Ctrl-C must not leave shards without a merge
-	if len(missing) > 0 {
-		id, err := s.submitJob(ctx, s.shardJob(missing))
+	if err := s.submitJobs(ctx, missing, arrays); err != nil {
+		return errors.Join(err, s.cancelNewJobs(ctx, slices.Concat(arrays, merges)))
+	}
+	return cancel(ctx, s.cluster, merges) // these would not wait for the new shards
+}
+
+// active returns the tasks that wait or run. It also notes how the latest task of each shard has ended.
+func (s *study) active(tasks []task) (active []task) {
+	for _, t := range tasks {
+		if !t.hasEnded() {
+			active = append(active, t)
+		}
+		if known := s.latest[t.shard].id; t.id == known || known == "" && !t.hasEnded() {
+			s.latest[t.shard] = t
+		}
+	}
+	return active
+}
+
+// submitJobs submits the given shards, and a merge that waits for them and for the given job arrays.
+func (s *study) submitJobs(ctx context.Context, shards []int, arrays []string) error {
+	if len(shards) > 0 {
+		id, err := s.submitJob(ctx, s.shardJob(shards))
 		if err != nil {
 			return err
 		}
-		arrays = append(arrays, id)
-		s.logf("job %s runs shard %s of %d; the logs are in %s", id, formatRanges(missing), s.Shards, s.Dir)
-	}
-	if merges != nil { // these would not wait for the new shards
-		if _, err := call(ctx, "", "scancel", append(on(s.cluster, "--quiet"), merges...)...); err != nil {
-			return err
+		for _, shard := range shards {
+			s.latest[shard] = task{id: id, shard: shard}
 		}
+		arrays = append(arrays, id)
+		s.logf("job %s runs shard %s of %d; the logs are in %s", id, formatRanges(shards), s.Shards, s.Dir)
 	}
 	id, err := s.submitJob(ctx, s.mergeJob(arrays))
 	if err == nil {
+		s.latest[0] = task{id: id}
 		s.logf("job %s merges the shards. You can close the terminal; the same command continues", id)
 	}
 	return err
 }
 
 // submitJob submits a job, and remembers its cluster.
-func (s *study) submitJob(ctx context.Context, j job) (id string, err error) {
-	id, s.cluster, err = submit(ctx, j)
-	if dir := owned.Dir(s.dir); err == nil && (s.cluster != "" || dir.Exists(clusterFile)) {
-		err = dir.Write(clusterFile, []byte(s.cluster))
+func (s *study) submitJob(ctx context.Context, j job) (string, error) {
+	id, cluster, err := submit(ctx, j)
+	if err != nil {
+		return "", err
+	}
+	s.cluster = cluster
+	if dir := owned.Dir(s.dir); cluster != "" || dir.Exists(clusterFile) {
+		err = dir.Write(clusterFile, []byte(cluster))
 	}
 	return id, err
+}
+
+// cancelNewJobs undoes a submission that has failed halfway, so that no shards run without their merge. It asks the queue,
+// because sbatch can submit a job without reporting it.
+func (s *study) cancelNewJobs(ctx context.Context, old []string) error {
+	tasks, err := queue(ctx, s.cluster)
+	var ids []string
+	for _, t := range s.active(tasks[s.name]) {
+		if !slices.Contains(old, t.id) && !slices.Contains(ids, t.id) {
+			ids = append(ids, t.id)
+		}
+	}
+	if err := errors.Join(err, cancel(ctx, s.cluster, ids)); err != nil {
+		return fmt.Errorf("%w\nshards may be running without a merge; run the same command again, or stop them: scancel %s",
+			err, quoteAll(on(s.cluster, "--name", s.name)))
+	}
+	for _, id := range ids {
+		s.logf("job %s was cancelled, because no merge follows it", id)
+	}
+	return nil
 }
 
 // queues returns the tasks of studies by the name of their jobs. It asks each cluster once.
@@ -182,9 +238,9 @@ func wait(ctx context.Context, studies []*study) error {
 		if err != nil {
 			return err
 		}
-		studies = slices.DeleteFunc(slices.Clone(studies), func(s *study) bool { return tasks[s.name] == nil })
+		studies = slices.DeleteFunc(slices.Clone(studies), func(s *study) bool { return s.active(tasks[s.name]) == nil })
 		for _, s := range studies {
-			if line := s.progress(tasks[s.name]); line != logged[s] {
+			if line := s.progress(s.active(tasks[s.name])); line != logged[s] {
 				logged[s] = line
 				s.logf("%s", line)
 			}
@@ -196,35 +252,22 @@ func wait(ctx context.Context, studies []*study) error {
 // progress describes the state of the shards.
 func (s *study) progress(tasks []task) string {
 	running, pending, reason, merge := 0, 0, "", ""
+	var queued []int // these can have results of an earlier attempt
 	for _, t := range tasks {
+		queued = append(queued, t.shard)
 		switch {
-		case t.shard == 0 && !t.pending:
+		case t.shard == 0 && !t.isPending():
 			merge = "; merging"
 		case t.shard == 0:
-		case t.pending:
+		case t.isPending():
 			pending, reason = pending+1, t.reason
 		default:
 			running++
 		}
 	}
-	line := fmt.Sprintf("%d of %d shards finished, %d running, %d waiting", s.Finished(), s.Shards, running, pending)
+	line := fmt.Sprintf("%d of %d shards finished, %d running, %d waiting", s.Finished(queued...), s.Shards, running, pending)
 	if reason != "" && reason != "None" {
 		line += " (" + reason + ")"
 	}
 	return line + merge
-}
-
-// failure returns the error for a study whose jobs have ended without merged results.
-func (s *study) failure() error {
-	what, log := "the merge has failed", "merge.log"
-	if missing := s.Missing(); missing != nil {
-		what, log = fmt.Sprintf("shard %s of %d did not finish", formatRanges(missing), s.Shards), fmt.Sprintf("shard-%d.log", missing[0])
-	}
-	log = filepath.Join(s.Dir, log)
-	cause := "there is no " + log + ", so the job was cancelled before its start, or its node cannot write there"
-	if text, err := owned.Dir(s.Dir).Read(filepath.Base(log)); err == nil {
-		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-		cause = log + " ends with:\n  " + strings.Join(lines[max(0, len(lines)-8):], "\n  ")
-	}
-	return exit.Errorf(exit.Environment, "%s: %s; %s\nfinished trials are kept; run the same command again to submit only what is missing", s.Scenario.Name, what, cause)
 }

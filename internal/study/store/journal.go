@@ -134,6 +134,8 @@ func (r *Run) SetAside() error {
 	}
 	if isOfOtherProgram(head) {
 		advice = "only the version of raftzab that began the run can continue it"
+	} else if bytes.Contains(head, []byte(`"machine":`)) {
+		advice += ", on the same kind of machine and with the same server versions"
 	}
 	r.notifyf("%s was moved to %s; %s", what, r.path(to), advice)
 	return nil
