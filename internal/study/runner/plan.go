@@ -6,7 +6,9 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
+	"raftzab/internal/study/stamp"
 	"raftzab/results"
 )
 
@@ -95,6 +97,8 @@ func (j *job) liveMismatch(old *storedResults, cell *run.Cell) string {
 		return "the program of " + cell.System + " or its files have changed"
 	case j.KeepLive:
 		return ""
+	case isEdited(cell, origin):
+		return "the source of " + cell.System + " may have changed"
 	case origin.Machine != thisMachine():
 		return "live trials made on another machine"
 	case origin.Network != cell.World().NetworkHere():
@@ -102,6 +106,13 @@ func (j *job) liveMismatch(old *storedResults, cell *run.Cell) string {
 	default:
 		return cmp.Or(otherMethod(cell, origin), old.correctionOf(cell))
 	}
+}
+
+// isEdited reports whether a cell measures one of our protocols, and the program has been rebuilt from uncommitted source.
+// Whoever edits a protocol and runs it again wants to see the effect.
+func isEdited(cell *run.Cell, origin results.Origin) bool {
+	return catalog.Of(cell.System).Product == nil && cell.Settings.Declared == nil &&
+		stamp.Source().Changed && origin.Program != stamp.Program()
 }
 
 var thisMachine = sync.OnceValue(func() results.Machine { return results.NewRun().Machine })
