@@ -4,6 +4,7 @@ package run
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/internal/meter"
 	"raftzab/bench/kv"
+	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 	"raftzab/protocols"
 )
@@ -109,8 +111,15 @@ func (w *liveWorker) handOver(leader, successor NodeID) error {
 			return err
 		}
 	}
-	if err := w.inject([]fault.Fault{{Kind: fault.Heal}}); err != nil || len(voters) <= 3 {
+	repairs := []fault.Fault{{Kind: fault.Heal}}
+	if w.cell.runtime() == catalog.JVM { // a JVM that has led would take over about 100 ms sooner in the trial
+		repairs = w.restartFaults(leader, repairs)
+	}
+	if err := w.inject(repairs); err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return err
+	}
+	if len(voters) <= 3 {
+		return nil
 	}
 	// Votes still wait in TCP's back-off, and would hold up those of the trial. With three voters, the old leader cannot
 	// join before they have all arrived.

@@ -39,14 +39,18 @@ func (w *liveWorker) repair() error {
 	if w.wear.isSpent {
 		return w.inject(repairs)
 	}
-	if err := w.restart(failed, repairs); err != nil || w.handler.safety != nil { // with clients, checkSafety writes
-		return err
+	if kind := s.Faults[0].Kind; kind != fault.Crash && kind != fault.Stop {
+		repairs = w.restartFaults(failed[0], repairs)
 	}
-	if w.commitOnce == nil {
+	err := w.inject(repairs)
+	if errors.Is(err, errors.ErrUnsupported) { // the kernel cannot reset connections
+		w.wear.isSpent = true
 		return nil
 	}
-	w.wear.isSpent = w.wear.isSpent || w.commitOnce() != nil
-	return nil
+	if err == nil && w.commitOnce != nil && w.handler.safety == nil { // with clients, checkSafety writes
+		w.wear.isSpent = w.commitOnce() != nil
+	}
+	return err
 }
 
 // replacedLeader returns the server that a fault of the given kind has hit, if a leader was elected afterwards.
@@ -60,30 +64,18 @@ func replacedLeader(r *safety.Record, kind fault.Kind) []NodeID {
 	return nil
 }
 
-// restart applies the repairs, and brings a failed server back as a new process with new connections. After a silent failure,
-// its peers still have the old ones, with their back-off.
-func (w *liveWorker) restart(server []NodeID, repairs []fault.Fault) error {
-	kind := w.cell.Settings.Faults[0].Kind
-	if kind == fault.Crash || kind == fault.Stop {
-		return w.inject(repairs)
-	}
-	if err := w.inject([]fault.Fault{{Kind: fault.Crash, Nodes: server}}); err != nil {
-		return err
-	}
+// restartFaults surrounds some repairs with the faults that bring a silent server back as a new process. Its peers would keep
+// their old connections to it, with their back-off.
+func (w *liveWorker) restartFaults(id NodeID, repairs []fault.Fault) []fault.Fault {
+	server := []NodeID{id}
+	faults := []fault.Fault{{Kind: fault.Crash, Nodes: server}}
 	if w.servers.Supports(fault.Reset) { // on loopback, nothing keeps the peers from noticing the crash
-		peers := slices.DeleteFunc(allServers(&w.cell.Settings), func(id NodeID) bool { return id == server[0] })
-		err := w.inject([]fault.Fault{{Kind: fault.Reset, From: server, To: peers}})
-		w.wear.isSpent = errors.Is(err, errors.ErrUnsupported)
-		if err != nil && !w.wear.isSpent {
-			return err
-		}
+		voters, observers := memberIDs(&w.cell.Settings)
+		peers := slices.Concat(voters, observers, spareIDs(&w.cell.Settings))
+		peers = slices.DeleteFunc(peers, func(peer NodeID) bool { return peer == id })
+		faults = append(faults, fault.Fault{Kind: fault.Reset, From: server, To: peers})
 	}
-	return w.inject(append(repairs, fault.Fault{Kind: fault.Restart, Nodes: server}))
-}
-
-func allServers(s *Settings) []NodeID {
-	voters, observers := memberIDs(s)
-	return slices.Concat(voters, observers, spareIDs(s))
+	return append(append(faults, repairs...), fault.Fault{Kind: fault.Restart, Nodes: server})
 }
 
 // countWrites returns the number of writes that the clients of the trial have sent.
