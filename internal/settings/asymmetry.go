@@ -21,7 +21,10 @@ func HasUnevenReaders(s *Settings) bool {
 // Asymmetry says why it matters which voter leads, or returns "".
 func Asymmetry(s *Settings) string {
 	isVoter := func(id protocols.NodeID) bool { return int(id) <= s.Cluster.Voters }
-	namesVoter := func(f FaultSpec) bool { return slices.ContainsFunc(namedServers(f), isVoter) }
+	namesVoter := func(f FaultSpec) bool {
+		hitsAllAlike := f.Groups == nil && f.To.Named() == nil && len(s.Cluster.PossibleLeaders(f.Target)) == s.Cluster.Voters
+		return !hitsAllAlike && slices.ContainsFunc(namedServers(f), isVoter)
+	}
 	switch {
 	case PlacesDiffer(s):
 		return "Network links differ between servers"

@@ -50,6 +50,8 @@ func TestOnlyZabGetsALeaderAndOnlyWhereItMatters(t *testing.T) {
 	}{
 		{"zookeeper", crashLeader + "," + farServer, 3},
 		{"zookeeper", crashLeader, protocols.None},
+		{"zookeeper", `"Faults": [{"Kind": "disk", "Target": "nodes:1,2"}]`, 3},
+		{"zookeeper", `"Faults": [{"Kind": "disk", "Target": "nodes:1,2,3"}]`, protocols.None},
 		{"etcd-server", crashLeader + "," + farServer, protocols.None},
 		{"zookeeper", crashLeader + "," + farServer + `, "Zab": {"FirstLeader": "node:1"}`, protocols.None},
 	} {

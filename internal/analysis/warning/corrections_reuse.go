@@ -70,6 +70,12 @@ func inheritedWindow(c *cell) bool {
 	return slowsWrites || length > 0 && slowStart > 0 && longer > length/20
 }
 
+// inheritedBackoff reports whether idle connections from earlier trials decided when the servers found each other after a cut.
+// Zab's servers find each other by their votes, and then connect anew.
+func inheritedBackoff(c *cell) bool {
+	return followedFaults(c) && !c.isZab() && settings.LongestFault(c.Settings, cutsLinks) > 0
+}
+
 // inheritedTimeouts reports whether etcd can have kept long election timeouts, which survive a silence that ends the short ones.
 func inheritedTimeouts(c *cell) bool {
 	shortest, longest := c.timeout()

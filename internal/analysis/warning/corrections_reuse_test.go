@@ -1,7 +1,6 @@
 package warning
 
 import (
-	"slices"
 	"testing"
 
 	"raftzab/internal/analysis"
@@ -36,6 +35,8 @@ func TestOnlyCellsWithALeftoverThatMattersAreOutdated(t *testing.T) {
 		{"zookeeper", cut + small, shared, stays, false},
 		{"etcd-server", pause, shared, stays, true},
 		{"raft", pause, shared, stays, false},
+		{"raft", cut + `, "Columns": ["follow_ms"]`, shared, func(t *results.Trial) { t.FollowMS = 900 }, true},
+		{"raft", cut + `, "Columns": ["follow_ms"]`, own, func(t *results.Trial) { t.FollowMS = 900 }, false},
 		{"zookeeper", crash + small, shared, func(t *results.Trial) { t.Writes = 5000 }, true},
 		{"zookeeper", crash + small, shared, func(t *results.Trial) { t.Writes = 500 }, false},
 		{"zookeeper", crash, shared, func(t *results.Trial) { t.ElectMS += results.Number(t.Trial % 2 * 700) }, true},
@@ -52,7 +53,7 @@ func TestOnlyCellsWithALeftoverThatMattersAreOutdated(t *testing.T) {
 				c.fill(&row)
 				trials.Add(&row)
 			}
-			if got := WithTrials(d, []*analysis.Cell{trials}).Outdated(trials.ID); slices.Contains(got, "inherited-state") != want {
+			if got := WithTrials(d, []*analysis.Cell{trials}).Outdated(trials.ID); (got != nil) != want {
 				t.Errorf("%s with %s on %d boots, after %d corrections, has the errors %v", c.system, c.keys, c.boots, corrections, got)
 			}
 		}
