@@ -37,7 +37,7 @@ func TestLaterTrialsThatDifferFromTheFirstGetAWarning(t *testing.T) {
 	}
 }
 
-func TestTrialsThatAlternateGetAWarning(t *testing.T) {
+func TestTrialsThatAlternateAreFound(t *testing.T) {
 	warned := map[results.Number]int{}
 	for seed := range uint64(100) {
 		for _, factor := range []results.Number{1, 2.5} {
@@ -52,7 +52,7 @@ func TestTrialsThatAlternateGetAWarning(t *testing.T) {
 		}
 	}
 	if warned[1] > 1 || warned[2.5] < 90 {
-		t.Errorf("of 100 cells, %d independent and %d alternating ones got a warning; want at most 1 and at least 90", warned[1], warned[2.5])
+		t.Errorf("of 100 cells, %d independent and %d alternating ones were found; want at most 1 and at least 90", warned[1], warned[2.5])
 	}
 }
 

@@ -48,11 +48,9 @@ var disturbed = &kind{
 
 var sharedStart = dependence(&kind{
 	name:   "dependent-trials",
-	when:   "Live trials differ by their position after a cluster start: the first from the later ones, or the odd from the even ones.",
+	when:   "The first live trial after a cluster start differs from the later trials.",
 	remedy: "For independent trials, set boots to the number of trials",
-}, func(c *cell, column string) string {
-	return cmp.Or(c.trials.CompareFirstWithLater(column), c.trials.CompareOddWithEven(column))
-})
+}, func(c *cell, column string) string { return c.trials.CompareFirstWithLater(column) })
 
 var replacedAttempts = dependence(&kind{
 	name:   "replaced-attempts",
