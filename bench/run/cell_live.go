@@ -75,7 +75,8 @@ func (c *Cell) warmupTrial() *Cell {
 	if len(s.Faults) == 0 {
 		return &warmup
 	}
-	s.Faults, s.Warmup, s.Observe = nil, Duration(settings.ClientLead), max(s.Observe, shortestWarmup)
+	s.Faults = nil
+	s.Warmup, s.Observe = Duration(settings.ClientLead), max(s.Observe, shortestWarmup)
 	if !settings.HasClosedLoop(s) {
 		s.Observe = min(s.Observe, longestWarmup)
 	}

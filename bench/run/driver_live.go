@@ -57,7 +57,7 @@ type liveWorker struct {
 	wear        wear
 	firstLeader NodeID // the server that must lead before a Zab trial although no key names it, or None
 
-	commitOnce func() error                    // commits a transaction without a lasting session; nil if the servers do not need that
+	commitOnce func() error                    // commits a transaction without a lasting session; nil unless the servers need that
 	auditLogs  func(*Cell) (logFinding, error) // nil if the harness cannot read the servers' logs
 
 	// The function wantSettings returns the settings that the servers of a product must report. It is nil for

@@ -103,6 +103,7 @@ func (w *scriptedWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Vio
 func (*scriptedWorker) clientRows(*results.Trial) TrialResult { return TrialResult{} }
 
 func (*scriptedWorker) switchCell(*Cell) {}
+func (*scriptedWorker) isSpent() bool    { return false }
 func (*scriptedWorker) stop() error      { return nil }
 
 // run measures a cell of raft with this worker.

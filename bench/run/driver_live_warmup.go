@@ -10,8 +10,10 @@ func (w *liveWorker) warmUp() error {
 		return nil
 	}
 	warmup := *w.cell
-	warmup.Settings.Faults, warmup.Settings.Observe, warmup.Settings.Limit = nil, d, warmup.Settings.Limit+d
-	warmup.Settings.Workload.Reads = 0.5
+	s := &warmup.Settings
+	s.Faults = nil
+	s.Observe, s.Limit = d, s.Limit+d
+	s.Workload.Reads = 0.5
 	return w.runUnmeasured(&warmup, -2, false)
 }
 

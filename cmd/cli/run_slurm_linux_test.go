@@ -224,16 +224,20 @@ func (c *slurmCluster) stopAndResumeALiveShard() {
 		return read(c.t, filepath.Join(c.work, paths[0]))
 	}
 	first, printed, rest := c.follow(`merges`, submit...)
-	c.await("a trial is finished", func() bool { return bytes.Contains(inShards("1/live/"+store.Journal), []byte(",live,")) })
+	var row []byte
+	c.await("a trial has ended", func() bool {
+		row = regexp.MustCompile(`,live,raft,[^"\\]*`).Find(inShards("1/live/" + store.Journal))
+		return row != nil
+	})
 	c.run("scancel", regexp.MustCompile(`job (\d+) runs`).FindStringSubmatch(printed)[1])
 	text := rest()
 	if first.ProcessState.ExitCode() != 3 || !regexp.MustCompile(`(?s)CANCELLED AT.*--nodelist=localhost`).MatchString(text) {
 		c.t.Fatalf("the command ended with %v, want exit 3, Slurm's reason and the node:\n%s", first.ProcessState, text)
 	}
 	text = c.run(submit...)
-	log := inShards("shard-1.log")
-	if !strings.Contains(text, "4 trials") || !bytes.Contains(log, []byte("continuing an interrupted")) {
-		c.t.Errorf("the shard should continue, but the command printed:\n%s\nand the log is:\n%s", text, log)
+	attempts := append(inShards("1/live/trials-live-raft.csv"), inShards("1/live/replaced-live-raft.csv")...) // of a disturbed trial
+	if !strings.Contains(text, "4 trials") || !bytes.Contains(attempts, row) {
+		c.t.Errorf("the shard should keep the row %s, but has\n%s\nThe command printed:\n%s", row, attempts, text)
 	}
 }
 

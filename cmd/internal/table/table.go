@@ -2,7 +2,7 @@
 // flag and no file.
 //
 // The results table of [PrintSummary] is a projection. Each cell has a value in some dimensions: its system, its case and the
-// swept keys. One dimension goes across, and its values are compared with the first. The others name the rows. So a comparison
+// swept keys. One dimension goes across, and its values are compared with the first. The others name the rows. A comparison
 // differs in exactly one dimension, and each mode has its own grid, which keeps a model from being compared with real servers.
 //
 //	choice.go     chooses the measures, such as median(elect_ms); measures.go has those that the file asks for

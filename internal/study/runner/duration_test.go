@@ -42,7 +42,7 @@ func expectedTotal(t *testing.T, s *scenario.Scenario, out string) (total time.D
 func TestSettingsPredictTheStoredTimeOfLiveTrialsWithinAQuarter(t *testing.T) {
 	// A known problem: the estimate ignores the machine's speed, and is too low for these scenarios.
 	// All but failover ran on a slower machine, with fewer clusters at once.
-	knownMisses := map[string]float64{"failover": 0.65, "election-rounds": 0.33, "stale-reads": 0.60}
+	knownMisses := map[string]float64{"failover": 0.63, "election-rounds": 0.33, "stale-reads": 0.60}
 	for _, name := range headline.Scenarios {
 		s, took := loadLive(t, name, scenario.Options{}), 0.0
 		stored := readStored(filepath.Join(referenceDir, name)).Run
