@@ -396,6 +396,17 @@ func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {
 	}
 }
 
+// CloseSessions closes the sessions from a number on, and drops their replies. Their next requests connect anew.
+func (e *Ensemble) CloseSessions(from uint32) {
+	for at, s := range e.sessions {
+		if at.session >= from {
+			s.dropReplies()
+			s.close()
+			delete(e.sessions, at)
+		}
+	}
+}
+
 // Supports implements bench.System.
 func (e *Ensemble) Supports(k fault.Kind) bool { return e.cfg.supportsFault(k) }
 

@@ -117,6 +117,21 @@ func TestFirstRequestWaitsForTheConnection(t *testing.T) {
 	}
 }
 
+func TestAClosedSessionConnectsAnew(t *testing.T) {
+	e := startFakes(t, 1, nil, nil)
+	mustReady(t, e)
+	c := newClient(t, e)
+	c.connect(1, 1)
+	c.connect(2, 1)
+	kept, closed := e.sessions[sessionKey{1, 1}], e.sessions[sessionKey{2, 1}]
+	e.CloseSessions(2)
+	c.callAndRun(0, func() { e.Submit(1, put(2, 1, keyReply, 0)) })
+	c.runUntil("the reply", func() bool { return len(c.order) == 1 })
+	if c.outcome(2, 1) != "OK" || e.sessions[sessionKey{2, 1}] == closed || e.sessions[sessionKey{1, 1}] != kept {
+		t.Errorf("the outcome is %s; want OK, with a new connection for session 2 only", c.outcome(2, 1))
+	}
+}
+
 // The number of requests in flight at an unresponsive node is limited.
 func TestRequestsInFlightAreLimited(t *testing.T) {
 	e := startFakes(t, 1, nil, nil)

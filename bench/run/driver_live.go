@@ -29,6 +29,7 @@ type liveCluster interface {
 	bench.System
 	Now() Time
 	Ready(ctx context.Context, timeout time.Duration) error // see awaitServers
+	CloseSessions(from uint32)
 }
 
 // A liveWorker runs trials in real time, on one boot of real processes. Several cells may share one worker; see Turns. After each
@@ -210,6 +211,7 @@ func (w *liveWorker) prepare(trial int) error {
 	if err := w.waitVerified(); err != nil {
 		return err
 	}
+	w.closeSessions(trial)
 	if err := w.placeZabLeader(trial); err != nil {
 		return err
 	}

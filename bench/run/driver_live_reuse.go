@@ -53,6 +53,15 @@ func (w *liveWorker) repair() error {
 	return err
 }
 
+// closeSessions makes the workload of a trial with faults connect anew. During a failover its clients try every server, and a
+// connection that remains from this would let a failed leader hold their requests, or answer them late. Each probe keeps its one
+// connection.
+func (w *liveWorker) closeSessions(trial int) {
+	if s := &w.cell.Settings; trial >= 0 && len(s.Faults) > 0 && !w.cell.bootsForEachTrial() && !w.cell.unmeasured {
+		w.servers.CloseSessions(uint32(possibleVoters(s)) + 1)
+	}
+}
+
 // replacedLeader returns the server that a fault of the given kind has hit, if a leader was elected afterwards.
 func replacedLeader(r *safety.Record, kind fault.Kind) []NodeID {
 	for _, f := range r.Faults {

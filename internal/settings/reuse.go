@@ -24,8 +24,8 @@ import (
 //	replication back-off     hashicorp/raft leaves a server behind   a new cluster if the server stays down to be observed
 //	compiled code            a JVM that has led takes over sooner    the failed server restarts; a new cluster after a long warm-up
 //	members, lost writes     everything that follows                 a new cluster
+//	client sessions          which requests reach a failed leader    the workload connects anew
 //	terms and epochs         nothing; only their order counts
-//	sessions                 nothing; our clients keep theirs as after the warm-up, and stock clients close theirs
 //
 // This file has the part of the rule that follows from the settings. bench/run checks the rest after each trial.
 

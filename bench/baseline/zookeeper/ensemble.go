@@ -327,6 +327,19 @@ func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {
 	}
 }
 
+// CloseSessions closes the sessions from a number on, and drops their replies. Their next requests connect anew.
+func (e *Ensemble) CloseSessions(from uint32) {
+	var closing sync.WaitGroup
+	for at, s := range e.sessions {
+		if at.session >= from {
+			s.dropPending()
+			closing.Go(s.close)
+			delete(e.sessions, at)
+		}
+	}
+	closing.Wait()
+}
+
 // Inject implements bench.System.
 func (e *Ensemble) Inject(f fault.Fault) error {
 	if !e.Supports(f.Kind) {
@@ -415,12 +428,7 @@ func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 // Close implements bench.System. It closes the sessions, kills the servers and waits until they have exited.
 func (e *Ensemble) Close() error {
 	var errs []error
-	var closing sync.WaitGroup
-	for _, s := range e.sessions {
-		closing.Go(s.close)
-	}
-	closing.Wait()
-	e.sessions = nil
+	e.CloseSessions(0)
 	for _, s := range e.servers {
 		if s.current != nil {
 			errs = append(errs, s.current.kill())

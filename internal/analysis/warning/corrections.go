@@ -331,7 +331,7 @@ var corrections = []correction{
 
 	// The errors of version 1.7.
 	{number: newClusters, name: "inherited-state", columns: allColumns, applies: inheritedState,
-		was: "a live trial could inherit the leader, congestion windows, timeouts or logs of an earlier trial"},
+		was: "a live trial could inherit the leader, connections, timeouts or logs of an earlier trial"},
 	{number: newClusters, name: "inherited-backoff", columns: recovery, applies: inheritedBackoff,
 		was: "live Raft servers recovered from a partition on connections that earlier partitions had changed"},
 }

@@ -20,7 +20,7 @@ import (
 func inheritedState(c *cell) bool {
 	alternates := func(column string) bool { return c.trials.CompareOddWithEven(column) != "" }
 	return followedFaults(c) && (inheritedLeader(c) || inheritedWindow(c) || inheritedTimeouts(c) || inheritedLog(c) ||
-		slices.ContainsFunc(analysis.MainTimes, alternates))
+		inheritedSessions(c) || slices.ContainsFunc(analysis.MainTimes, alternates))
 }
 
 func sharesStart(t *results.Trial) bool { return t.Boot < results.Number(t.Trial) }
@@ -45,7 +45,7 @@ func inheritedLeader(c *cell) bool {
 		}
 		return settings.LeaderDrifts(c.Settings, c.facts()) && c.hasRow(isJVM)
 	}
-	return settings.LeaderDrifts(c.Settings, c.facts()) && c.hasRow(func(t *results.Trial) bool { return !hasStayed(t) })
+	return settings.LeaderDrifts(c.Settings, c.facts()) && c.hasRow(hasElected)
 }
 
 // inheritedWindow reports whether a connection can have survived a fault, with enough traffic for its window to matter. A window
@@ -75,6 +75,18 @@ func inheritedWindow(c *cell) bool {
 func inheritedBackoff(c *cell) bool {
 	return followedFaults(c) && !c.isZab() && settings.LongestFault(c.Settings, cutsLinks) > 0
 }
+
+// inheritedSessions reports whether clients can have used an old connection to a silent server, where a new one would have failed.
+// A paused server's kernel accepts connections, but only a running ZooKeeper grants a session.
+func inheritedSessions(c *cell) bool {
+	areAllAtLeader := (c.Workload.Reads == 0 || c.readersPlace() == "leader") && (!c.writes() || c.writersPlace() == "leader")
+	if c.Workload.Clients == 0 || c.Clients.IsStock() || areAllAtLeader {
+		return false
+	}
+	return c.hasFault(fault.PowerOff) || c.runsJVMs() && c.hasFault(fault.Pause) && c.hasRow(hasElected)
+}
+
+func hasElected(t *results.Trial) bool { return !hasStayed(t) }
 
 // inheritedTimeouts reports whether etcd can have kept long election timeouts, which survive a silence that ends the short ones.
 func inheritedTimeouts(c *cell) bool {

@@ -35,6 +35,8 @@ func TestOnlyCellsWithALeftoverThatMattersAreOutdated(t *testing.T) {
 		{"zookeeper", cut + small, shared, stays, false},
 		{"etcd-server", pause, shared, stays, true},
 		{"raft", pause, shared, stays, false},
+		{"zookeeper", pause + small, shared, elects, true},
+		{"etcd-server", pause + small, shared, elects, false},
 		{"raft", cut + `, "Columns": ["follow_ms"]`, shared, func(t *results.Trial) { t.FollowMS = 900 }, true},
 		{"raft", cut + `, "Columns": ["follow_ms"]`, own, func(t *results.Trial) { t.FollowMS = 900 }, false},
 		{"zookeeper", crash + small, shared, func(t *results.Trial) { t.Writes = 5000 }, true},
