@@ -25,6 +25,7 @@ import (
 //	compiled code            a JVM that has led takes over sooner    the failed server restarts; a new cluster after a long warm-up
 //	members, lost writes     everything that follows                 a new cluster
 //	client sessions          which requests reach a failed leader    the workload connects anew
+//	a longer warm-up         a JVM's request latency, by up to 15%   it remains, as docs/live.md says
 //	terms and epochs         nothing; only their order counts
 //
 // This file has the part of the rule that follows from the settings. bench/run checks the rest after each trial.
