@@ -235,7 +235,8 @@ func (c *slurmCluster) stopAndResumeALiveShard() {
 		c.t.Fatalf("the command ended with %v, want exit 3, Slurm's reason and the node:\n%s", first.ProcessState, text)
 	}
 	text = c.run(submit...)
-	attempts := append(inShards("1/live/trials-live-raft.csv"), inShards("1/live/replaced-live-raft.csv")...) // of a disturbed trial
+	// A disturbed attempt is kept too, but in a file of its own.
+	attempts := append(inShards("1/live/trials-live-raft.csv"), inShards("1/live/replaced-live-raft.csv")...)
 	if !strings.Contains(text, "4 trials") || !bytes.Contains(attempts, row) {
 		c.t.Errorf("the shard should keep the row %s, but has\n%s\nThe command printed:\n%s", row, attempts, text)
 	}

@@ -45,7 +45,8 @@ func (c *Cell) CompareOddWithEven(column string) (finding string) {
 	if !differ(odd, even, student.Quantile(distuv.UnitNormal.CDF(significantScore))) {
 		return ""
 	}
-	return fmt.Sprintf("%s in the odd trials of a cluster, but %s ms in the even ones", averages(column, odd), number.Format(even.Mean()))
+	return fmt.Sprintf("%s in the odd trials of a cluster, but %s ms in the even ones",
+		averages(column, odd), number.Format(even.Mean()))
 }
 
 // splitByPosition divides the values of a column by the number of earlier trials since the start of the servers.

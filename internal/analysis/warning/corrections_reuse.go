@@ -76,8 +76,8 @@ func inheritedBackoff(c *cell) bool {
 	return followedFaults(c) && !c.isZab() && settings.LongestFault(c.Settings, cutsLinks) > 0
 }
 
-// inheritedSessions reports whether clients can have used an old connection to a silent server, where a new one would have failed.
-// A paused server's kernel accepts connections, but only a running ZooKeeper grants a session.
+// inheritedSessions reports whether clients can have used an old connection to a silent server, where a new one would have
+// failed. A paused server's kernel accepts connections, but only a running ZooKeeper grants a session.
 func inheritedSessions(c *cell) bool {
 	areAllAtLeader := (c.Workload.Reads == 0 || c.readersPlace() == "leader") && (!c.writes() || c.writersPlace() == "leader")
 	if c.Workload.Clients == 0 || c.Clients.IsStock() || areAllAtLeader {
