@@ -41,7 +41,6 @@ func TestAClusterIsReusedOnlyAfterItsLeaderWasReplaced(t *testing.T) {
 		secondBoot results.Number
 	}{
 		"crash":                {FaultSpec{Kind: fault.Crash, Target: leader}, 0},
-		"isolation":            {FaultSpec{Kind: fault.Isolate, Target: leader}, 0},
 		"pause without a vote": {FaultSpec{Kind: fault.Pause, Target: leader, For: 10 * ms}, 1},
 		"cut of a follower":    {FaultSpec{Kind: fault.Isolate, Target: follower, For: 50 * ms}, 1},
 	} {
@@ -67,6 +66,7 @@ func TestAClusterIsReusedOnlyAfterItsLeaderWasReplaced(t *testing.T) {
 
 func TestAnIsolatedLeaderReturnsWithANewProcessAndNewConnections(t *testing.T) {
 	need.Slow(t)
+	t.Parallel()
 	_, records := runRecorded(t, oneBootCell(t, "raft", FaultSpec{Kind: fault.Isolate, Target: fault.Target{Who: fault.Leader}}))
 	faults := records[len(records)-1].Faults
 	var kinds []fault.Kind

@@ -32,7 +32,7 @@ loopback = true
 voters = 3
 
 [workload]
-clients = 400
+clients = 1200
 reads   = 1.0
 rate    = 1000.0
 `
