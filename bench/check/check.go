@@ -39,6 +39,7 @@
 //     their timeouts.
 //   - There is a partial partition, where Raft and ZooKeeper can stay without a leader. Only MajorityServes applies
 //     there.
+//   - A deposed Raft leader has returned, but its connections are still in TCP's back-off. It cannot learn the new term.
 //   - An elected Zab server lacks followers, for up to initLimit. ZooKeeper's leader waits as long.
 //   - A Zab server has accepted a later epoch than the leader's. ZooKeeper's server also stays outside until the next
 //     election.

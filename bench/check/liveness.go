@@ -33,7 +33,7 @@ type Demands struct {
 	Elect  protocols.Time // time allowed for electing a leader once the conditions hold
 	Detect protocols.Time // extra time for an election after a fault that no server is notified of
 	Late   protocols.Time // maximum delay of a packet that was lost repeatedly
-	GiveUp protocols.Time // extra time while a leader waits for followers that left (Zab's initLimit)
+	GiveUp protocols.Time // extra time for a leader without followers to notice (Zab's initLimit; in Raft, TCP's back-off)
 	Settle protocols.Time // time after a disturbance during which the leader may still be deposed
 	Answer protocols.Time // time allowed for a leader to acknowledge a write
 	Join   protocols.Time // time allowed for a reconnected server to catch up

@@ -91,7 +91,7 @@ func (t *worstCase) raft(s *Story, d *check.Demands) bool {
 	d.Keep, d.Stable = true, c.PreVote
 	d.Settle = 2*(c.ElectionTimeout.Max+answer) + t.reopen
 	d.Answer = 4*answer + c.Heartbeat
-	d.Elect = t.raftElectionTime(c)
+	d.Elect, d.GiveUp = t.raftElectionTime(c), t.reopen
 	d.Lag = 2*answer + c.Heartbeat + t.transmitTime(10*uint64(s.Payload+messageOverhead))
 	// Snapshot chunks are pipelined. The window starts at one chunk and doubles with each round trip.
 	chunk := 2*t.delay + 2*t.fsync + t.transmitTime(min(c.ChunkSize, snapshotSize(s))+messageOverhead)

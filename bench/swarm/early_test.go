@@ -30,3 +30,11 @@ func TestEarlyRunsHaveTheOptionsAndCanBeReplayed(t *testing.T) {
 		}
 	}
 }
+
+// In this run, an isolated leader returns while the others split their votes. It still leads for half a second, because its
+// connections are in TCP's back-off, and it cannot acknowledge writes meanwhile.
+func TestADeposedLeaderHasTimeToReconnect(t *testing.T) {
+	if _, r := (Options{Early: true}).Record("raft", 1043016927); r.Violation != "" {
+		t.Error(r.Violation)
+	}
+}
