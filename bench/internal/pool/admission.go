@@ -113,11 +113,15 @@ func (c *Controller) lower(now time.Time, factor float64) {
 	}
 }
 
+// sustained is the fraction of the admissible clusters that run on average, as measured on two cores. Demands omit the work of
+// stopping servers and checking trials, and the controller backs off when it observes that load.
+const sustained = 0.5
+
 // Expected returns how many equal clusters run side by side on an idle machine, if each one runs for the given time.
 func (c *Controller) Expected(d Demand, each time.Duration) float64 {
-	n := min(c.budget/d.Cores, clustersPerCore*c.cores)
+	n := min(c.memory/2/d.Memory, float64(each)/float64(c.startInterval(d)))
 	if c.fixed > 0 {
-		n = float64(c.fixed)
+		return max(1, min(n, float64(c.fixed)))
 	}
-	return max(1, min(n, c.memory/2/d.Memory, float64(each)/float64(c.startInterval(d))))
+	return max(1, sustained*min(n, c.budget/d.Cores, clustersPerCore*c.cores))
 }
