@@ -320,10 +320,10 @@ var corrections = []correction{
 	{number: resetLinks, name: "inherited-window", columns: allColumns, applies: mayInheritWindow,
 		was: "a live trial with a delay step could inherit the previous trial's congestion window"},
 	{number: 14, name: "zookeeper-refusals", columns: failover.and(stability, recovery),
-		was: "the ZooKeeper model took too long to give up on a leader that had crashed during its election",
+		was: "the ZooKeeper model noticed refused connections late, which cost a failover a few ms, or 0.2 s if the winner crashed too",
 		applies: func(c *cell) bool {
-			crashes := func(f settings.FaultSpec) bool { return isKind(f, fault.Crash, fault.Stop) }
-			return c.isSimulated() && c.System == "zookeeper" && (c.countFaults(crashes) > 1 || c.hasFault(fault.Chaotic))
+			isRefused := c.hasFault(fault.Crash, fault.Stop, fault.Rolling, fault.Chaotic) || len(c.Cluster.Absent) > 0
+			return c.isSimulated() && c.System == "zookeeper" && isRefused
 		}},
 	{number: 15, name: "disconnect-draws", columns: failover.and(stability),
 		was:     "a simulated Raft follower drew its disconnect timeout again at each reset, so it campaigned too early",

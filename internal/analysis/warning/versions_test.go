@@ -39,3 +39,22 @@ func TestKeptTrialsKeepTheWarningsOfTheirVersion(t *testing.T) {
 		}
 	}
 }
+
+// Any refused connection changed the model's times, so verify fails on these results even after a single crash.
+func TestOldResultsOfTheZooKeeperModelNameTheirCorrection(t *testing.T) {
+	for settings, want := range map[string]bool{
+		`{"Faults": [{"Kind": "crash", "Target": "leader"}]}`:   true,
+		`{"Faults": [{"Kind": "rolling-restart"}]}`:             true,
+		`{"Cluster": {"Voters": 3, "Absent": [3]}}`:             true,
+		`{"Faults": [{"Kind": "isolate", "Target": "leader"}]}`: false,
+	} {
+		c := results.Cell{Mode: "sim", System: "zookeeper", Settings: []byte(settings)}
+		d := &results.Data{
+			Manifest: results.Manifest{Added: results.Added, Cells: []results.Cell{c}},
+			Run:      results.Run{Corrections: release16},
+		}
+		if got := slices.Contains(In(d).Sheet().Add(IDOf(&c), "", "elect_ms"), "corrected-zookeeper-refusals"); got != want {
+			t.Errorf("%s has the warning: %v, want %v", settings, got, want)
+		}
+	}
+}
