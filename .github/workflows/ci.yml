@@ -23,6 +23,18 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - name: Let git read the checkout, which belongs to another user
         run: git config --global --add safe.directory "$PWD"
+      # A cache entry never changes, so each commit stores its own, and starts from the latest one.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+          key: go-${{ hashFiles('**/go.sum') }}-${{ github.sha }}
+          restore-keys: |
+            go-${{ hashFiles('**/go.sum') }}-
+            go-
+      - name: Forget cached test results, which do not depend on the installed programs
+        run: go clean -testcache
       - run: .ci/run "$TARGET"
         env:
           TARGET: ${{ inputs.target || 'ci' }}
@@ -30,7 +42,6 @@ jobs:
     if: ${{ !inputs.target }}
     runs-on: macos-latest
     timeout-minutes: 90
-    continue-on-error: true
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
