@@ -39,10 +39,33 @@
 //   - With such changes, a cluster has at most 31 servers, and live servers start anew for each trial. The columns
 //     apply_lag_* are empty if there are changes or spares.
 //
+// # The start of a trial
+//
+// In a simulated trial, a slow first election postpones the clients, the faults and the limit by whole seconds. The faults of
+// hashicorp/raft also wait until it has settled, as in a live trial.
+//
+// A trial neither waits nor warns if it measures the first election. It also does so if cluster.absent leaves too few servers for a
+// majority, and elect_ms then counts from the start fault that completes the majority.
+//
+// # Live servers
+//
+//	raft, zab                    raftzab node: the simulator's state machine with sockets, a write-ahead log and a clock
+//	hashicorp                    the unmodified library, with its own transport and raft-wal
+//	etcd-server, consul-server   an unmodified server, embedded in a program of ours
+//	zookeeper                    one JVM per server
+//	mixed                        a ZooKeeper ensemble in which zab.ours servers run our Zab
+//
+// After a pause, our Raft and Zab process queued messages before they check their timeouts, so that a paused follower does not
+// start a spurious election.
+//
+// Before and after each trial, a product's servers are asked for their voters and timeouts, and a difference from the scenario stops
+// the cell. Consul's cleanup_dead_servers is off, which keeps its membership fixed. etcd rounds its minimum timeout down to n
+// heartbeats, and draws a timeout of n to 2n-1 heartbeats.
+//
 // # Live trials
 //
 // docs/live.md describes live runs for users, and leaves out the following rules. internal/settings/reuse.go lists what a
-// trial can leave behind in its cluster.
+// trial can leave behind in its cluster, and when the next trial therefore gets a new one.
 //
 // If only a majority follows the leader, a trial waits for the other servers, and begins without them if they do not
 // join in time. At the start of the servers, they get the time of a simulated server, plus 15 s, plus twice the time
@@ -55,7 +78,9 @@
 //
 // Clusters run side by side by default for raft and zab, and for hashicorp without faults or without a workload. So do
 // those of zookeeper with one silent failure, a timeout of 10 s or more, and no workload. They never do with a closed
-// loop, a preloaded state, a load above half of the cores, cpu.quota, loopback or turns.
+// loop, a preloaded state, a load above half of the cores, cpu.quota, loopback or turns. Because a JVM's start fills a core,
+// the ensembles of zookeeper start together and then take turns, if they have one crash or power-off, no clients and no
+// chosen leader.
 //
 // If more than a quarter of the attempts are disturbed, raftzab tries half as many clusters. It keeps the lower number
 // only if fewer attempts are then disturbed. Fewer clusters do not help if the host of a virtual machine stalls all
@@ -63,7 +88,8 @@
 //
 // # Slow disks in live trials
 //
-// Only cells with a disk fault have the seccomp filter, so chaos never slows the disks of products.
+// Only cells with a disk fault have the seccomp filter, so chaos never slows the disks of products. Without the filter,
+// such a cell is skipped.
 //
 //   - As in the simulator, a sync takes the fault's time, and the real disk works meanwhile. If another fault changes
 //     that time, a sync in progress takes at most the new time from then on.
@@ -76,7 +102,10 @@
 //     listed in idle_faults, and causes a warning.
 //   - A filtered program gains no rights from sudo or other setuid programs. fail = true is refused.
 //
-// # Stock clients and preloaded state
+// # Clients and preloaded state
+//
+// When a machine regains power, raftzab's own clients reconnect at once, as in the simulator, instead of waiting for a TCP
+// retransmission. Those of etcd bypass gRPC.
 //
 // Apart from its timeouts, a stock client's settings are the library's defaults. ZooKeeper grants any session timeout
 // here, although by default it grants only 2 to 20 ticks. Its library cannot cancel a request, so a write can take

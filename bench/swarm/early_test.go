@@ -35,6 +35,6 @@ func TestEarlyRunsHaveTheOptionsAndCanBeReplayed(t *testing.T) {
 // connections are in TCP's back-off, and it cannot acknowledge writes meanwhile.
 func TestADeposedLeaderHasTimeToReconnect(t *testing.T) {
 	if _, r := (Options{Early: true}).Record("raft", 1043016927); r.Violation != "" {
-		t.Error(r.Violation)
+		t.Errorf("the swarm finds %q, want no violation", r.Violation)
 	}
 }

@@ -26,7 +26,7 @@ import (
 
 var histories = flag.Int("histories", 1, "random sequences of runs in TestTheRightResultsAreVisible")
 
-// The test checks the rules under "When a run replaces results" in docs/measurement.md, after each step of a random sequence.
+// The test checks the rules under "When a run replaces results" in results/README.md, after each step of a random sequence.
 func TestTheRightResultsAreVisible(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()

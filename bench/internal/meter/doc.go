@@ -38,9 +38,18 @@
 // A slow disk acknowledges writes in batches. The gaps between them can count in down_ms, even if all writes succeed
 // later.
 //
+// Under heavy packet loss, an election may already be running at the fault. detect_ms is then 0, or the phases are empty.
+//
+// # Longest write stall
+//
+// With observe, longest_wait_ms is a lower bound if the window ends during the longest stall or during an outage. A gap in
+// down_ms counts as an outage if the faults cut the leader off from a quorum, or if the gap exceeds both 250 ms and twice the
+// typical write latency.
+//
 // # Rounds
 //
-// All round columns start where elect_ms starts, and ignore terms up to the old leader's.
+// All round columns start where elect_ms starts, and ignore terms up to the old leader's. rounds is the sum of the successful
+// round, the split votes, the refused rounds and any round whose winner never became active.
 //
 // A term counts if a server began it while the faults let that server reach a majority, even if its requests were lost.
 // So the terms that an isolated server spends alone do not count. After the repair, TCP's back-off can keep that server
@@ -67,6 +76,8 @@
 //
 // # Stale time
 //
+// The number of keys and the read rate affect only the precision of the estimate.
+//
 // The stale time covers the followers and observers that answer reads. The simulator's true replication lag,
 // apply_lag_mean_ms, covers all followers and no observers. If the reads go evenly to the followers alone, the stale
 // time is about this lag minus the network delay from the reader to its server.
@@ -88,5 +99,6 @@
 // # Clients
 //
 // The clients start 300 ms before the end of the warm-up, because live clients need time to connect. Live probes also
-// start 300 ms early, and simulated probes start when the warm-up ends.
+// start 300 ms early, and simulated probes start when the warm-up ends. The time series of workload.window always starts at the
+// end of the warm-up, whatever workload.from says.
 package meter

@@ -6,7 +6,14 @@
 // The kernel's TCP sees only loopback, so it never waits for an acknowledgement and never retransmits. The relay restores
 // that timing by running each connection through internal/model/tcp in real time. The model's packets hold no data: when
 // one arrives, the relay writes the corresponding bytes to the receiver's socket. Slow start, one-way cuts and the
-// back-off after a healed cut all follow from this. TCP keepalive is not modelled.
+// back-off after a healed cut all follow from this. TCP keepalive is not modelled, so an idle
+// connection to a rebooted machine breaks only at its next write.
+//
+// The relay buffers at most 4 MiB per connection and direction, and stops reading from the sender when the receiver stops
+// reading. Loopback sockets add large kernel buffers, so a sender blocks later than on the switch.
+//
+// Each server has its own loopback address, so concurrent runs do not conflict. ZooKeeper needs only Java's standard
+// SOCKS properties.
 //
 //	relay_linux.go      the event loop, and the faults
 //	handshake_linux.go  from a SOCKS request to an established connection

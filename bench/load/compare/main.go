@@ -6,7 +6,8 @@
 //
 //	go run ./bench/load/compare [-rounds 6] [-for 1s] [-clients 1,64,1024] [-servers 3,5] [-size 128] [-only raft,hashicorp]
 //
-// docs/validation.md has the results. They do not rank products, because the systems differ in their work and settings:
+// It needs make servers. docs/validation.md has the results, which do not rank products, because the systems differ in their
+// work and settings:
 //
 //   - Our servers do not replicate the content of a value. They send and log the same number of zero bytes, so they
 //     save memory and copies.

@@ -100,7 +100,8 @@ func startCluster(ctx context.Context, s system, count int) (c *cluster, err err
 
 // zooKeeperFlags tunes ZooKeeper for write throughput on two shared cores, where its default thread pools and garbage
 // collector would inflate our lead. Unlike the scenarios' flags, these keep the optimizing JIT compiler. ZooKeeper's
-// administrator's guide documents the last four.
+// administrator's guide documents the last four:
+// https://github.com/apache/zookeeper/tree/release-3.9.5/zookeeper-docs/src/main/resources/markdown
 var zooKeeperFlags = []string{
 	"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true",
 	"-XX:+UseSerialGC", // no core is free for a concurrent collector

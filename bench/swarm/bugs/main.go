@@ -11,8 +11,12 @@
 // Each bug has a file in this folder. The file says what the bug does, which rule it breaks, and which flag the swarm
 // needs.
 //
+// A full run takes 15 to 30 minutes on two cores.
+//
 // # Limits
 //
+//   - The swarm misses two further Zab bugs: a prospective leader that does not check whether a follower has a newer log, and one
+//     that counts a follower towards its quorum although that follower had already accepted the proposed epoch.
 //   - The bugs, the expected checks and the limits on runs were chosen with knowledge of the results. So "all found" is
 //     partly a result of these choices.
 //   - Some checks, such as CommitOwnTerm, state the very rule that a bug breaks. Without such a check, a search can

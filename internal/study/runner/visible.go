@@ -30,7 +30,7 @@ const (
 //     results must be complete, so a run that ends at its budget counts as stopped there.
 //  4. A run without figures replaces nothing.
 //
-// Nothing else moves the old results, so they also stay if the process is killed. docs/measurement.md has the rules for users.
+// Nothing else moves the old results, so they also stay if the process is killed. results/README.md has the rules for users.
 func (sr *scenarioRun) whyOldResultsStay(old *storedResults, dest *store.Run, end ending) string {
 	staged, isComplete := readStored(dest.Staged()), store.Finished(dest.Dir)
 	switch {
