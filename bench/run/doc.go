@@ -44,8 +44,7 @@
 // In a simulated trial, a slow first election postpones the clients, the faults and the limit by whole seconds. The faults of
 // hashicorp/raft also wait until it has settled, as in a live trial.
 //
-// A trial neither waits nor warns if it measures the first election. It also does so if cluster.absent leaves too few servers for a
-// majority, and elect_ms then counts from the start fault that completes the majority.
+// A trial neither waits nor warns if it measures the first election.
 //
 // # Live servers
 //
@@ -55,12 +54,10 @@
 //	zookeeper                    one JVM per server
 //	mixed                        a ZooKeeper ensemble in which zab.ours servers run our Zab
 //
-// After a pause, our Raft and Zab process queued messages before they check their timeouts, so that a paused follower does not
-// start a spurious election.
+// Our servers read their queue before their timers, so that a paused follower does not start a spurious election.
 //
 // Before and after each trial, a product's servers are asked for their voters and timeouts, and a difference from the scenario stops
-// the cell. Consul's cleanup_dead_servers is off, which keeps its membership fixed. etcd rounds its minimum timeout down to n
-// heartbeats, and draws a timeout of n to 2n-1 heartbeats.
+// the cell.
 //
 // # Live trials
 //
@@ -102,10 +99,7 @@
 //     listed in idle_faults, and causes a warning.
 //   - A filtered program gains no rights from sudo or other setuid programs. fail = true is refused.
 //
-// # Clients and preloaded state
-//
-// When a machine regains power, raftzab's own clients reconnect at once, as in the simulator, instead of waiting for a TCP
-// retransmission. Those of etcd bypass gRPC.
+// # Stock clients and preloaded state
 //
 // Apart from its timeouts, a stock client's settings are the library's defaults. ZooKeeper grants any session timeout
 // here, although by default it grants only 2 to 20 ticks. Its library cannot cancel a request, so a write can take

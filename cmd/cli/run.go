@@ -39,7 +39,7 @@ results do not depend on --jobs.
 
 Replaced results move to OUT/<scenario>/earlier/<scenario>-N, where every command can still open them. raftzab never
 deletes them, and never overwrites a file that it did not write. If the old results are kept, the output explains why.
-An interrupted run never reduces the number of stored trials; see raftzab manual measurement for the rules.
+An interrupted run never reduces the number of stored trials; see raftzab manual results for the rules.
 
 Ctrl-C stops a run and keeps the finished trials, and even kill -9 or a power failure loses only the last second. Repeat
 the command to resume: the result files will be the same as for an uninterrupted run.

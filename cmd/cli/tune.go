@@ -84,7 +84,7 @@ your measurements.`,
 	f.Float64Var(&o.Writes, "writes", o.Writes, "`number` of writes per second")
 	f.Var(&repeatable{values: &o.Pauses}, "pauses", "length of server pauses, such as GC pauses: a `file`, a time or a distribution")
 	f.DurationVar(&o.PauseEvery, "pause-every", o.PauseEvery, "mean time between pauses on each server")
-	f.BoolVar(&o.PausesComplete, "pauses-complete", false, "declare that --pauses covers all process, host and network stalls for at least a day")
+	f.BoolVar(&o.PausesComplete, "pauses-complete", false, "declare that --pauses covers all process, host and network stalls for at least 20 hours")
 	f.StringVar(&o.Elections, "elections", "", "observed `rate` of elections, such as 6/day (default: from etcd's metrics)")
 	f.StringVar(&o.MaxElections, "max-elections", "", "target `rate` of spurious elections, such as 2/month, instead of minimizing downtime")
 	f.DurationVar(&o.MaxFailover, "max-failover", 0, "choose the longest timeout with which 95% of failovers finish within this time")

@@ -38,14 +38,6 @@
 // A slow disk acknowledges writes in batches. The gaps between them can count in down_ms, even if all writes succeed
 // later.
 //
-// Under heavy packet loss, an election may already be running at the fault. detect_ms is then 0, or the phases are empty.
-//
-// # Longest write stall
-//
-// With observe, longest_wait_ms is a lower bound if the window ends during the longest stall or during an outage. A gap in
-// down_ms counts as an outage if the faults cut the leader off from a quorum, or if the gap exceeds both 250 ms and twice the
-// typical write latency.
-//
 // # Rounds
 //
 // All round columns start where elect_ms starts, and ignore terms up to the old leader's. rounds is the sum of the successful

@@ -15,8 +15,7 @@
 //     of 0 never has an upper end.
 //   - An event that never occurred is printed as "none in 10 trials", and drawn without a whisker. CSV files give the interval
 //     [0, 0.28], which bounds the fraction of trials with the event. One rare event can affect most requests of a trial.
-//   - A mean whose trials were all equal is still uncertain, because n trials can miss an event of probability 3/n. Under packet
-//     loss, it therefore differs from another mean only by more than 3/n of its value.
+//   - A mean whose trials were all equal is still uncertain, because n trials can miss an event of probability 3/n.
 //   - Scripted conversations are deterministic, so in a figure's CSV file both ends equal the value.
 //   - A product, and arithmetic on a quantile that can jump, get all results that the two intervals allow.
 package confidence

@@ -27,7 +27,8 @@ const tolerance = 0.2
 // These are the name of the page with the tables, and the text above them.
 const (
 	page             = "agreement.md"
-	pageIntroduction = "# The simulator vs. real servers\n\n`raftzab manual agreement` explains the method and the tables.\n"
+	pageIntroduction = "# The simulator vs. real servers\n\n`raftzab manual agreement` explains the method. " +
+		"A cell is *close* within 20%, and *far* beyond a factor of 2. It *agrees* if it is close or inside the live interval.\n"
 )
 
 // A comparison holds the simulated and the live median of a cell.
