@@ -56,8 +56,8 @@
 //
 // Our servers read their queue before their timers, so that a paused follower does not start a spurious election.
 //
-// Before and after each trial, a product's servers are asked for their voters and timeouts, and a difference from the scenario stops
-// the cell.
+// Before and after each trial, a product's servers are asked for their voters and timeouts, and a difference from the
+// scenario stops the cell.
 //
 // # Live trials
 //

@@ -5,13 +5,13 @@
 // swept keys. One dimension goes across, and its values are compared with the first. The others name the rows. A comparison
 // differs in exactly one dimension, and each mode has its own grid, which keeps a model from being compared with real servers.
 //
-// With one system, the cases or the values of one swept key go across, whichever are fewest. A fault is compared with no fault only
-// if nothing else varies. A figure can add a quantity, but it changes no number, except that a built-in figure's mean replaces the
-// default median. An interval is omitted if it has no width, or if all trials had the same value. A note lists the keys that also
-// differ between the compared cells, such as a heartbeat that follows the swept timeout.
+// With one system, the cases or the values of one swept key go across, whichever are fewest. A fault is compared with no
+// fault only if nothing else varies. A figure can add a quantity, but it changes no number, except that a built-in figure's
+// mean replaces the default median. An interval is omitted if it has no width, or if all trials had the same value. A note
+// lists the keys that also differ between the compared cells, such as a heartbeat that follows the swept timeout.
 //
-// Above 60 lines, the table keeps the three main quantities, the first figure's statistics and then the first rows, and says what it
-// left out. Warnings are never cut.
+// Above 60 lines, the table keeps the three main quantities, the first figure's statistics and then the first rows, and says
+// what it left out. Warnings are never cut.
 //
 //	choice.go     chooses the measures, such as median(elect_ms); measures.go has those that the file asks for
 //	estimates.go  gets the estimate of each measure in each cell
