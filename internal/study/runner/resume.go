@@ -37,17 +37,18 @@ func (k *finishedTrials) notToRun(total int) map[int]*run.TrialResult {
 // resume makes the run continue from the journal of a run with the same identity. That run was interrupted, or has deferred
 // trials.
 func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.JournalCell, wasDeferred bool) {
-	n := 0
+	var final, provisional int
 	for index, e := range journaled {
-		for _, k := range e.Kept {
-			if !k.Provisional {
-				n++
-			}
-		}
+		f, p := countTrials(e)
+		final, provisional = final+f, provisional+p
 		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && UnavailableReason(&sr.s.Cells[index]) != ""
 	}
-	if n > 0 && !wasDeferred {
-		fmt.Fprintf(sr.Log, "continuing an interrupted run: %s already finished\n", FormatTrials(n))
+	if final+provisional > 0 && !wasDeferred {
+		kept := FormatTrials(final) + " already finished"
+		if provisional > 0 {
+			kept += fmt.Sprintf(", %d disturbed and to be repeated", provisional)
+		}
+		fmt.Fprintln(sr.Log, "continuing an interrupted run:", kept)
 		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
 	}
 	sr.journal, sr.loadFinished = dest, func(index int, w *outputs) (*finishedTrials, error) {
@@ -66,7 +67,7 @@ func (sr *scenarioRun) carryOver(from *journal, dest *store.Run, journaled map[i
 		if cell.Mode == run.Live {
 			origin := from.originOf(e, sr.originHere(cell))
 			was, now := differingVersions(origin, versionsHere(cell))
-			if was != "" && (finalTrials(e) < sr.trialsOf(cell) || programChanged(cell, origin)) {
+			if final, _ := countTrials(e); was != "" && (final < sr.trialsOf(cell) || programChanged(cell, origin)) {
 				fmt.Fprintf(sr.Log, "%s began with %s, and starts again with %s\n", cell, was, now)
 				continue
 			}
@@ -83,15 +84,16 @@ func (sr *scenarioRun) carryOver(from *journal, dest *store.Run, journaled map[i
 	return err
 }
 
-// finalTrials returns the number of a cell's trials that need no further attempt.
-func finalTrials(e *results.JournalCell) int {
-	final := map[int]bool{}
+// countTrials returns how many of a cell's trials need no further attempt, and how many have only disturbed attempts.
+func countTrials(e *results.JournalCell) (final, provisional int) {
+	attempted, finished := map[int]bool{}, map[int]bool{}
 	for _, trial := range e.Kept {
+		attempted[trial.Index] = true
 		if !trial.Provisional {
-			final[trial.Index] = true
+			finished[trial.Index] = true
 		}
 	}
-	return len(final)
+	return len(finished), len(attempted) - len(finished)
 }
 
 // markReplaced records in the journal which stored live cells this run measures again. Otherwise the command that resumes a
