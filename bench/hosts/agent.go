@@ -230,7 +230,7 @@ func (op join) do(a *agent, _ *cluster) (reply, error) {
 	return reply{}, nil
 }
 
-// measureDelays returns the result of tunnel.measureDelays in Times, and begins to watch the peers.
+// measureDelays returns the result of tunnel.measureDelays, and begins to watch the peers.
 type measureDelays struct{}
 
 func (measureDelays) do(a *agent, _ *cluster) (reply, error) {
@@ -242,23 +242,23 @@ func (measureDelays) do(a *agent, _ *cluster) (reply, error) {
 			a.send(reply{Kind: silent, ID: uint64(missing)})
 		}
 	}()
-	return reply{Times: delays}, nil
+	return reply{Delays: delays}, nil
 }
 
-// measureDisk returns the results of the DiskMeter in Times and Texts.
+// measureDisk returns the results of the DiskMeter.
 type measureDisk struct{}
 
 func (measureDisk) do(a *agent, _ *cluster) (reply, error) {
 	median, summary, err := a.disk(os.TempDir())
-	return reply{Times: []time.Duration{median}, Texts: []string{summary}}, err
+	return reply{Disk: diskReply{median, summary}}, err
 }
 
-// findJava returns the command and the version in Texts.
+// findJava returns the Java that would run ZooKeeper.
 type findJava struct{}
 
 func (findJava) do(*agent, *cluster) (reply, error) {
 	java, err := zkinstall.Default().Java()
-	return reply{Texts: []string{java.Command, java.Version}}, err
+	return reply{Java: javaReply{java.Command, java.Version}}, err
 }
 
 // runCommand returns the beginning of a short command's output in Data.

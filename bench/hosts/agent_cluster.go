@@ -138,11 +138,11 @@ func (op setTap) do(a *agent, c *cluster) (reply, error) {
 	return reply{}, nil
 }
 
-// takeNotes returns lan.Network.Observed in Texts.
+// takeNotes returns lan.Network.Observed.
 type takeNotes struct{}
 
 func (takeNotes) do(_ *agent, c *cluster) (reply, error) {
-	return reply{Texts: c.network.Observed()}, nil
+	return reply{Notes: c.network.Observed()}, nil
 }
 
 type beginTrial struct{}

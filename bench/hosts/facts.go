@@ -52,12 +52,12 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 func (s *Set) Java(local string) (facts []lan.Fact) {
 	replies, _ := s.each(func(h *host) (*reply, error) { return h.do(findJava{}) })
 	for i, h := range s.usable {
-		f := lan.Fact{Name: "Java on " + h.Name(), State: replies[i].text(1), Meaning: "needed only for ZooKeeper"}
+		f := lan.Fact{Name: "Java on " + h.Name(), State: replies[i].Java.Version, Meaning: "needed only for ZooKeeper"}
 		if f.State == "" {
 			f.State = cmp.Or(replies[i].Err, "no answer")
 			f.Remedy = "install Java there, as with sudo apt install default-jre-headless, or set JAVA_HOME for commands of ssh"
 		}
-		h.paths.Store(local, replies[i].text(0))
+		h.paths.Store(local, replies[i].Java.Command)
 		facts = append(facts, f)
 	}
 	return facts
@@ -74,7 +74,7 @@ func (s *Set) Disks() (disks []Disk, err error) {
 	replies, err := s.each(func(h *host) (*reply, error) { return h.do(measureDisk{}) })
 	for i, r := range replies {
 		where := "on " + s.usable[i].Name()
-		disks = append(disks, Disk{where, r.text(0) + " " + where, append(r.Times, 0)[0]})
+		disks = append(disks, Disk{where, r.Disk.Summary + " " + where, r.Disk.Median})
 	}
 	return disks, err
 }

@@ -62,7 +62,7 @@ func (h *host) provide(ctx context.Context, path, own string, checksum func() (s
 		return err
 	}
 	r, err := h.do(findOwn{own, sum})
-	there := r.text(0)
+	there := r.Own.Path
 	if err == nil && there == "" {
 		there = h.path(path)
 		err = h.copy(ctx, path, there, sum)
@@ -70,8 +70,8 @@ func (h *host) provide(ctx context.Context, path, own string, checksum func() (s
 	if err == nil {
 		h.paths.Store(path, there)
 	}
-	if theirs := r.text(1); theirs != "" && theirs != sum {
-		h.substitutes.Store(path, theirs)
+	if r.Own.Sum != "" && r.Own.Sum != sum {
+		h.substitutes.Store(path, r.Own.Sum)
 	}
 	return err
 }
@@ -124,7 +124,7 @@ func cacheDir() string {
 	return filepath.Dir(self)
 }
 
-// findOwn returns the path and the checksum of the host's own file in Texts, if it has one.
+// findOwn returns the path and the checksum of the host's own file, if it has one.
 type findOwn struct{ Name, Sum string }
 
 func (op findOwn) do(*agent, *cluster) (reply, error) {
@@ -136,7 +136,7 @@ func (op findOwn) do(*agent, *cluster) (reply, error) {
 	if err != nil || path == op.Name && sum != op.Sum {
 		return reply{}, nil
 	}
-	return reply{Texts: []string{path, sum}}, nil
+	return reply{Own: ownReply{path, sum}}, nil
 }
 
 // takeFromCache leaves an empty file if the cache has no intact copy.

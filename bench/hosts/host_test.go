@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"unicode"
@@ -52,10 +53,10 @@ func line(r reply) []byte {
 
 func TestAnAgentsTextIsCleanedAndShortened(t *testing.T) {
 	h := scriptedHost(t, func(r request) []byte {
-		return line(reply{ID: r.ID, Err: "\x1b[2J\nhost h2: " + strings.Repeat("x", 9999), Texts: []string{"a\rb"}})
+		return line(reply{ID: r.ID, Err: "\x1b[2J\nhost h2: " + strings.Repeat("x", 9999), Java: javaReply{Version: "a\rb"}})
 	})
 	r, err := h.do(findJava{})
-	text := err.Error() + r.text(0)
+	text := err.Error() + r.Java.Version
 	if strings.ContainsFunc(text, unicode.IsControl) || len(text) > 600 || !strings.HasPrefix(text, "host h1: ") {
 		t.Errorf("the agent's text arrives as %.100q, with %d bytes", text, len(text))
 	}
@@ -72,7 +73,7 @@ func TestAnInvalidOrEndlessMessageLosesTheHost(t *testing.T) {
 
 func TestAnAgentCannotListAPathOutsideTheDirectory(t *testing.T) {
 	for _, name := range []string{"../log.1", "/etc/passwd", "a/log.1", "..", "."} {
-		h := scriptedHost(t, func(r request) []byte { return line(reply{ID: r.ID, Texts: []string{"log.2", name}}) })
+		h := scriptedHost(t, func(r request) []byte { return line(reply{ID: r.ID, Files: []string{"log.2", name}}) })
 		if entries, err := fs.ReadDir(remoteDir{h, "/data"}, "version-2"); err == nil {
 			t.Errorf("the name %q is accepted: %v", name, entries)
 		}
@@ -130,13 +131,36 @@ func TestAServersLogIsBounded(t *testing.T) {
 	}
 }
 
+// eachText calls a function for each string in a value. It gives empty lists one element, so that no field is left out.
+func eachText(v reflect.Value, visit func(reflect.Value)) {
+	switch v.Kind() {
+	case reflect.String:
+		visit(v)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			eachText(v.Field(i), visit)
+		}
+	case reflect.Slice:
+		if v.Len() == 0 {
+			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		}
+		for i := range v.Len() {
+			eachText(v.Index(i), visit)
+		}
+	}
+}
+
 func FuzzRepliesHaveNoControlCharacters(f *testing.F) {
-	f.Add(line(reply{Err: "\x1b", Texts: []string{"\n"}, Exit: launch.Exit{Text: "\r"}}))
+	var seed reply
+	eachText(reflect.ValueOf(&seed).Elem(), func(text reflect.Value) { text.SetString("\x1b\r\n") })
+	f.Add(line(seed))
 	f.Fuzz(func(t *testing.T, input []byte) {
 		readReplies(bytes.NewReader(input), func(r *reply) error {
-			if text := r.Err + r.Exit.Text + strings.Join(r.Texts, ""); strings.ContainsFunc(text, unicode.IsControl) {
-				t.Errorf("a reply has the text %q", text)
-			}
+			eachText(reflect.ValueOf(r).Elem(), func(text reflect.Value) {
+				if strings.ContainsFunc(text.String(), unicode.IsControl) {
+					t.Errorf("a reply has the text %q", text)
+				}
+			})
 			return nil
 		})
 	})

@@ -209,7 +209,7 @@ func (n *Network) askOrFail(op operation) []*reply {
 func (n *Network) Observed() []string {
 	notes := n.Part.Observed()
 	for i, r := range n.askOrFail(takeNotes{}) {
-		for _, note := range r.Texts[:min(len(r.Texts), 20)] {
+		for _, note := range r.Notes[:min(len(r.Notes), 20)] {
 			if !slices.Contains(notes, note) {
 				notes = append(notes, fmt.Sprintf("%s (on %s)", note, n.machines[i].Name()))
 			}

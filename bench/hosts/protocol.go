@@ -66,21 +66,40 @@ type reply struct {
 	ID   uint64
 	At   int64 // when it happened, or when the operation began, on the host's clock
 
-	Err         string          `json:",omitzero"`
-	Unsupported bool            `json:",omitzero"` // Err is errors.ErrUnsupported
-	Data        []byte          `json:",omitzero"`
-	Texts       []string        `json:",omitzero"`
-	Times       []time.Duration `json:",omitzero"`
-	Exit        launch.Exit     `json:",omitzero"`
-	Load        Load            `json:",omitzero"`
+	Err         string `json:",omitzero"`
+	Unsupported bool   `json:",omitzero"` // Err is errors.ErrUnsupported
+
+	Data   []byte          `json:",omitzero"` // of output, events, tapped, runCommand and readFile
+	Exit   launch.Exit     `json:",omitzero"` // of exited
+	Delays []time.Duration `json:",omitzero"` // of measureDelays
+	Disk   diskReply       `json:",omitzero"` // of measureDisk
+	Java   javaReply       `json:",omitzero"` // of findJava
+	Own    ownReply        `json:",omitzero"` // of findOwn
+	Files  []string        `json:",omitzero"` // of listFiles
+	Notes  []string        `json:",omitzero"` // of takeNotes
+	Load   Load            `json:",omitzero"` // of endTrial
 }
 
-// text returns an element of Texts, or "".
-func (r *reply) text(i int) string {
-	if i < len(r.Texts) {
-		return r.Texts[i]
+type (
+	diskReply struct {
+		Median  time.Duration
+		Summary string
 	}
-	return ""
+	javaReply struct{ Command, Version string }
+	ownReply  struct{ Path, Sum string }
+)
+
+// cleanTexts cleans every string of a reply. A test finds one that is missing here.
+func (r *reply) cleanTexts() {
+	for _, text := range []*string{&r.Err, &r.Exit.Text, &r.Disk.Summary, &r.Java.Command, &r.Java.Version,
+		&r.Own.Path, &r.Own.Sum} {
+		*text = clean(*text)
+	}
+	for _, texts := range [][]string{r.Files, r.Notes} {
+		for i := range texts {
+			texts[i] = clean(texts[i])
+		}
+	}
 }
 
 // readReplies passes each reply to a function, with its texts cleaned, until the input or the function fails.
@@ -92,10 +111,7 @@ func readReplies(in io.Reader, use func(*reply) error) error {
 		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
 			return fmt.Errorf("its agent has sent an invalid message: %s", clean(err.Error()))
 		}
-		r.Err, r.Exit.Text = clean(r.Err), clean(r.Exit.Text)
-		for i := range r.Texts {
-			r.Texts[i] = clean(r.Texts[i])
-		}
+		r.cleanTexts()
 		if err := use(&r); err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ const maxRemoteFile = 1 << 31
 
 func (d remoteDir) ReadDir(name string) (entries []fs.DirEntry, err error) {
 	r, err := d.host.do(listFiles{d.root, name})
-	for _, file := range r.Texts {
+	for _, file := range r.Files {
 		if !fs.ValidPath(file) || file == "." || strings.Contains(file, "/") {
 			return nil, d.host.named(fmt.Errorf("its agent has listed the invalid name %q", file))
 		}
@@ -73,7 +73,7 @@ func (f *remoteFile) Type() fs.FileMode          { return 0 }
 func (f *remoteFile) Info() (fs.FileInfo, error) { return nil, errors.ErrUnsupported }
 func (f *remoteFile) Stat() (fs.FileInfo, error) { return nil, errors.ErrUnsupported }
 
-// listFiles returns the names of the regular files in Texts. A missing directory has none.
+// listFiles returns the names of the regular files. A missing directory has none.
 type listFiles struct{ Root, Name string }
 
 func (op listFiles) do(*agent, *cluster) (r reply, err error) {
@@ -88,7 +88,7 @@ func (op listFiles) do(*agent, *cluster) (r reply, err error) {
 	entries, err := dir.ReadDir(0)
 	for _, e := range entries {
 		if e.Type().IsRegular() {
-			r.Texts = append(r.Texts, e.Name())
+			r.Files = append(r.Files, e.Name())
 		}
 	}
 	return r, err

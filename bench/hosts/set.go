@@ -142,7 +142,7 @@ func (s *Set) checkNetwork(routes map[int][]route) error {
 	measuring.Wait()
 	for i, h := range s.usable {
 		h.delays = make([]time.Duration, len(own))
-		copy(h.delays, replies[i].Times)
+		copy(h.delays, replies[i].Delays)
 		h.delays[controller] = own[h.number]
 		h.Problem = h.networkProblem()
 	}
