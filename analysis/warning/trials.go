@@ -31,10 +31,22 @@ var disturbed = &kind{
 	class:   where(func(c *cell) bool { return c.trials.Disturbed > 0 }),
 	count:   func(c *cell) int { return c.trials.Disturbed },
 	counted: func(g groups, n int) string {
-		return fmt.Sprintf("Background load on the host disturbed %s of %s (%s), which may inflate the times",
-			trials(n), g.names(g[0].class), number.DisturbedSign)
+		which := fmt.Sprintf("%s of %s (%s)", trials(n), g.names(g[0].class), number.DisturbedSign)
+		switch cause, _ := g.hostProblem(); {
+		case cause == "":
+			return "Background load on the host disturbed " + which + ", which may inflate the times"
+		case n == 1:
+			return "The testbed disturbed " + which + ", because " + cause
+		default:
+			return "The testbed disturbed " + which + ", for example because " + cause
+		}
 	},
 	remedy: "Run again when the machine is quieter",
+	remedyFor: func(g groups) string {
+		_, remedy := g.hostProblem()
+		first := min(1, len(remedy))
+		return strings.ToUpper(remedy[:first]) + remedy[first:]
+	},
 }
 
 var dependentTrials = &kind{

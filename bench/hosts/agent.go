@@ -50,16 +50,17 @@ type agent struct {
 	replies chan reply
 	disk    DiskMeter
 	running sync.WaitGroup // the clusters
+	servers sync.Map       // the *server of each running process, by its number
 }
 
 // Serve is the agent. It talks to the controller on standard input and output, and ends its servers before it returns.
 func Serve(ctx context.Context, argument string, disk DiskMeter) error {
 	debug.SetGCPercent(100) // the memory belongs to the servers
-	conn, problem := openSocket(strings.TrimPrefix(argument, agentArgument))
+	conn, address, problem := openSocket(strings.TrimPrefix(argument, agentArgument))
 	if problem != nil {
 		return greet(greeting{Problem: problem})
 	}
-	if err := greet(describeHost(conn)); err != nil {
+	if err := greet(describeHost(address)); err != nil {
 		return err
 	}
 	// Each JVM would otherwise leave a directory in /tmp, whatever TMPDIR says.
@@ -83,26 +84,25 @@ func Serve(ctx context.Context, argument string, disk DiskMeter) error {
 	return nil
 }
 
-// openSocket binds the socket of the tunnel, and obtains the privileges for the packet switch.
-func openSocket(address string) (*net.UDPConn, *Problem) {
-	if connection := strings.Fields(os.Getenv("SSH_CONNECTION")); address == "" && len(connection) == 4 {
-		address = connection[2]
-	}
+// openSocket binds the socket of the tunnel, and obtains the privileges for the packet switch. It returns the address at which the
+// other ends reach the socket.
+func openSocket(address string) (*net.UDPConn, netip.AddrPort, *Problem) {
+	at := cmp.Or(parseAddress(address), addressOfSSHD())
 	if problem := problemOf(lan.Possible()); problem != nil {
-		return nil, problem
+		return nil, at, problem
 	}
-	_, files, err := acrossReexec(func() (bool, []*os.File, error) {
-		file, err := bind(parseAddress(address))
-		return true, []*os.File{file}, err
+	bound, files, err := acrossReexec(func() (netip.AddrPort, []*os.File, error) {
+		bound, file, err := bindFor(at, addressOfSSHD())
+		return bound, []*os.File{file}, err
 	})
 	var conn *net.UDPConn
 	if err == nil {
 		conn, err = socketOf(files[0])
 	}
 	if err != nil {
-		return nil, &Problem{err.Error(), "write NAME=ADDRESS with one of the addresses that 'ip address' lists on that host"}
+		return nil, at, bindProblem(at, err)
 	}
-	return conn, nil
+	return conn, bound, nil
 }
 
 // problemOf converts an error of package lan. It returns nil for nil.
@@ -118,29 +118,8 @@ func problemOf(err error) *Problem {
 	return nil
 }
 
-// bind never listens on all addresses.
-func bind(at netip.AddrPort) (*os.File, error) {
-	if !isUnicast(at) {
-		return nil, errors.New("the address of its sshd is unknown or link-local")
-	}
-	conn, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close()
-	return conn.File()
-}
-
-func socketOf(file *os.File) (*net.UDPConn, error) {
-	defer file.Close()
-	conn, err := net.FilePacketConn(file)
-	udp, _ := conn.(*net.UDPConn)
-	return udp, err
-}
-
-func describeHost(conn *net.UDPConn) greeting {
-	g := greeting{Address: parseAddress(conn.LocalAddr().String()), Scratch: os.TempDir(), Machine: results.NewRun().Machine,
-		Memory: limit.AvailableMemory()}
+func describeHost(address netip.AddrPort) greeting {
+	g := greeting{Address: address, Scratch: os.TempDir(), Machine: results.NewRun().Machine, Memory: limit.AvailableMemory()}
 	g.Program, _ = os.Executable()
 	name, _ := os.Hostname()
 	id, _ := os.ReadFile("/etc/machine-id")

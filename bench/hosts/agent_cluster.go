@@ -5,19 +5,17 @@ import (
 	"context"
 	"errors"
 	"io"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/fault"
 	"raftzab/internal/machine/launch"
 	"raftzab/internal/machine/schedstat"
-	"raftzab/internal/results"
 )
 
 // A cluster is the agent's part of one cluster: the machine of one server, and its processes.
@@ -27,18 +25,21 @@ type cluster struct {
 	id      uint32
 	node    lan.NodeID
 	network lan.Network
-	home    string   // the server's directory, once it exists
-	servers sync.Map // the *server of each running process, by its number
+	home    string // the server's directory, once it exists
 	running sync.WaitGroup
 
 	threads schedstat.Group
-	load    func(clusters int) Load // measures since beginTrial
+	load    func(clusters int) trialReply // measures since beginTrial
 }
 
 // A server is a running process.
 type server struct {
 	launch.Process
+	cluster  *cluster
 	commands *os.File // nil if the process has no pipes
+	writes   backlog  // to commands, which a paused process does not read
+
+	unconsumed atomic.Int64 // the cost of the output that the controller still has
 }
 
 func (a *agent) serveCluster(id uint32, queue <-chan request) {
@@ -100,9 +101,11 @@ func (closeCluster) do(a *agent, c *cluster) (reply, error) {
 		return reply{}, nil
 	}
 	c.stop()
-	for _, s := range c.servers.Range {
-		s.(*server).Signal(launch.Kill)
-		s.(*server).commands.Close()
+	for _, s := range a.servers.Range {
+		if s := s.(*server); s.cluster == c {
+			s.Signal(launch.Kill)
+			s.commands.Close()
+		}
 	}
 	c.running.Wait()
 	a.tunnel.Load().parts.Delete(c.id)
@@ -141,62 +144,22 @@ func (op setTap) do(a *agent, c *cluster) (reply, error) {
 // takeNotes returns lan.Network.Observed.
 type takeNotes struct{}
 
-func (takeNotes) do(_ *agent, c *cluster) (reply, error) {
-	return reply{Notes: c.network.Observed()}, nil
+func (takeNotes) do(a *agent, c *cluster) (reply, error) {
+	return reply{Notes: append(c.network.Observed(), a.tunnel.Load().notes()...)}, nil
 }
 
-type beginTrial struct{}
+type beginTrial struct{ Servers int }
 
-func (beginTrial) do(a *agent, c *cluster) (reply, error) {
-	c.load = watchLoad(c.ctx, a.tunnel.Load(), c.network, &c.threads)
+func (op beginTrial) do(a *agent, c *cluster) (reply, error) {
+	c.load = watchEnd(c.ctx, a.tunnel.Load(), op.Servers, c.network, &c.threads)
 	return reply{}, nil
 }
 
-// endTrial returns the Load since beginTrial.
+// endTrial returns what has happened since beginTrial.
 type endTrial struct{ Clusters int }
 
 func (op endTrial) do(_ *agent, c *cluster) (reply, error) {
-	return reply{Load: c.load(op.Clusters)}, nil
-}
-
-// A Load says what has disturbed a trial, at one end or at all.
-type Load struct {
-	Pressure, CoreWait results.Number // as the columns
-	Late               lan.Lateness
-	Loss               float64       // the fraction of the datagrams for one end that the real network has lost
-	Shift              time.Duration // how much a real delay differs from the one that results record
-}
-
-// watchLoad begins to measure the load of this end. The returned function ends the measurement.
-func watchLoad(ctx context.Context, t *tunnel, n lan.Network, threads *schedstat.Group) func(clusters int) Load {
-	waits := threads.Read()
-	before, hasPressure := live.ReadPressure()
-	sent, lost := t.count()
-	n.Reset()
-	return func(clusters int) Load {
-		l := Load{Pressure: results.None, CoreWait: results.Number(threads.Read().WaitSince(waits, clusters)), Late: n.Lateness()}
-		if after, _ := live.ReadPressure(); hasPressure {
-			l.Pressure = results.Number(after.Since(before))
-		}
-		t.flush(ctx, nil)
-		sentNow, lostNow := t.count()
-		l.Loss = float64(max(0, lostNow-lost)) / float64(max(sentNow-sent, 100)) // one loss alone is no high rate
-		l.Shift = t.shift()
-		return l
-	}
-}
-
-// worst combines the loads of two ends, so that each alone can mark a trial as disturbed.
-func (l Load) worst(o Load) Load {
-	higher := func(a, b results.Number) results.Number {
-		if math.IsNaN(float64(a)) || b > a {
-			return b
-		}
-		return a
-	}
-	late := l.Late.Plus(o.Late)
-	late.P99 = max(l.Late.P99, o.Late.P99)
-	return Load{higher(l.Pressure, o.Pressure), higher(l.CoreWait, o.CoreWait), late, max(l.Loss, o.Loss), max(l.Shift, o.Shift)}
+	return reply{Trial: c.load(op.Clusters)}, nil
 }
 
 // startProcess starts a server. A reply of the kind exited follows, also if the start fails.
@@ -225,7 +188,7 @@ func (op startProcess) do(a *agent, c *cluster) (_ reply, err error) {
 		err = errors.Join(err, failure)
 		return r, w
 	}
-	cmd, s := exec.Command(op.Args[0], op.Args[1:]...), &server{}
+	cmd, s := exec.Command(op.Args[0], op.Args[1:]...), &server{cluster: c}
 	out, outEnd := pipe()
 	cmd.Dir, cmd.Stdout = op.Home, outEnd
 	cmd.Stderr = outEnd
@@ -243,7 +206,7 @@ func (op startProcess) do(a *agent, c *cluster) (_ reply, err error) {
 		return reply{}, err
 	}
 	c.threads.Add(cmd.Process.Pid)
-	c.servers.Store(op.Process, s)
+	a.servers.Store(op.Process, s)
 	c.running.Go(func() { c.forward(a, op.Process, s, sources) })
 	return reply{}, nil
 }
@@ -254,14 +217,42 @@ func (c *cluster) forward(a *agent, id uint64, s *server, sources map[replyKind]
 	for kind, pipe := range sources {
 		copying.Go(func() {
 			defer pipe.Close()
-			io.Copy(writerFunc(func(b []byte) { a.send(reply{Kind: kind, ID: id, Data: bytes.Clone(b)}) }), pipe)
+			io.Copy(writerFunc(func(b []byte) {
+				if s.awaitWindow(costOf(b)) {
+					a.send(reply{Kind: kind, ID: id, Data: bytes.Clone(b)})
+				}
+			}), pipe)
 		})
 	}
 	copying.Wait()
-	c.servers.Delete(id)
+	a.servers.Delete(id)
 	exit := s.Wait()
 	s.commands.Close()
 	a.send(reply{Kind: exited, ID: id, Exit: exit})
+}
+
+// awaitWindow takes a part of the outputWindow. It fails if the cluster ends while the window is full.
+func (s *server) awaitWindow(cost int) bool {
+	for ; s.unconsumed.Load() >= outputWindow; time.Sleep(time.Millisecond) {
+		if s.cluster.ctx.Err() != nil {
+			return false
+		}
+	}
+	s.unconsumed.Add(int64(cost))
+	return true
+}
+
+// consumed returns a part of the outputWindow.
+type consumed struct {
+	Process uint64
+	Cost    int64
+}
+
+func (op consumed) do(a *agent, _ *cluster) (reply, error) {
+	if s, ok := a.servers.Load(op.Process); ok {
+		s.(*server).unconsumed.Add(-op.Cost)
+	}
+	return reply{}, nil
 }
 
 // A writerFunc is a writer that cannot fail.
@@ -277,8 +268,8 @@ type signalProcess struct {
 	Signal  launch.Signal
 }
 
-func (op signalProcess) do(_ *agent, c *cluster) (reply, error) {
-	if s, ok := c.servers.Load(op.Process); ok {
+func (op signalProcess) do(a *agent, _ *cluster) (reply, error) {
+	if s, ok := a.servers.Load(op.Process); ok {
 		return reply{}, s.(*server).Signal(op.Signal)
 	}
 	return reply{}, nil
@@ -290,12 +281,13 @@ type writeToProcess struct {
 	Data    []byte
 }
 
-func (op writeToProcess) do(_ *agent, c *cluster) (reply, error) {
-	switch s, ok := c.servers.Load(op.Process); {
+func (op writeToProcess) do(a *agent, _ *cluster) (reply, error) {
+	found, _ := a.servers.Load(op.Process)
+	switch s, ok := found.(*server); {
 	case ok && op.Data == nil:
-		s.(*server).commands.Close()
+		s.writes.add(func() { s.commands.Close() })
 	case ok:
-		s.(*server).commands.Write(op.Data) // it fails only if the process has exited, which forward reports
+		s.writes.add(func() { s.commands.Write(op.Data) }) // it fails only if the process has exited, which forward reports
 	}
 	return reply{}, nil
 }

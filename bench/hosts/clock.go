@@ -10,18 +10,40 @@ type exchange struct{ sent, remote, received int64 }
 
 func (x exchange) roundTrip() int64 { return x.received - x.sent }
 
-// maxDrift is the fraction by which we assume that two clocks run apart at most: 50 microseconds per second.
-const maxDrift = 50e-6
+// Time daemons change the rate of the monotonic clock: the kernel's discipline by up to 500 ppm, and chrony by up to 8%. So the
+// bound allows for the former on both clocks, and each end measures what exceeds it, against its undisciplined clock.
+const (
+	maxSlewRate       = 1000e-6 // a correction of the frequency, and one of the offset
+	maxOscillatorRate = 500e-6  // the most that the kernel can correct
+	maxDrift          = 2 * (maxSlewRate + maxOscillatorRate)
+)
+
+// A reading has the undisciplined clock between two readings of the monotonic one.
+type reading struct{ before, raw, after int64 }
+
+// slewSince returns by how much a time daemon has certainly moved the clock beyond maxSlewRate.
+func (r reading) slewSince(last reading) int64 {
+	elapsed := r.raw - last.raw
+	return max(0, max(r.before-last.after-elapsed, elapsed-(r.after-last.before))-int64(maxSlewRate*float64(elapsed)))
+}
 
 // exchanges has the latest pings of one peer.
 type exchanges []exchange
 
 const (
-	pingInterval  = 100 * time.Millisecond
-	keptExchanges = 32
+	pingInterval       = 100 * time.Millisecond // over ssh
+	tunnelPingInterval = 20 * time.Millisecond  // so that the shortest outages show
+
+	keptFor       = 3 * time.Second
+	keptExchanges = 256
 )
 
-func (xs *exchanges) add(x exchange) { *xs = append((*xs)[max(0, len(*xs)-keptExchanges+1):], x) }
+func (xs *exchanges) add(x exchange) {
+	for len(*xs) >= keptExchanges || len(*xs) > 0 && (*xs)[0].received < x.sent-int64(keptFor) {
+		*xs = (*xs)[1:]
+	}
+	*xs = append(*xs, x)
+}
 
 // offset estimates how far the peer's clock is ahead. The peer has read its clock at some time during a round trip, so the
 // error is at most half of that, however unequal the two directions are, plus the drift since then.

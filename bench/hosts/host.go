@@ -10,6 +10,7 @@ import (
 	"io"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"raftzab/bench/live/clock"
@@ -30,13 +31,23 @@ type host struct {
 
 	substitutes sync.Map // by the same paths: the checksum of the host's own program, if that differs
 
-	mu    sync.Mutex
-	pings exchanges // over ssh
+	outputs map[uint64]*delivery // by the ID of the process; only receive uses the map
+
+	mu     sync.Mutex
+	pings  exchanges // over ssh
+	stalls peaks     // by how much their round trips have exceeded the usual one
+}
+
+// A delivery has the replies for one process that its pipes have not taken yet.
+type delivery struct {
+	backlog
+	unconsumed atomic.Int64 // as the agent counts it
+	consumed   int64        // the part of that which the agent has yet to hear of
 }
 
 // attach starts the conversation with the agent.
 func (h *host) attach(l login) {
-	h.requests, h.ended = make(chan request, 64), make(chan struct{})
+	h.requests, h.ended, h.outputs = make(chan request, 64), make(chan struct{}), map[uint64]*delivery{}
 	ctx, out := h.set.ctx, bufio.NewWriter(l.in)
 	out.WriteByte(beginRequests)
 	go func() {
@@ -79,10 +90,33 @@ func (h *host) receive(r *reply) error {
 		h.waiting.Delete(r.ID)
 		to <- r
 	case *process:
-		return to.receive(r)
+		return h.deliver(to, r)
 	case *Network:
 		to.receive(h, r)
 	}
+	return nil
+}
+
+// deliver passes a reply to a process without waiting for its pipes.
+func (h *host) deliver(p *process, r *reply) error {
+	d, cost := cmp.Or(h.outputs[r.ID], &delivery{}), int64(costOf(r.Data))
+	if h.outputs[r.ID] = d; r.Kind == exited {
+		h.waiting.Delete(r.ID)
+		delete(h.outputs, r.ID)
+	}
+	if d.unconsumed.Add(cost) > 2*outputWindow {
+		return errors.New("its agent has sent more output than it may")
+	}
+	d.add(func() {
+		if err := p.receive(r); err != nil {
+			h.fail(err)
+		}
+		if d.consumed += cost; d.consumed >= outputWindow/4 {
+			d.unconsumed.Add(-d.consumed)
+			h.send(request{Op: consumed{r.ID, d.consumed}})
+			d.consumed = 0
+		}
+	})
 	return nil
 }
 
@@ -127,8 +161,16 @@ func (h *host) ping() {
 	if r, err := h.do(ping{}); err == nil {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		h.pings.add(exchange{sent, r.At, clock.Monotonic()})
+		x := exchange{sent, r.At, clock.Monotonic()}
+		h.stalls.add(x.received, x.roundTrip()-2*int64(h.pings.delay()))
+		h.pings.add(x)
 	}
+}
+
+func (h *host) stallSince(begin int64) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.stalls.since(begin)
 }
 
 // sshTimes returns how long a request may take to reach the agent, and a round trip. Both ignore the slowest tenth of the recent

@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/fault"
+	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/machine/launch"
 	"raftzab/internal/machine/schedstat"
 )
@@ -37,11 +38,31 @@ type Network struct {
 }
 
 // A Timing says how exact the times of a trial are. Each field is the highest value of the trial.
+//
+// A fault passes four times, and FaultLate is the sum of the three spans between them:
+//
+//	scheduled  the scenario wants it
+//	           Waited: the controller still awaits an earlier fault, which so lasts too long
+//	planned    Plan is called, and the request leaves
+//	           the lead: the time that ssh needs to reach the slowest host, and a margin
+//	due        Plan returns this time, which the meters take for the time of the fault
+//	           Missed: the request has arrived late, or the agent has woken late
+//	done       the last host begins to apply it, by that host's clock
+//
+// Of the first span, only the time within the previous Await counts, because a late timer delays faults on one machine too.
 type Timing struct {
-	ClockError time.Duration // the bound on the error of a time that was converted between clocks
-	FaultLate  time.Duration // from the scheduled time of a fault until it took effect
-	Missed     time.Duration // the part of that after the time that Plan returned
-	Waited     time.Duration // the part of it behind an earlier fault, by which a short fault has lasted too long
+	ClockError time.Duration // the bound on the error of the time between two events on any machines
+	FaultLate  time.Duration
+	Missed     time.Duration
+	Waited     time.Duration
+}
+
+// A Report says what else has happened during a trial.
+type Report struct {
+	Load    Load
+	Loss    float64       // the column real_loss
+	Silence time.Duration // the column silence_ms
+	Problem string        // the column host_problem
 }
 
 // NewNetwork creates the network of one cluster. With slowDisks it supports faults of the kind Disk, as with lan.WithDisks.
@@ -178,21 +199,24 @@ func (n *Network) receive(h *host, r *reply) {
 }
 
 // Watch begins to measure what disturbs a trial. The returned function ends the measurement.
-func (n *Network) Watch() (stop func(clusters int) (Load, Timing)) {
+func (n *Network) Watch() (stop func(clusters int) (Report, Timing)) {
 	n.timing = Timing{}
-	for _, m := range n.machines {
-		m.bound.Store(0)
-	}
-	n.askOrFail(beginTrial{})
-	own := watchLoad(n.set.ctx, n.set.tunnel, n.Part, new(schedstat.Group))
-	return func(clusters int) (Load, Timing) {
-		load := own(clusters)
+	begin, t := clock.Monotonic(), n.set.tunnel
+	n.askOrFail(beginTrial{len(n.machines)})
+	stopOwn := watchEnd(n.set.ctx, t, len(n.machines), n.Part, new(schedstat.Group))
+	return func(clusters int) (Report, Timing) {
+		own := stopOwn(clusters)
+		load, ends, names := own.Load, []disturbance.End{own.End}, []string{n.set.nameOf(controller)}
 		for i, r := range n.askOrFail(endTrial{clusters}) {
-			load = load.worst(r.Load)
-			n.machines[i].currentOffset() // so that there is a bound even if no time was converted
-			n.timing.ClockError = max(n.timing.ClockError, time.Duration(n.machines[i].bound.Load()))
+			m := n.machines[i]
+			r.Trial.End.Stall = m.stallSince(begin)
+			load, ends, names = load.worst(r.Trial.Load), append(ends, r.Trial.End), append(names, m.Name())
+
+			// A fault on one host and an event on another are both converted, and their errors can have opposite signs.
+			n.timing.ClockError = max(n.timing.ClockError, 2*(t.peers[m.number].boundSince(begin)+own.End.Slew+r.Trial.End.Slew))
 		}
-		return load, n.timing
+		worst := slices.MaxFunc(ends, func(a, b disturbance.End) int { return cmp.Compare(a.Loss, b.Loss) })
+		return Report{load, worst.Loss, disturbance.LongestSilence(ends), disturbance.HostProblem(ends, names)}, n.timing
 	}
 }
 
@@ -207,7 +231,7 @@ func (n *Network) askOrFail(op operation) []*reply {
 
 // Observed returns the notes of all parts. A note that only some hosts have names them.
 func (n *Network) Observed() []string {
-	notes := n.Part.Observed()
+	notes := append(n.Part.Observed(), n.set.tunnel.notes()...)
 	for i, r := range n.askOrFail(takeNotes{}) {
 		for _, note := range r.Notes[:min(len(r.Notes), 20)] {
 			if !slices.Contains(notes, note) {

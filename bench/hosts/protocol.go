@@ -39,6 +39,7 @@ type operation interface {
 
 func init() {
 	for _, op := range []operation{ping{}, leave{}, join{}, measureDelays{}, measureDisk{}, findJava{}, runCommand{},
+		describeSocket{}, consumed{},
 		findOwn{}, takeFromCache{}, appendToFile{}, addToCache{}, listFiles{}, readFile{},
 		openCluster{}, closeCluster{}, inject{}, setPower{}, setTap{}, beginTrial{}, endTrial{}, takeNotes{},
 		startProcess{}, signalProcess{}, writeToProcess{}} {
@@ -77,7 +78,8 @@ type reply struct {
 	Own    ownReply        `json:",omitzero"` // of findOwn
 	Files  []string        `json:",omitzero"` // of listFiles
 	Notes  []string        `json:",omitzero"` // of takeNotes
-	Load   Load            `json:",omitzero"` // of endTrial
+	Socket socketReply     `json:",omitzero"` // of describeSocket
+	Trial  trialReply      `json:",omitzero"` // of endTrial
 }
 
 type (

@@ -127,8 +127,8 @@ func sourceFor(to netip.AddrPort) (netip.Addr, error) {
 	return parseAddress(conn.LocalAddr().String()).Addr(), nil
 }
 
-const udpRemedy = "run raftzab in the hosts' network, and allow UDP there; " +
-	"NAME=ADDRESS selects a network, and NAME=ADDRESS:PORT an open port"
+const udpRemedy = "write NAME=ADDRESS:PORT with an address that all machines reach, such as the public one in a cloud, " +
+	"and allow UDP to that port in the firewall"
 
 // checkNetwork starts the tunnel, measures the delays between all ends, and records the problems.
 func (s *Set) checkNetwork(routes map[int][]route) error {

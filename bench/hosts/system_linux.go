@@ -3,10 +3,13 @@ package hosts
 import (
 	"encoding/json"
 	"errors"
+	"net"
 	"os"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
+	"raftzab/bench/live/clock"
 	"raftzab/bench/live/lan"
 )
 
@@ -22,6 +25,26 @@ func sleepUntil(at int64) {
 	t := unix.NsecToTimespec(max(at, 0))
 	for unix.ClockNanosleep(unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, &t, nil) == unix.EINTR {
 	}
+}
+
+func readClocks() reading {
+	var raw unix.Timespec
+	before := clock.Monotonic()
+	unix.ClockGettime(unix.CLOCK_MONOTONIC_RAW, &raw)
+	return reading{before, raw.Nano(), clock.Monotonic()}
+}
+
+// bufferOf returns the size of a socket's receive buffer, and how many datagrams the socket has dropped.
+func bufferOf(conn *net.UDPConn) (size, drops int64) {
+	var info [unix.SK_MEMINFO_VARS]uint32
+	length := uint32(unsafe.Sizeof(info))
+	if raw, err := conn.SyscallConn(); err == nil {
+		raw.Control(func(fd uintptr) {
+			unix.Syscall6(unix.SYS_GETSOCKOPT, fd, unix.SOL_SOCKET, unix.SO_MEMINFO,
+				uintptr(unsafe.Pointer(&info)), uintptr(unsafe.Pointer(&length)), 0)
+		})
+	}
+	return int64(info[unix.SK_MEMINFO_RCVBUF]), int64(info[unix.SK_MEMINFO_DROPS])
 }
 
 // handoverKey is the environment variable in which acrossReexec passes a handover.

@@ -3,6 +3,7 @@
 package hosts
 
 import (
+	"net"
 	"os"
 
 	"raftzab/bench/live/lan"
@@ -10,6 +11,9 @@ import (
 
 func architecture() string { return "" }
 func sleepUntil(int64)     {}
+func readClocks() reading  { return reading{} }
+
+func bufferOf(*net.UDPConn) (size, drops int64) { return 0, 0 }
 
 func acrossReexec[T any](func() (T, []*os.File, error)) (none T, _ []*os.File, _ error) {
 	return none, nil, lan.Possible()

@@ -81,7 +81,7 @@ func TestOnlyAuthenticAndNewDatagramsArrive(t *testing.T) {
 	if want := []string{"third packet", "first packet"}; !slices.Equal(w.part.packets, want) {
 		t.Errorf("%q arrived, want %q", w.part.packets, want)
 	}
-	if sent, lost := w.ends[2].count(); sent != 3 || lost != 1 {
+	if sent, lost := w.ends[2].count(2); sent != 3 || lost != 1 {
 		t.Errorf("%d of %d datagrams count as lost, want 1 of 3", lost, sent)
 	}
 }
@@ -128,7 +128,7 @@ func FuzzForgedDatagramsAreDropped(f *testing.F) {
 	w := newWiretap(f)
 	f.Fuzz(func(t *testing.T, datagram []byte) {
 		w.deliver(2, datagram)
-		if sent, _ := w.ends[2].count(); sent > 0 || w.part.packets != nil {
+		if sent, _ := w.ends[2].count(2); sent > 0 || w.part.packets != nil {
 			t.Errorf("%q is accepted", datagram)
 		}
 	})

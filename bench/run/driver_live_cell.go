@@ -306,7 +306,7 @@ func (c *pooledCell) rate(i int, result *TrialResult) pool.Outcome {
 	rule := disturbance.NewRule(&c.cell.Settings)
 	if earlier := c.provisional[i]; earlier != nil {
 		result.Replaced = slices.Concat(earlier.Replaced, earlier.Rows)
-		c.cell.stats.countDisturbed(rule.Reason(&earlier.Rows[0]), true)
+		c.cell.stats.countDisturbed(rule, &earlier.Rows[0], true)
 		delete(c.provisional, i)
 		if earlier.Breaches != nil && result.Breaches == nil { // recheck has found them, and no repetition may hide them
 			*result = *earlier
@@ -314,16 +314,16 @@ func (c *pooledCell) rate(i int, result *TrialResult) pool.Outcome {
 		}
 	}
 	row := &result.Rows[0]
-	switch reason := rule.Reason(row); {
+	switch {
 	case row.Outcome == results.Failed || c.cell.unmeasured:
 		return pool.Unrated
-	case reason == "":
+	case rule.Reason(row) == "":
 		return pool.Undisturbed
 	case len(result.Replaced)+1 < maxTries && result.Breaches == nil:
 		c.keepProvisional(i, result)
 		return pool.Repeat
 	default:
-		c.cell.stats.countDisturbed(reason, false)
+		c.cell.stats.countDisturbed(rule, row, false)
 		return pool.Disturbed
 	}
 }

@@ -197,9 +197,10 @@ func (w *liveWorker) watchHosts(clusters func() int) (stop func() machineLoad) {
 	stopWatching := w.remote.Watch()
 	return func() machineLoad {
 		count := clusters()
-		load, timing := stopWatching(count)
+		report, timing := stopWatching(count)
+		load := report.Load
 		return machineLoad{pressure: load.Pressure, coreWait: load.CoreWait, late: load.Late, clusters: count,
-			timing: &timing, realLoss: load.Loss, shift: load.Shift}
+			timing: &timing, hosts: report}
 	}
 }
 
@@ -207,11 +208,12 @@ func (w *liveWorker) watchHosts(clusters func() int) (stop func() machineLoad) {
 func (m *machineLoad) reportHosts(row *results.Trial) {
 	ms := func(d time.Duration) results.Number { return results.Number(float64(d) / float64(time.Millisecond)) }
 	t := m.timing
-	row.ClockError, row.RealLoss = ms(t.ClockError+t.Missed), results.Number(m.realLoss)
+	row.ClockError, row.RealLoss = ms(t.ClockError+t.Missed), results.Number(m.hosts.Loss)
+	row.SilenceMS, row.HostProblem = ms(m.hosts.Silence), m.hosts.Problem
 	if t.FaultLate > 0 {
 		row.FaultLate = ms(t.FaultLate)
 	}
-	if off := ms(max(t.Missed, t.Waited, m.shift)); off > 1 && !(row.LateMS > off) {
+	if off := ms(max(t.Missed, t.Waited)); off > 1 && !(row.LateMS > off) {
 		row.LateMS = off
 	}
 }

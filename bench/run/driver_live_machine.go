@@ -141,9 +141,8 @@ type machineLoad struct {
 	late               lan.Lateness
 	clusters           int
 
-	timing   *hosts.Timing // nil unless the servers run on other hosts
-	realLoss float64
-	shift    time.Duration
+	timing *hosts.Timing // nil unless the servers run on other hosts
+	hosts  hosts.Report
 }
 
 // watchMachine begins to measure the load of the machine. The returned function ends the measurement.

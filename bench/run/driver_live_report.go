@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -25,6 +26,7 @@ type liveStats struct {
 	// These fields count the disturbed attempts. An attempt is repeated, unless it is the last of maxTries.
 	repeated, accepted int
 	reason             string // why the last of these attempts counts as disturbed
+	hostsRemedy        string // for that reason, unless it is a busy machine
 
 	boots      int
 	lateAtBoot []NodeID // the servers that did not join at the last boot
@@ -44,9 +46,10 @@ func (t *liveStats) update(f func()) {
 	f()
 }
 
-func (t *liveStats) countDisturbed(reason string, repeats bool) {
+func (t *liveStats) countDisturbed(rule disturbance.Rule, row *results.Trial, repeats bool) {
 	t.update(func() {
-		t.reason = reason
+		t.reason = rule.Reason(row)
+		_, t.hostsRemedy = disturbance.OfHosts(row)
 		if repeats {
 			t.repeated++
 		} else {
@@ -141,8 +144,8 @@ func (t *liveStats) describe(cell *Cell, stolen float64) []string {
 		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", cell, t.repeated, t.reason))
 	}
 	if t.accepted > 0 {
-		notes = append(notes, fmt.Sprintf("warning: %s: the machine was busy in every attempt of %d of the trials: %s; %s",
-			cell, t.accepted, t.reason, disturbance.Remedy(stolen)))
+		notes = append(notes, fmt.Sprintf("warning: %s: every attempt of %d of the trials was disturbed: %s; %s",
+			cell, t.accepted, t.reason, cmp.Or(t.hostsRemedy, disturbance.Remedy(stolen))))
 	}
 	return append(notes, t.zookeeper.describe(cell)...)
 }

@@ -206,8 +206,11 @@ type Trial struct {
 	Replies string `csv:"replies" asked:"columns" is:"observed,window" needs:"requests" label:"replies" doc:"reply to each [[request]], in the order of the file and separated by spaces: acknowledged, value=N for a read (0 if the key has none), refused, unknown (the write may or may not take effect), unanswered, or unsent if there was no leader. Scenarios with requests measure it without being asked."`
 
 	ClockError Number `csv:"clock_error_ms" unit:"ms" asked:"hosts" needs:"live" label:"clock error (ms)" doc:"with --hosts: bound on the error of the time from a fault to an event at a server, such as the end of an election"`
-	FaultLate  Number `csv:"fault_late_ms" unit:"ms" asked:"hosts" needs:"live" label:"fault lateness (ms)" doc:"with --hosts: longest time that a fault needed to take effect on all hosts. Durations count from when it took effect"`
+	FaultLate  Number `csv:"fault_late_ms" unit:"ms" asked:"hosts" needs:"live" label:"fault lateness (ms)" doc:"with --hosts: longest time from when a fault was scheduled until the last host applied it. It is the sum of any wait for the previous fault, the lead that lets the request reach all hosts (the 90th percentile of ssh's delay to the slowest, plus 1 ms), and the time by which a host missed the agreed instant. Durations count from that instant, so only the miss is an error, and clock_error_ms includes it"`
 	RealLoss   Number `csv:"real_loss" asked:"hosts" kind:"share" needs:"live" label:"real packet loss" doc:"with --hosts: fraction of the packets for one host that the real network lost, at the worst host"`
+	SilenceMS  Number `csv:"silence_ms" unit:"ms" asked:"hosts" needs:"live" label:"longest silence (ms)" doc:"with --hosts: longest time in which one machine heard nothing from another, although they ping each other every 20 ms"`
+
+	HostProblem string `csv:"host_problem" asked:"hosts" needs:"live" label:"problem of the hosts" doc:"with --hosts: the fault of the testbed that has [disturbed](../hosts.md#what-is-measured) the trial, with its host and a remedy"`
 
 	LateServers string `csv:"late_servers" asked:"added" is:"observed" label:"missing servers" doc:"running servers that did not follow the leader when the trial [began without them](../measurement.md#the-start-of-a-trial), separated by spaces"`
 	States      string `csv:"states" asked:"added" is:"observed" doc:"[what is known](../data.md#missing-values) of the values that are not exact: lower bounds such as elect_ms>=4000, and reasons such as election:leader_stayed. Otherwise complete."`

@@ -57,9 +57,17 @@ func (c *draft) addLoad() {
 
 // clientDelays describes the links to the clients, which are part of every latency.
 func (c *draft) clientDelays() (parts []string) {
+	where := c.hosts()
+	isSimulated := func(cell results.Cell) bool { return cell.Mode == "sim" }
 	for _, who := range []string{"client", "reader", "writer"} {
-		if delay := c.setup.Shared(who + "s.delay"); delay != "" {
+		switch delay := c.setup.Shared(who + "s.delay"); {
+		case delay == "":
+		case where.ClientDistance(who+"s") == "":
 			parts = append(parts, "one-way "+who+" delay "+delay)
+		case where.Others: // the sentence on the hosts has their distance
+			parts = append(parts, "one-way "+who+" delay "+delay+" except on the hosts")
+		case slices.ContainsFunc(c.cells, isSimulated):
+			parts = append(parts, "one-way "+who+" delay "+delay+" in simulation only")
 		}
 	}
 	hasOwn := func(cell results.Cell) bool {

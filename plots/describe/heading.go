@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
 	"raftzab/internal/settings"
@@ -15,16 +16,41 @@ import (
 )
 
 // Heading returns the clauses that a reader of a results table needs, the most important first. They omit what varies between
-// the rows, except for the timeouts, because no timeout is neutral.
-func (s *Setup) Heading() []string {
+// the rows, except for the timeouts, because no timeout is neutral. The hosts are nil if all servers shared a machine.
+func (s *Setup) Heading(hosts *analysis.HostSummary) []string {
 	cells := slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.values == nil || c.settings.Cluster.Voters == 0 })
 	size := cmp.Or(common(cells, (*cell).size), common(cells, func(c *cell) string { return counted(c.settings.Cluster.Voters, "voter") }))
+	distance, clients := common(cells, (*cell).distance), common(cells, (*cell).clientDistance)
+	if hosts != nil {
+		isAlone := !hosts.Others && !slices.ContainsFunc(cells, func(c *cell) bool { return c.Mode != "live" })
+		distance, clients = withHosts(distance, clients, hosts, isAlone)
+	}
 	clauses := slices.Concat(
-		[]string{join(", ", size, common(cells, (*cell).distance), common(cells, (*cell).firstLeader)), bySystem(cells, "timeout", (*cell).timeout)},
+		[]string{join(", ", size, distance, common(cells, (*cell).firstLeader)), bySystem(cells, "timeout", (*cell).timeout)},
 		electionOptions(cells),
-		[]string{bySystem(cells, "heartbeat", (*cell).unusualHeartbeat), clientsOf(cells), costsOf(cells), common(cells, (*cell).probes),
+		[]string{bySystem(cells, "heartbeat", (*cell).unusualHeartbeat), clientsOf(cells, clients), costsOf(cells), common(cells, (*cell).probes),
 			common(cells, (*cell).requests)})
 	return slices.DeleteFunc(clauses, func(text string) bool { return text == "" })
+}
+
+// withHosts corrects the stated distances of servers and clients. If isAlone, all cells ran on the hosts.
+func withHosts(servers, clients string, hosts *analysis.HostSummary, isAlone bool) (_, _ string) {
+	switch {
+	case servers == "":
+		servers = "on hosts that add " + hosts.Delay()
+	case isAlone:
+		servers += " plus a real delay of " + hosts.Delay()
+	default:
+		servers += " (plus " + hosts.Delay() + " on hosts)"
+	}
+	switch distance := hosts.ClientDistance("clients"); {
+	case distance == "" || clients == "":
+	case isAlone:
+		clients = distance + " away"
+	default:
+		clients += " (" + distance + " from hosts)"
+	}
+	return servers, clients
 }
 
 // common returns the text that all cells have, or "".
@@ -174,7 +200,7 @@ func mayCutOffLeader(f settings.FaultSpec) bool {
 	return f.Kind.Has(fault.Cuts) && (f.Kind != fault.Isolate || f.Target.Who != fault.Follower && f.Target.Who != fault.Observer)
 }
 
-func clientsOf(cells []*cell) string {
+func clientsOf(cells []*cell, distance string) string {
 	if len(cells) == 0 || slices.ContainsFunc(cells, func(c *cell) bool { return c.settings.Workload.Clients == 0 }) {
 		return ""
 	}
@@ -191,7 +217,7 @@ func clientsOf(cells []*cell) string {
 		}
 		return c.text("workload.reads") + " reads"
 	})
-	return join(", ", join(" ", who, common(cells, (*cell).clientDistance)), load, mix)
+	return join(", ", join(" ", who, distance), load, mix)
 }
 
 func (c *cell) clientDistance() string {

@@ -16,7 +16,7 @@ func (s *summary) setupLines() (lines []string) {
 	for _, c := range s.Cells {
 		cells = append(cells, *c.Spec)
 	}
-	clauses := runner.Describe(s.Scenario, cells).Heading()
+	clauses := runner.Describe(s.Scenario, cells).Heading(s.Warnings.Hosts())
 	for n := len(clauses); n > 0; n-- {
 		kept := slices.Clone(clauses[:n])
 		if n < len(clauses) {

@@ -6,12 +6,12 @@
 //   - A server's threads waited for a core for more than 0.25 ms on average.
 //   - On a network with delays, one packet in 100 was more than 6 ms late.
 //   - On loopback, or without delays, processes waited for a core during more than 60 % of the trial.
-//   - On other hosts, the real network lost more than one in 100 of the packets for some host. The limit on late packets
-//     also applies there to a fault that is held up, and to a change of the real delay.
+//   - On other hosts, the testbed itself had a fault, such as an outage of the real network (hosts.go). The limit on late
+//     packets also applies there to a fault that is held up.
 //
-// The limits on waiting for a core do not apply to a closed loop, because such clients use all cores. No limit applies
-// to a scenario that counts writes_lost. In the stored trials of results/reference/agreement, the rule rejects 96% of
-// those from a busy computer, and 3% of those from an idle computer.
+// The limits on waiting for a core do not apply to a closed loop, because such clients use all cores. Only the faults of
+// hosts apply to a scenario that counts writes_lost. In the stored trials of results/reference/agreement, the rule rejects
+// 96% of those from a busy computer, and 3% of those from an idle computer.
 //
 // A disturbed trial runs again later. It runs again at once if its shared servers would otherwise give no result,
 // because intervals need each start. If a run ends before the next attempt, the disturbed attempt counts until the run
@@ -34,7 +34,6 @@ const (
 	maxLateMS   = 6
 	maxWaitMS   = 0.25
 	maxPressure = 0.6
-	maxRealLoss = 0.01
 )
 
 // A Rule holds the settings of a cell on which the rule depends.
@@ -50,12 +49,12 @@ func NewRule(s *settings.Settings) Rule {
 
 // Reason returns why a trial counts as disturbed, or "" if it does not.
 func (r Rule) Reason(row *results.Trial) string {
-	switch {
+	switch cause, _ := OfHosts(row); {
+	case cause != "":
+		return cause
 	case r.untimed:
-	case row.RealLoss > maxRealLoss:
-		return fmt.Sprintf("the real network lost more than %.0f%% of the packets", 100*maxRealLoss)
 	case row.LateMS > maxLateMS && row.ClockError > 0:
-		return fmt.Sprintf("packets were late, a fault was held up, or the real delay changed, by more than %d ms", maxLateMS)
+		return fmt.Sprintf("packets were late, or a fault was held up, by more than %d ms", maxLateMS)
 	case row.LateMS > maxLateMS:
 		return fmt.Sprintf("one packet in 100 was more than %d ms late", maxLateMS)
 	case row.CoreWait > maxWaitMS && !r.closedLoop:
