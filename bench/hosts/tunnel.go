@@ -90,6 +90,7 @@ type peer struct {
 	roams      bool
 	room       int          // how many of its datagrams fit into our buffer
 	delay      atomic.Int64 // the result of measureDelays
+	isBlocked  atomic.Bool  // it had no answer then, which is a Problem of its host and no loss
 	hasRoom    chan struct{}
 
 	acknowledged atomic.Uint64 // the Read of our last pong
@@ -134,6 +135,7 @@ func newTunnel(ctx context.Context, self int, routes []route, connOf func(peer i
 		conn := connOf(r.Peer)
 		if users[conn]++; users[conn] == 1 {
 			conn.SetReadBuffer(wantedBuffer)
+			conn.SetWriteBuffer(wantedBuffer)
 			t.conns = append(t.conns, conn)
 		}
 	}
@@ -287,6 +289,9 @@ func (p *peer) boundSince(begin int64) time.Duration {
 func (t *tunnel) pingAll(since int64, padding []byte) (missing int) {
 	missing = -1
 	for i, p := range t.peers {
+		if p.isBlocked.Load() {
+			continue
+		}
 		t.send(p, binary.BigEndian.AppendUint64([]byte{pingBody}, uint64(clock.Monotonic())), padding)
 		p.mu.Lock()
 		if p.answered < since {
@@ -312,10 +317,12 @@ func (t *tunnel) watch(ctx context.Context, patience time.Duration) int {
 	return -1
 }
 
-// flush returns when each peer has answered a new ping, or when ctx ends. All earlier losses have then been counted.
+// flush returns when each peer has answered a new ping, or when ctx ends. All earlier losses have then been counted. It backs off,
+// because the pings for an address without an owner stay in the send buffer, and would block those for the other peers.
 func (t *tunnel) flush(ctx context.Context) {
-	for since := clock.Monotonic(); ctx.Err() == nil && t.pingAll(since, nil) >= 0; {
-		time.Sleep(5 * time.Millisecond)
+	since := clock.Monotonic()
+	for pause := time.Millisecond; ctx.Err() == nil && t.pingAll(since, nil) >= 0; pause = min(2*pause, pingInterval) {
+		time.Sleep(pause)
 	}
 }
 
@@ -335,6 +342,7 @@ func (t *tunnel) measureDelays(ctx context.Context) []time.Duration {
 	for i, p := range t.peers {
 		delays[i] = p.recentPings().delay()
 		p.delay.Store(int64(delays[i]))
+		p.isBlocked.Store(delays[i] == 0)
 	}
 	return delays
 }
