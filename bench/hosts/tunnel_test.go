@@ -133,3 +133,15 @@ func FuzzForgedDatagramsAreDropped(f *testing.F) {
 		}
 	})
 }
+
+func TestEachTrialSeesTheLongestSilenceSinceItBegan(t *testing.T) {
+	var p peer
+	for i, at := range []int64{1000, 1020, 1920, 1940, 2140, 2160} {
+		p.accept(uint64(i+1), netip.AddrPort{}, at)
+	}
+	for begin, want := range map[int64]time.Duration{0: 900, 1500: 900, 1930: 200, 2150: 20, 2200: 0} {
+		if got := p.silences.since(begin); got != want {
+			t.Errorf("since %d, the longest silence is %d, want %d", begin, got, want)
+		}
+	}
+}

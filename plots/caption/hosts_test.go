@@ -1,0 +1,57 @@
+package caption
+
+import (
+	"strings"
+	"testing"
+
+	"raftzab/analysis"
+	"raftzab/analysis/warning"
+	"raftzab/internal/results"
+	"raftzab/plots/figure"
+)
+
+// onHosts returns results with one cell, whose servers are 20 ms apart and 10 ms from the clients.
+func onHosts(clients string) *results.Data {
+	d := &results.Data{}
+	d.Manifest.Cells = []results.Cell{{Mode: "live", System: "raft", Switch: true, Settings: []byte(`{"Cluster": {"Voters": 2},
+		"Network": {"Delay": "1ms"}, "Workload": {"Clients": 2, "Rate": 20}, ` + clients + `}`)}}
+	d.Run.Cells = []results.CellRun{{Mode: "live", System: "raft", Rows: 1, Origin: &results.Origin{Corrections: results.Format,
+		Hosts: results.Hosts{{DelaysMS: []float64{0, 20}, ClientDelayMS: 10}, {DelaysMS: []float64{20, 0}, ClientDelayMS: 10}}}}}
+	return d
+}
+
+func TestCaptionAndHeadingGiveOnlyTheTrueDelaysOnHosts(t *testing.T) {
+	for clients, want := range map[string]struct{ caption, heading, absent string }{
+		`"Clients": {"Delay": "200us"}`:             {"the clients were 10.00 ms away", "2 clients 10.00 ms away", "0.2 ms"},
+		`"Clients": {"Delay": "30ms"}`:              {"one-way client delay 30 ms", "2 clients 30 ms away", "10.00"},
+		`"Writers": {"Delay": "uniform(2ms, 4ms)"}`: {"the writers were at least 10.00 ms away", "2 clients,", "2-4 ms"},
+		`"Clients": {}`:                             {"20.00 ms (10.00 ms to the clients) adds to", "2 clients,", "away"},
+	} {
+		d := onHosts(clients)
+		c := newDraft(Subject{Figure: &figure.Figure{Y: "throughput_ops_s"}, Data: d, Placed: []figure.Placed{{Cell: &d.Manifest.Cells[0]}}})
+		c.addLoad()
+		c.addOrigin()
+		caption, heading := c.String(), strings.Join(c.setup.Heading(analysis.HostsOf(d, nil)), "; ")
+		if !strings.Contains(caption, want.caption) || !strings.Contains(heading, want.heading) ||
+			!strings.Contains(heading, "1 ms apart plus a real delay of 20.00 ms") || strings.Contains(caption+heading, want.absent) {
+			t.Errorf("with %s, the caption is %q and the heading %q, want %+v", clients, caption, heading, want)
+		}
+	}
+}
+
+func TestTheWarningNamesTheHostThatDisturbedATrial(t *testing.T) {
+	d, row := onHosts(`"Clients": {}`), results.NewTrial()
+	row.Mode, row.System, row.Outcome = "live", "raft", results.OK
+	row.HostProblem = "h2\x1b was unreachable for 900 ms; check the cable"
+	d.Trials = []results.Trial{row}
+	sheet, got := warning.In(d).Sheet(), ""
+	sheet.AddAll("writes")
+	for _, w := range sheet.Warnings() {
+		if w.Name == warning.Disturbed {
+			got = w.String()
+		}
+	}
+	if want := "The testbed disturbed 1 trial of Raft (!), because h2  was unreachable for 900 ms. Check the cable. [disturbed]"; got != want {
+		t.Errorf("the warning is %q, want %q", got, want)
+	}
+}
