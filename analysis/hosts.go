@@ -14,7 +14,7 @@ import (
 // A HostSummary says where the servers of some live cells ran.
 type HostSummary struct {
 	counts, delays []float64
-	added          []float64                  // the real delays to clients without a delay of their own, which add to the emulated one
+	added          []float64                  // the real delays to clients without a delay of their own
 	clients        map[string]*clientDistance // by the section that states their delay
 	clockError     float64
 	Others         bool // the servers of other live cells shared one machine
@@ -103,7 +103,8 @@ func (s *HostSummary) Sentence(emulated string) string {
 	if s.added != nil {
 		delay += fmt.Sprintf(" (%s ms to the clients)", span(s.added, "%.2f"))
 	}
-	text := fmt.Sprintf("%s ran on %s hosts, whose real one-way delay of %s adds to %s; ", s.who(), span(s.counts, "%.0f"), delay, emulated)
+	text := fmt.Sprintf("%s ran on %s hosts, whose real one-way delay of %s adds to %s; ",
+		s.who(), span(s.counts, "%.0f"), delay, emulated)
 	for _, section := range clientSections {
 		if distance := s.ClientDistance(section); distance != "" {
 			text += fmt.Sprintf("the %s were %s away, and ", section, distance)

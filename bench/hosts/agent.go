@@ -84,8 +84,8 @@ func Serve(ctx context.Context, argument string, disk DiskMeter) error {
 	return nil
 }
 
-// openSocket binds the socket of the tunnel, and obtains the privileges for the packet switch. It returns the address at which the
-// other ends reach the socket.
+// openSocket binds the socket of the tunnel, and obtains the privileges for the packet switch. It returns the address at which
+// the other ends reach the socket.
 func openSocket(address string) (*net.UDPConn, netip.AddrPort, *Problem) {
 	at := cmp.Or(parseAddress(address), addressOfSSHD())
 	if problem := problemOf(lan.Possible()); problem != nil {

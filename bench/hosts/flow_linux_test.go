@@ -143,7 +143,8 @@ func TestAHostBehindNATBindsItsOwnAddressAndAdvertisesThePublicOne(t *testing.T)
 		if at != public || conn.LocalAddr().String() != "172.31.0.5:7000" {
 			t.Errorf("with sshd at %s, the socket at %v advertises %v", sshd, conn.LocalAddr(), at)
 		}
-		if _, _, err := bindFor(public, parseAddress(sshd)); err == nil || !strings.Contains(bindProblem(public, err).Remedy, "another port") {
+		_, _, err = bindFor(public, parseAddress(sshd))
+		if err == nil || !strings.Contains(bindProblem(public, err).Remedy, "another port") {
 			t.Errorf("a taken port gives %v", err)
 		}
 		conn.Close()

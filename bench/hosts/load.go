@@ -27,7 +27,7 @@ type trialReply struct {
 }
 
 // watchEnd begins to measure this end, for a cluster with some servers. The returned function ends the measurement.
-func watchEnd(ctx context.Context, t *tunnel, servers int, n lan.Network, threads *schedstat.Group) func(clusters int) trialReply {
+func watchEnd(ctx context.Context, t *tunnel, servers int, n lan.Network, threads *schedstat.Group) func(int) trialReply {
 	waits := threads.Read()
 	before, hasPressure := live.ReadPressure()
 	stopTunnel := t.watchTrial(ctx, servers)

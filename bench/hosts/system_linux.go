@@ -27,11 +27,17 @@ func sleepUntil(at int64) {
 	}
 }
 
-func readClocks() reading {
-	var raw unix.Timespec
-	before := clock.Monotonic()
-	unix.ClockGettime(unix.CLOCK_MONOTONIC_RAW, &raw)
-	return reading{before, raw.Nano(), clock.Monotonic()}
+// readClocks keeps the quickest of three readings, because the first one after a sleep is slow.
+func readClocks() (best reading) {
+	for i := range 3 {
+		var raw unix.Timespec
+		before := clock.Monotonic()
+		unix.ClockGettime(unix.CLOCK_MONOTONIC_RAW, &raw)
+		if after := clock.Monotonic(); i == 0 || after-before < best.after-best.before {
+			best = reading{before, raw.Nano(), after}
+		}
+	}
+	return best
 }
 
 // bufferOf returns the size of a socket's receive buffer, and how many datagrams the socket has dropped.

@@ -317,8 +317,8 @@ func (t *tunnel) watch(ctx context.Context, patience time.Duration) int {
 	return -1
 }
 
-// flush returns when each peer has answered a new ping, or when ctx ends. All earlier losses have then been counted. It backs off,
-// because the pings for an address without an owner stay in the send buffer, and would block those for the other peers.
+// flush returns when each peer has answered a new ping, or when ctx ends. All earlier losses have then been counted. It backs
+// off, because the pings for an address without an owner stay in the send buffer, and would block those for other peers.
 func (t *tunnel) flush(ctx context.Context) {
 	since := clock.Monotonic()
 	for pause := time.Millisecond; ctx.Err() == nil && t.pingAll(since, nil) >= 0; pause = min(2*pause, pingInterval) {

@@ -28,7 +28,8 @@ func TestCaptionAndHeadingGiveOnlyTheTrueDelaysOnHosts(t *testing.T) {
 		`"Clients": {}`:                             {"20.00 ms (10.00 ms to the clients) adds to", "2 clients,", "away"},
 	} {
 		d := onHosts(clients)
-		c := newDraft(Subject{Figure: &figure.Figure{Y: "throughput_ops_s"}, Data: d, Placed: []figure.Placed{{Cell: &d.Manifest.Cells[0]}}})
+		placed := []figure.Placed{{Cell: &d.Manifest.Cells[0]}}
+		c := newDraft(Subject{Figure: &figure.Figure{Y: "throughput_ops_s"}, Data: d, Placed: placed})
 		c.addLoad()
 		c.addOrigin()
 		caption, heading := c.String(), strings.Join(c.setup.Heading(analysis.HostsOf(d, nil)), "; ")
@@ -51,7 +52,8 @@ func TestTheWarningNamesTheHostThatDisturbedATrial(t *testing.T) {
 			got = w.String()
 		}
 	}
-	if want := "The testbed disturbed 1 trial of Raft (!), because h2  was unreachable for 900 ms. Check the cable. [disturbed]"; got != want {
+	const want = "The testbed disturbed 1 trial of Raft (!), because h2  was unreachable for 900 ms. Check the cable. [disturbed]"
+	if got != want {
 		t.Errorf("the warning is %q, want %q", got, want)
 	}
 }

@@ -28,8 +28,8 @@ func (s *Setup) Heading(hosts *analysis.HostSummary) []string {
 	clauses := slices.Concat(
 		[]string{join(", ", size, distance, common(cells, (*cell).firstLeader)), bySystem(cells, "timeout", (*cell).timeout)},
 		electionOptions(cells),
-		[]string{bySystem(cells, "heartbeat", (*cell).unusualHeartbeat), clientsOf(cells, clients), costsOf(cells), common(cells, (*cell).probes),
-			common(cells, (*cell).requests)})
+		[]string{bySystem(cells, "heartbeat", (*cell).unusualHeartbeat), clientsOf(cells, clients), costsOf(cells),
+			common(cells, (*cell).probes), common(cells, (*cell).requests)})
 	return slices.DeleteFunc(clauses, func(text string) bool { return text == "" })
 }
 

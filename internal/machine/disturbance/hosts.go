@@ -56,9 +56,9 @@ func HostProblem(ends []End, names []string) string {
 
 // worstLink finds the link with the highest value above a limit. Both ends see a link fail, so it names the one with more such
 // links, or else the link.
-func worstLink(ends []End, names []string, limit time.Duration, values func(End) []time.Duration) (who string, most time.Duration) {
+func worstLink(ends []End, names []string, limit time.Duration, of func(End) []time.Duration) (who string, most time.Duration) {
 	seen := func(at, from int) time.Duration {
-		if all := values(ends[at]); from < len(all) {
+		if all := of(ends[at]); from < len(all) {
 			return all[from]
 		}
 		return 0

@@ -29,7 +29,8 @@ func TestAFaultOfTheTestbedNamesItsHostAndCause(t *testing.T) {
 		row := results.NewTrial()
 		row.HostProblem = HostProblem(ends, []string{"this machine", "h1", "h2", "h3"})
 		_, remedy := OfHosts(&row)
-		if got := (Rule{untimed: true}).Reason(&row); !strings.Contains(got, want) || (got == "") != (want == "") || got != "" && remedy == "" {
+		got := Rule{untimed: true}.Reason(&row)
+		if !strings.Contains(got, want) || (got == "") != (want == "") || got != "" && remedy == "" {
 			t.Errorf("the reason is %q with the remedy %q, want %q", got, remedy, want)
 		}
 	}
