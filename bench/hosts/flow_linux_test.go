@@ -130,24 +130,25 @@ func TestTheMTUSuitsThePath(t *testing.T) {
 func TestAHostBehindNATBindsItsOwnAddressAndAdvertisesThePublicOne(t *testing.T) {
 	runtime.LockOSThread() // the thread ends with the test, and its namespace with it
 	need.Feature(t, "network namespaces", unix.Unshare(unix.CLONE_NEWNET))
-	for _, args := range []string{"link set lo up", "address add 172.31.0.5/24 dev lo", "route add default dev lo src 172.31.0.5"} {
-		clitest.MustExec(t, "", "ip", strings.Fields(args)...)
+	clitest.MustExec(t, "", "ip", "link", "set", "lo", "up")
+	clitest.MustExec(t, "", "ip", "address", "add", "172.31.0.5/24", "dev", "lo")
+	public, private := parseAddress("192.0.2.1:7000"), parseAddress("172.31.0.5")
+	at, file, err := bindFor(public, private)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, sshd := range []string{"172.31.0.5", "127.0.0.1", "UNKNOWN"} {
-		public := parseAddress("192.0.2.1:7000")
-		at, file, err := bindFor(public, parseAddress(sshd))
-		if err != nil {
-			t.Fatal(err)
+	conn, _ := socketOf(file)
+	defer conn.Close()
+	if at != public || conn.LocalAddr().String() != "172.31.0.5:7000" {
+		t.Errorf("the socket at %v advertises %v", conn.LocalAddr(), at)
+	}
+	if _, _, err := bindFor(public, private); err == nil || !strings.Contains(bindProblem(public, err).Remedy, "another port") {
+		t.Errorf("a taken port gives %v", err)
+	}
+	for _, c := range [][2]string{{"172.31.0.6", "172.31.0.5"}, {"192.0.2.1", "127.0.0.1"}, {"192.0.2.1", "UNKNOWN"}} {
+		if mayMapTo(parseAddress(c[0]).Addr(), parseAddress(c[1])) {
+			t.Errorf("%s passes for the public address of %s", c[0], c[1])
 		}
-		conn, _ := socketOf(file)
-		if at != public || conn.LocalAddr().String() != "172.31.0.5:7000" {
-			t.Errorf("with sshd at %s, the socket at %v advertises %v", sshd, conn.LocalAddr(), at)
-		}
-		_, _, err = bindFor(public, parseAddress(sshd))
-		if err == nil || !strings.Contains(bindProblem(public, err).Remedy, "another port") {
-			t.Errorf("a taken port gives %v", err)
-		}
-		conn.Close()
 	}
 }
 

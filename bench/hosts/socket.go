@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -15,17 +16,11 @@ import (
 // bindFor binds the socket of an agent that the other ends shall reach at the given address. The result has the port.
 //
 // A cloud's public address belongs to no interface, because a 1:1 NAT maps it to a private one. The socket then takes the address
-// at which ssh has arrived, or the one that this host sends from.
+// at which ssh has arrived.
 func bindFor(given, sshd netip.AddrPort) (netip.AddrPort, *os.File, error) {
 	file, err := bind(given)
-	if errors.Is(err, syscall.EADDRNOTAVAIL) {
-		local := sshd.Addr()
-		if !isUnicast(sshd) || local.IsLoopback() || local.Is4() != given.Addr().Is4() {
-			local, _ = sourceFor(netip.AddrPortFrom(given.Addr(), 1))
-		}
-		if local.IsValid() {
-			file, err = bind(netip.AddrPortFrom(local, given.Port()))
-		}
+	if errors.Is(err, syscall.EADDRNOTAVAIL) && mayMapTo(given.Addr(), sshd) {
+		file, err = bind(netip.AddrPortFrom(sshd.Addr(), given.Port()))
 	}
 	if err != nil {
 		return given, nil, err
@@ -36,6 +31,17 @@ func bindFor(given, sshd netip.AddrPort) (netip.AddrPort, *os.File, error) {
 	}
 	defer conn.Close()
 	return netip.AddrPortFrom(given.Addr(), parseAddress(conn.LocalAddr().String()).Port()), file, nil
+}
+
+// mayMapTo reports whether a NAT can stand between two addresses. One in the host's own subnets is rather a mistake, for which a
+// neighbour would get our pings.
+func mayMapTo(public netip.Addr, private netip.AddrPort) bool {
+	subnets, _ := net.InterfaceAddrs()
+	isNeighbour := slices.ContainsFunc(subnets, func(a net.Addr) bool {
+		subnet, _ := netip.ParsePrefix(a.String())
+		return subnet.Contains(public)
+	})
+	return !isNeighbour && isUnicast(private) && !private.Addr().IsLoopback() && private.Addr().Is4() == public.Is4()
 }
 
 // addressOfSSHD returns the zero value if sshd does not tell.
@@ -55,7 +61,8 @@ func bindProblem(at netip.AddrPort, err error) *Problem {
 	case errors.Is(err, syscall.EACCES):
 		return &Problem{fmt.Sprintf("UDP port %d needs root", at.Port()), "give a port from 1024 up"}
 	}
-	return &Problem{err.Error(), "write NAME=ADDRESS with an address at which the other machines reach that host"}
+	return &Problem{err.Error(), "write NAME=ADDRESS with one of the addresses that 'ip address' lists on that host; " +
+		"a cloud's public address also works, if ssh connects to it"}
 }
 
 // bind never listens on all addresses.
