@@ -3,14 +3,17 @@ package runner
 import (
 	"encoding/json"
 	"maps"
+	"path"
 	"slices"
 
 	"raftzab/analysis/outline"
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
 	"raftzab/internal/stamp"
+	"raftzab/plots/contents"
 )
 
 // An identity holds all inputs that determine the results of a run. For live trials, the inputs include the
@@ -48,9 +51,28 @@ func (j *job) identity(s *scenario.Scenario) identity {
 			}
 		}
 	}
-	var was identity // each run measures the hosts' delays and clocks a little differently
-	if id.Hosts != nil && json.Unmarshal(store.JournalHead(j.dirOf(s)), &was) == nil && was.Hosts.Same(id.Hosts) {
-		id.Hosts = was.Hosts
+	return id.asJournaled(j.dirOf(s))
+}
+
+// asJournaled takes the hosts from the journal of the same run, because each process measures their delays and clocks a little
+// differently. Another run may have moved that journal aside.
+func (id identity) asJournaled(dir string) identity {
+	if id.Hosts == nil {
+		return id
+	}
+	files := owned.Dir(dir)
+	for _, name := range append([]string{contents.Journal}, files.Glob(path.Join(store.Earlier, "*", contents.Journal))...) {
+		var was identity
+		home := files.Path(path.Dir(name))
+		if !files.Exists(name) || json.Unmarshal(store.JournalHead(home), &was) != nil || !was.Hosts.Same(id.Hosts) {
+			continue
+		}
+		same := id
+		same.Hosts, same.Versions = was.Hosts, was.Versions // see journalOf
+		if store.HasJournal(home, same) {
+			id.Hosts = was.Hosts
+			break
+		}
 	}
 	return id
 }
@@ -129,5 +151,5 @@ func (j *job) hasFullTier(s *scenario.Scenario, dir string) bool {
 	if d, err := results.Describe(dir); err == nil && id.matches(d) && dataIntact(d, dir) {
 		return true
 	}
-	return store.HasJournal(dir, id)
+	return store.HasJournal(dir, id.asJournaled(dir))
 }
