@@ -107,7 +107,7 @@ command = ["python3", "node.py", "{{election_min_ms}}", "{{election_max_ms}}", "
 func TestWhatHostsCannotDoIsRefusedBeforeAnyConnection(t *testing.T) {
 	t.Parallel()
 	r := newHostsRun(t, withoutSSH(t), hostsScenario)
-	r.expect("run s.toml --hosts a,b", exit.Environment, "too few hosts", "--set cluster.voters=2")
+	r.expect("run s.toml --hosts a,b", exit.Environment, "too few hosts", "name 3 hosts")
 	r.expect("run s.toml --hosts a,b,c --network relay", exit.Usage, "needs the packet switch")
 	r.expect("run s.toml --hosts a,b,c --slurm 2", exit.Usage, "remove --hosts or --slurm")
 	r.expect("run s.toml --hosts a,b,c --set run[0].mode=sim", exit.Usage, `only cells with mode = "live"`)
@@ -116,6 +116,9 @@ func TestWhatHostsCannotDoIsRefusedBeforeAnyConnection(t *testing.T) {
 	r.expect("run s.toml --set hosts=a", exit.Usage, "hosts")
 	r = newHostsRun(t, r.path, strings.Replace(hostsScenario, `["raft"]`, `["mine"]`, 1)+hostsNode)
 	r.expect("run s.toml --hosts a,b,c", exit.Usage, "--allow-commands")
+	r = newHostsRun(t, r.path, strings.Replace(hostsScenario, "voters = 3", "voters = 5\nobservers = 1", 1))
+	r.expect("run s.toml --hosts a,b,c,d", exit.Environment, "name 6 hosts, or add --set cluster.voters=3")
+	r.expect("run s.toml --hosts a,b,c", exit.Environment, "or add --set cluster.voters=3 --set cluster.observers=0")
 }
 
 func TestEachKindOfServerFailsOverOnHosts(t *testing.T) {

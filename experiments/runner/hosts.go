@@ -72,12 +72,53 @@ func (j *job) checkHostsFit(scenarios []*scenario.Scenario) error {
 	if cells == nil {
 		return exit.Errorf(exit.Usage, `--hosts runs only cells with mode = "live", and there are none; raftzab check lists the cells`)
 	}
-	largest := slices.MaxFunc(cells, func(a, b *run.Cell) int { return a.Settings.Cluster.Servers() - b.Settings.Cluster.Servers() })
-	if need := largest.Settings.Cluster.Servers(); need > len(j.Hosts) {
-		return exit.Errorf(exit.Environment, "too few hosts: %s has %d servers, and --hosts names %d; "+
-			"add hosts, or use fewer servers, as with --set cluster.voters=%[3]d", largest, need, len(j.Hosts))
+	largest := largestOf(cells)
+	need := largest.Settings.Cluster.Servers()
+	if need <= len(j.Hosts) {
+		return nil
 	}
-	return nil
+	remedy := fmt.Sprintf("name %d hosts", need)
+	if set := j.smallerCluster(scenarios); set != nil {
+		remedy += ", or add --set " + strings.Join(set, " --set ")
+	}
+	return exit.Errorf(exit.Environment, "too few hosts: %s has %d servers, and --hosts names %d; %s",
+		largest, need, len(j.Hosts), remedy)
+}
+
+func largestOf(cells []*run.Cell) *run.Cell {
+	return slices.MaxFunc(cells, func(a, b *run.Cell) int { return a.Settings.Cluster.Servers() - b.Settings.Cluster.Servers() })
+}
+
+// smallerCluster returns values for --set with which the scenarios load and fit the hosts, or nil. It keeps as many servers as it
+// can, and enough voters for a failover.
+func (j *job) smallerCluster(scenarios []*scenario.Scenario) (set []string) {
+	var voters, observers, spares int
+	for _, cell := range liveCells(scenarios) {
+		c := &cell.Settings.Cluster
+		voters, observers, spares = max(voters, c.Voters), max(observers, c.Observers), max(spares, c.Spare)
+	}
+	left := len(j.Hosts)
+	if left < min(voters, 3) {
+		return nil
+	}
+	limit := func(key string, count, most int) {
+		if count > most {
+			set = append(set, fmt.Sprintf("cluster.%s=%d", key, most))
+		}
+		left -= min(count, most)
+	}
+	limit("voters", voters, max(min(voters, 3), left-observers-spares))
+	limit("spare", spares, left)
+	limit("observers", observers, left)
+	o := j.Options
+	o.Set = slices.Concat(o.Set, set)
+	for _, s := range scenarios {
+		smaller, err := scenario.Load([]string{s.Path}, o)
+		if cells := liveCells(smaller); err != nil || cells != nil && largestOf(cells).Settings.Cluster.Servers() > len(j.Hosts) {
+			return nil
+		}
+	}
+	return set
 }
 
 func liveCells(scenarios []*scenario.Scenario) (cells []*run.Cell) {
