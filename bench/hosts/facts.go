@@ -16,11 +16,45 @@ import (
 // Meaning says what depends on a host, as in lan.Fact.
 const Meaning = "runs one server of each cluster"
 
-// Problems returns a fact for each host that cannot be used. With problems, only Java, Disks, Describe and Close may be called.
+// Problems returns all that keeps a run from starting, on all machines. With problems, only Advice, Java, Disks, Describe and
+// Close may be called.
 func (s *Set) Problems() (facts []lan.Fact) {
+	for _, p := range s.obstacles {
+		facts = append(facts, lan.Fact{Name: "this machine", State: p.What, Meaning: "runs the clients", Remedy: p.Remedy})
+	}
 	for _, h := range s.all {
-		if p := h.Problem; p != nil {
-			facts = append(facts, lan.Fact{Name: "host " + h.Name(), State: p.What, Meaning: Meaning, Remedy: p.Remedy})
+		for _, p := range h.problems() {
+			facts = append(facts, h.fact(p))
+		}
+	}
+	return facts
+}
+
+func (h *host) problems() []Problem {
+	for _, o := range h.set.all[:h.number-1] {
+		if h.Instance != "" && h.Instance == o.Instance { // which explains an equal address or a taken port
+			return []Problem{{"it is the same machine as " + o.Name(), "list each machine once; each server needs its own"}}
+		}
+	}
+	all := slices.Clone(h.Obstacles)
+	if h.Problem != nil && !slices.ContainsFunc(all, func(p Problem) bool { return p.What == h.Problem.What }) {
+		all = append(all, *h.Problem)
+	}
+	return all
+}
+
+func (h *host) fact(p Problem) lan.Fact {
+	return lan.Fact{Name: "host " + h.Name(), State: p.What, Meaning: Meaning, Remedy: p.Remedy}
+}
+
+// Advice returns what keeps only some runs from working.
+func (s *Set) Advice() (facts []lan.Fact) {
+	for _, h := range s.all {
+		if h.NoExec {
+			facts = append(facts, h.fact(Problem{h.noExec() + ", so etcd, Consul and your own programs cannot start", tmpRemedy}))
+		}
+		if h.Free >= leastSpace && h.Free < ampleSpace {
+			facts = append(facts, h.fact(Problem{h.space() + ", which a long run can fill", tmpRemedy}))
 		}
 	}
 	return facts
@@ -55,7 +89,7 @@ func (s *Set) Java(local string) (facts []lan.Fact) {
 		f := lan.Fact{Name: "Java on " + h.Name(), State: replies[i].Java.Version, Meaning: "needed only for ZooKeeper"}
 		if f.State == "" {
 			f.State = cmp.Or(replies[i].Err, "no answer")
-			f.Remedy = "install Java there, as with sudo apt install default-jre-headless, or set JAVA_HOME for commands of ssh"
+			f.Remedy = "sudo apt install default-jre-headless, or " + HowToSet("JAVA_HOME")
 		}
 		h.paths.Store(local, replies[i].Java.Command)
 		facts = append(facts, f)
@@ -69,12 +103,14 @@ type Disk struct {
 	Median         time.Duration
 }
 
-// Disks measures the disk of each host.
+// Disks measures the disk of each host. It leaves out those that fail.
 func (s *Set) Disks() (disks []Disk, err error) {
 	replies, err := s.each(func(h *host) (*reply, error) { return h.do(measureDisk{}) })
 	for i, r := range replies {
 		where := "on " + s.usable[i].Name()
-		disks = append(disks, Disk{where, r.Disk.Summary + " " + where, r.Disk.Median})
+		if r.Err == "" {
+			disks = append(disks, Disk{where, r.Disk.Summary + " " + where, r.Disk.Median})
+		}
 	}
 	return disks, err
 }

@@ -11,13 +11,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 )
 
 // A host has each file of this machine at the same path below its temporary directory, so programs find the files beside them.
-// The files come from the host's cache, where they are named by their checksums. Servers never run from the cache, so a copy
-// that has been verified cannot change.
+// The files come from the host's cache, where they are named by their checksums. Servers use copies, because other hosts may
+// share the cache.
 
 // Provide gives all hosts some files of this machine. The map has their absolute paths. A file with a value is not copied to a
 // host that has its own: a program of that name in PATH, or the same content at that absolute path.
@@ -66,6 +67,10 @@ func (h *host) provide(ctx context.Context, path, own string, checksum func() (s
 	if err == nil && there == "" {
 		there = h.path(path)
 		err = h.copy(ctx, path, there, sum)
+		if plain := plainName(path); err == nil && plain != path && isJar(path) {
+			there = h.path(plain)
+			err = h.copy(ctx, path, there, sum)
+		}
 	}
 	if err == nil {
 		h.paths.Store(path, there)
@@ -76,7 +81,19 @@ func (h *host) provide(ctx context.Context, path, own string, checksum func() (s
 	return err
 }
 
+func isJar(path string) bool { return filepath.Ext(path) == ".jar" }
+
+// plainName writes a path in ASCII, which Java can open also on a host without a locale for UTF-8.
+func plainName(path string) string {
+	return beyondASCII.ReplaceAllStringFunc(path, func(s string) string { return fmt.Sprintf("_%x", s) })
+}
+
+var beyondASCII = regexp.MustCompile(`[^ -~]+`)
+
 func (h *host) copy(ctx context.Context, path, there, sum string) error {
+	if info, err := os.Stat(path); err == nil && info.Mode()&0o111 != 0 && !isJar(path) && h.NoExec {
+		return h.named(fmt.Errorf("%s, so %s cannot start; %s", h.noExec(), filepath.Base(path), tmpRemedy))
+	}
 	if _, err := h.do(takeFromCache{there, sum}); err == nil {
 		return nil
 	}
@@ -89,6 +106,9 @@ func (h *host) copy(ctx context.Context, path, there, sum string) error {
 		chunk := make([]byte, chunkSize)
 		n, _ = io.ReadFull(file, chunk) // the checksum reveals a failure
 		_, err = h.do(appendToFile{there, chunk[:n]})
+		if err != nil && h.set.Err() == nil {
+			return fmt.Errorf("%w; %s", err, tmpRemedy)
+		}
 		err = cmp.Or(err, ctx.Err())
 	}
 	if err == nil {
@@ -168,20 +188,34 @@ func (op appendToFile) do(*agent, *cluster) (reply, error) {
 	return reply{}, errors.Join(err, file.Close())
 }
 
-// addToCache verifies a file, and adds it in one step, because hosts may share a home directory.
+// addToCache verifies a file, and offers it to the cache.
 type addToCache struct{ Path, Sum string }
 
 func (op addToCache) do(*agent, *cluster) (reply, error) {
-	part, err := os.CreateTemp(cacheDir(), "part-")
+	if !hasSum(op.Path, op.Sum) {
+		return reply{}, fmt.Errorf("%s has changed while it was copied", filepath.Base(op.Path))
+	}
+	publish(op.Path, cacheDir(), op.Sum) // after a failure, as under a quota, the next run sends the file again
+	return reply{}, nil
+}
+
+func hasSum(path, want string) bool {
+	sum, err := copyFile(io.Discard, path)
+	return err == nil && sum == want
+}
+
+// publish adds a file to a cache in one step. It replaces only a damaged file, because another host may be reading it over NFS.
+func publish(path, cache, sum string) error {
+	part, err := os.CreateTemp(cache, "part-")
 	if err != nil {
-		return reply{}, err
+		return err
 	}
 	defer os.Remove(part.Name())
-	err = errors.Join(part.Chmod(0o700), copyVerified(part, op.Path, op.Sum)) // the file may be raftzab itself
-	if err == nil {
-		err = os.Rename(part.Name(), filepath.Join(cacheDir(), op.Sum))
+	name := filepath.Join(cache, sum)
+	if err := copyVerified(part, path, sum); err != nil || os.Link(part.Name(), name) == nil || hasSum(name, sum) {
+		return err
 	}
-	return reply{}, err
+	return os.Rename(part.Name(), name)
 }
 
 // readTree returns the regular files below a directory, by their relative paths.

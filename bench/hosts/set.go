@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -24,6 +25,8 @@ type Set struct {
 	tunnel *tunnel
 	notes  sync.Map      // the results of KernelNotes
 	lastID atomic.Uint64 // of requests, processes and clusters
+
+	obstacles []Problem // why this machine cannot run the packet switch for the clients
 
 	ctx     context.Context
 	stop    context.CancelCauseFunc
@@ -45,11 +48,11 @@ type session struct {
 // Like lan.Reexec, it may start this program again, so the caller must not have done anything that may happen only once. The
 // function onLoss is called when a host is lost, before any call fails because of that. Only the start depends on ctx.
 func Connect(ctx context.Context, targets []Target, onLoss func()) (*Set, error) {
-	opened, files, err := acrossReexec(func() (session, []*os.File, error) { return openSession(ctx, targets) })
+	opened, files, err := withPrivileges(func() (session, []*os.File, error) { return openSession(ctx, targets) })
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{onLoss: onLoss}
+	s := &Set{onLoss: onLoss, obstacles: switchObstacles()}
 	s.ctx, s.stop = context.WithCancelCause(context.Background())
 	sockets := make([]*net.UDPConn, opened.Sockets)
 	for i := range sockets {
@@ -83,8 +86,8 @@ func Connect(ctx context.Context, targets []Target, onLoss func()) (*Set, error)
 }
 
 func openSession(ctx context.Context, targets []Target) (_ session, _ []*os.File, err error) {
-	if err := lan.Possible(); err != nil {
-		return session{}, nil, fmt.Errorf("the clients on this machine need the packet switch: %w", err)
+	if runtime.GOOS != "linux" {
+		return session{}, nil, lan.Possible()
 	}
 	p, err := readProgram()
 	if err != nil {

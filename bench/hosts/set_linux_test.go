@@ -111,6 +111,18 @@ func TestThreeHosts(t *testing.T) {
 		}
 	})
 
+	t.Run("Java can open a path that is not ASCII", func(t *testing.T) {
+		jar := filepath.Join(t.TempDir(), "müller.jar")
+		clitest.WriteFile(t, jar, "jar ")
+		err := s.Provide(t.Context(), map[string]string{jar: ""})
+		outputs, _ := s.Outputs(time.Minute, func(path func(string) string) ([]string, string) {
+			return []string{"sh", "-c", `cat "$0"; locale charmap`, path(jar)}, path("/")
+		})
+		if there := s.all[0].path(jar); err != nil || strings.Contains(there, "ü") || outputs[0] != "jar UTF-8" {
+			t.Errorf("the jar is at %s (%v), and its content and the hosts' encoding are %q", there, err, outputs)
+		}
+	})
+
 	t.Run("a host's own program replaces ours, and has its own checksum", func(t *testing.T) {
 		ours := filepath.Join(t.TempDir(), "true")
 		clitest.WriteFile(t, ours, "#!/bin/sh\n")

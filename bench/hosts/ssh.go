@@ -27,17 +27,18 @@ import (
 var bootstrap string
 
 // sshOptions disable all prompts and forwardings, and leave no master process behind. Everything else, including host-key
-// checking, is left to the user's configuration.
-var sshOptions = strings.Fields(`-T -e none -o BatchMode=yes -o RemoteCommand=none -o ControlMaster=no
+// checking, is left to the user's configuration. With ControlPersist, ssh would discard the errors of a jump host.
+var sshOptions = strings.Fields(`-T -e none -o BatchMode=yes -o RemoteCommand=none -o ControlMaster=no -o ControlPersist=no
 	-o ClearAllForwardings=yes -o ForwardAgent=no -o ForwardX11=no -o Tunnel=no -o GSSAPIDelegateCredentials=no
 	-o ConnectTimeout=8 -o ServerAliveInterval=2 -o ServerAliveCountMax=5`)
 
 // A Problem is the reason why a host cannot be used.
 type Problem struct{ What, Remedy string }
 
-// A greeting is the first line of an agent. If a host fails earlier, it has only the Problem.
+// A greeting is the first line of an agent. If a host fails earlier, it has only the Problem, and perhaps the inspection.
 type greeting struct {
-	Problem *Problem
+	Problem    *Problem
+	inspection // from the line before
 
 	Address          netip.AddrPort // of the tunnel
 	Program, Scratch string         // paths on the host
@@ -110,7 +111,7 @@ func startAgent(ctx context.Context, t Target, p program) (*login, greeting) {
 	for _, f := range []*os.File{l.in, l.out, l.errs} {
 		f.Close()
 	}
-	return nil, greeting{Problem: &Problem{clean(g.Problem.What), clean(g.Problem.Remedy)}}
+	return nil, greeting{Problem: &Problem{clean(g.Problem.What), clean(g.Problem.Remedy)}, inspection: g.inspection}
 }
 
 func startSSH(t Target) (*login, error) {
@@ -133,7 +134,9 @@ func startSSH(t Target) (*login, error) {
 }
 
 // boot runs the script, and follows what it says.
-func (l *login) boot(t Target, p program) greeting {
+func (l *login) boot(t Target, p program) (g greeting) {
+	var found inspection
+	defer func() { g.inspection = found }()
 	problem := func(remedy, format string, args ...any) greeting {
 		return greeting{Problem: &Problem{fmt.Sprintf(format, args...), remedy}}
 	}
@@ -143,29 +146,35 @@ func (l *login) boot(t Target, p program) greeting {
 	}
 	l.write(fmt.Appendf(nil, "%s\nmain %s %d '%s' '%s'; exit\n", bootstrap, p.sum, len(p.bytes), architecture(), argument))
 	remedy := fmt.Sprintf("make 'ssh %s true' work without a prompt: "+
-		"check the name, accept its host key once, and use a key", t.Login)
+		"check the name and the user, accept its host key once, and use a key, also for a jump host", t.Login)
 	lines := bufio.NewScanner(io.LimitReader(l.out, maxLine))
-	for l.out.SetReadDeadline(time.Now().Add(2*silence)) == nil && lines.Scan() {
+	patience := 2 * silence
+	for l.out.SetReadDeadline(time.Now().Add(patience)) == nil && lines.Scan() {
 		_, said, _ := strings.Cut(lines.Text(), "raftzab: ") // the start-up files of a shell may print something
 		switch word, detail, _ := strings.Cut(said, " "); word {
+		case "begin": // from now on, ssh notices a lost host, and a busy file server may take long
+			patience, remedy = 2*time.Minute, "check that its connection and its home directory work, or "+cacheRemedy
 		case "send":
 			l.write(p.bytes)
 		case "architecture":
 			return problem("use hosts with "+architecture()+", or run raftzab on a machine like the hosts",
 				"it runs %s, and this raftzab is for %s", detail, architecture())
 		case "cache":
-			return problem("make it a directory of your own with 300 MB of free space, and install coreutils",
-				"raftzab cannot be copied to %s: %s", detail, l.lastError())
+			return problem(cacheRemedy, "raftzab cannot be copied to %s: %s", detail,
+				cmp.Or(l.lastErrors(), "it belongs to another user, or the copy is damaged"))
+		case "noexec":
+			return problem(cacheRemedy, "%s is mounted with noexec", detail)
 		case "scratch":
-			return problem("set TMPDIR on the host to a directory on the disk that you want to measure",
-				"no directory can be created in %s", detail)
+			return problem(tmpRemedy, "no directory can be created in %s: %s", detail, l.lastErrors())
 		case "start":
-			remedy = "use a raftzab that was built with CGO_ENABLED=0, and a home directory that is not mounted with noexec"
+			remedy = "use a raftzab that was built with CGO_ENABLED=0"
+		case "found":
+			found = parseInspection(detail)
 		case "ready":
 			return parseGreeting(detail, t)
 		}
 	}
-	return problem(remedy, "ssh: %s", cmp.Or(strings.TrimPrefix(l.lastError(), "ssh: "), "no answer"))
+	return problem(remedy, "ssh: %s", cmp.Or(strings.TrimPrefix(l.lastErrors(), "ssh: "), "no answer"))
 }
 
 func parseGreeting(text string, t Target) (g greeting) {
@@ -192,10 +201,15 @@ func (l *login) write(b []byte) {
 	}
 }
 
-// lastError returns the last line that ssh or the host has written to standard error.
-func (l *login) lastError() string {
+// lastErrors returns the last lines that ssh or the host has written to standard error. A login banner may precede them, and two
+// lines without a cause follow the error of a jump host.
+func (l *login) lastErrors() string {
 	l.errs.SetReadDeadline(time.Now().Add(200 * time.Millisecond))
 	text, _ := io.ReadAll(io.LimitReader(l.errs, maxLine))
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return clean(lines[len(lines)-1])
+	lines := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+	lines = lines[max(0, len(lines)-4):]
+	for i, line := range lines {
+		lines[i] = fmt.Sprintf("%.200s", strings.TrimSuffix(line, "."))
+	}
+	return clean(strings.Join(lines, "; "))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/hosts"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
@@ -59,7 +60,7 @@ func checkHosts(ctx context.Context, targets []hosts.Target) (*hostsCheckup, err
 		count.State += ", too few for a failover"
 		count.Remedy = fmt.Sprintf("name at least %d, or as many as the scenario has servers", leastHosts)
 	}
-	c := &hostsCheckup{facts: append(set.Problems(), count)}
+	c := &hostsCheckup{facts: slices.Concat(set.Problems(), set.Advice(), []lan.Fact{count})}
 	for _, h := range set.Describe(set.Len()) {
 		c.facts = append(c.facts, lan.Fact{Name: "host " + h.Name, Meaning: hosts.Meaning,
 			State: fmt.Sprintf("%s, %d cores; one-way delay %.2f ms to this machine, up to %.2f ms to other hosts; "+
@@ -67,11 +68,18 @@ func checkHosts(ctx context.Context, targets []hosts.Target) (*hostsCheckup, err
 				h.Address, h.Machine.Cores, h.ClientDelayMS, slices.Max(h.DelaysMS), h.ClockOffsetMS, h.ClockErrorMS)})
 	}
 	java := set.Java("")
+	for _, f := range slices.DeleteFunc(zookeeper.Facts(), func(f lan.Fact) bool { return !hasFailed(f) }) {
+		f.Name += " on this machine" // from which the hosts get their jars
+		java = append(java, f)
+	}
 	c.facts = append(c.facts, java...)
 	disks, err := set.Disks()
 	for _, d := range disks {
-		c.facts = append(c.facts, lan.Fact{Name: "fsync", State: d.Summary, Meaning: "live servers wait for it",
-			Remedy: fsyncRemedy(d.Median)})
+		f := lan.Fact{Name: "fsync", State: d.Summary, Meaning: "live servers wait for it", Remedy: fsyncRemedy(d.Median)}
+		if hasFailed(f) {
+			f.Remedy += "\nto set it, " + hosts.HowToSet("TMPDIR")
+		}
+		c.facts = append(c.facts, f)
 	}
 	switch {
 	case set.Problems() != nil:

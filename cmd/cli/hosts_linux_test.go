@@ -241,12 +241,19 @@ func TestDoctorAndRunGiveARemedyForEachHost(t *testing.T) {
 	hosts := strings.Split(rig.Hosts, ",")
 	r.expect("doctor --hosts "+hosts[0], exit.OK, "too few for a failover", "host h1 127.201.", "Java on h1")
 
-	known := filepath.Join(rig.Dir, "known_hosts")
-	clitest.WriteFile(t, known, strings.Replace(string(clitest.Read(t, known)), "h2,", "", 1))
-	broken := hosts[0] + "," + hosts[1] + "," + hostrig.User + "@h3=192.0.2.1"
+	edit := func(name, old, new string) {
+		path := filepath.Join(rig.Dir, name)
+		clitest.WriteFile(t, path, strings.Replace(string(clitest.Read(t, path)), old, new, 1))
+	}
+	edit("known_hosts", "h2,", "alias,")
+	edit("config", "Host h1", "Host h1 alias")
+	edit("h1/boot", "cd /;", "mount -t tmpfs -o noexec,size=1m none /tmp; cd /;")
+	broken := hosts[0] + "," + hosts[1] + "," + hostrig.User + "@h3=192.0.2.1," + strings.Replace(hosts[0], "h1", "alias", 1)
 	remedies := []string{"host h2: ssh: Host key verification failed", "accept its host key once",
-		"host h3: listen udp", "NAME=ADDRESS"}
-	r.expect("doctor --hosts "+broken, exit.Environment, append(remedies, "do not run on these hosts", "host h1 127.201.")...)
+		"host h3: listen udp", "NAME=ADDRESS",
+		"host h1: /tmp has only 1 MB free", "export TMPDIR=", "host alias: it is the same machine as h1"}
+	r.expect("doctor --hosts "+broken, exit.Environment,
+		append(remedies, "do not run on these hosts", "host h1 127.201.", "host h1: /tmp is mounted with noexec")...)
 	r.expect("run s.toml --hosts "+broken, exit.Environment, append(remedies, "no trial has run")...)
 	rig.AwaitClean(t)
 }

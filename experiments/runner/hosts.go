@@ -178,6 +178,9 @@ func hasHosts(cells map[string]*finishedTrials) bool {
 
 // serveAgent runs the agent of a host in this process.
 func serveAgent(ctx context.Context, argument string) error {
+	if !isRestarted() {
+		hosts.Inspect()
+	}
 	err := hosts.Serve(ctx, argument, func(dir string) (time.Duration, string, error) {
 		l, err := run.FsyncLatency(dir)
 		return l.Median, l.String(), err
