@@ -16,8 +16,8 @@ import (
 // Meaning says what depends on a host, as in lan.Fact.
 const Meaning = "runs one server of each cluster"
 
-// Problems returns all that keeps a run from starting, on all machines. With problems, only Advice, Java, Disks, Describe and
-// Close may be called.
+// Problems returns all that keeps a run from starting, on all machines. With problems, only the other checks of doctor
+// and Close may be called.
 func (s *Set) Problems() (facts []lan.Fact) {
 	for _, p := range s.obstacles {
 		facts = append(facts, lan.Fact{Name: "this machine", State: p.What, Meaning: "runs the clients", Remedy: p.Remedy})

@@ -60,7 +60,7 @@ func checkHosts(ctx context.Context, targets []hosts.Target) (*hostsCheckup, err
 		count.State += ", too few for a failover"
 		count.Remedy = fmt.Sprintf("name at least %d, or as many as the scenario has servers", leastHosts)
 	}
-	c := &hostsCheckup{facts: slices.Concat(set.Problems(), set.Advice(), []lan.Fact{count})}
+	c := &hostsCheckup{facts: slices.Concat(set.Problems(), set.Advice(), set.NetworkAdvice(), []lan.Fact{count})}
 	for _, h := range set.Describe(set.Len()) {
 		c.facts = append(c.facts, lan.Fact{Name: "host " + h.Name, Meaning: hosts.Meaning,
 			State: fmt.Sprintf("%s, %d cores; one-way delay %.2f ms to this machine, up to %.2f ms to other hosts; "+
