@@ -94,6 +94,24 @@ func TestThreeHosts(t *testing.T) {
 		}
 	})
 
+	t.Run("a server sees none of its host's interfaces", func(t *testing.T) {
+		n, err := s.NewNetwork(lan.Config{Network: network.Config{Nodes: 3}}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer n.Close()
+		out, end, _ := os.Pipe()
+		cmd := &exec.Cmd{Args: []string{"readlink", "/proc/self/ns/net"}, Stdout: end}
+		if _, err := n.Machine(1).Start(launch.Command{Cmd: cmd, Home: t.TempDir()}); err != nil {
+			t.Fatal(err)
+		}
+		own, _ := io.ReadAll(out)
+		hosts, _ := os.Readlink("/proc/self/ns/net") // the rig's hosts share it
+		if !bytes.HasPrefix(own, []byte("net:")) || bytes.Contains(own, []byte(hosts)) {
+			t.Errorf("the server has the network namespace %q, and its host %q", own, hosts)
+		}
+	})
+
 	t.Run("a damaged file in the cache is replaced before it runs", func(t *testing.T) {
 		script := filepath.Join(t.TempDir(), "say")
 		clitest.WriteFile(t, script, "#!/bin/sh\necho intact\n")
