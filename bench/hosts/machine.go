@@ -21,9 +21,8 @@ import (
 type machine struct {
 	*host
 	network    *Network
-	initial    int64        // the offset of its clock when the cluster began
-	bound      atomic.Int64 // the highest bound on the error of an offset that the trial has used
-	hasHome    bool         // the host has the server's directory
+	initial    int64 // the offset of its clock when the cluster began
+	hasHome    bool  // the host has the server's directory
 	hasDelayed atomic.Bool
 }
 
@@ -32,12 +31,8 @@ func (m *machine) Files(local string) fs.FS { return remoteDir{m.host, m.path(lo
 
 func (m *machine) Offset() (initial, drift int64) { return m.initial, m.currentOffset() - m.initial }
 
-// currentOffset returns the offset of the host's clock, and records the bound on its error.
 func (m *machine) currentOffset() int64 {
-	offset, bound := m.offset()
-	for was := m.bound.Load(); was < bound && !m.bound.CompareAndSwap(was, bound); {
-		was = m.bound.Load()
-	}
+	offset, _ := m.offset()
 	return offset
 }
 
@@ -93,7 +88,7 @@ const (
 	maxOutput = 1 << 30
 )
 
-// receive ignores errors of writes, which mean that the reader has lost interest.
+// receive may block. It ignores errors of writes, which mean that the reader has lost interest.
 func (p *process) receive(r *reply) error {
 	switch out := p.command.Stdout.(*os.File); {
 	case r.Kind == exited:
