@@ -7,7 +7,7 @@
 // has a copy of each file that its servers need, below one temporary directory (files.go).
 //
 // Each end runs the packet switch for its own machines (lan.Part), and sends their packets directly to the other ends, in
-// encrypted UDP datagrams (tunnel.go, socket.go) with flow control (flow.go). Pings in the same tunnel measure the real delays and
+// encrypted UDP datagrams (tunnel.go, socket.go) with flow control (flow.go). Pings in the tunnel measure the real delays and
 // the offsets of the clocks (clock.go), and each end measures what disturbs a trial (load.go).
 // A Network is a lan.Network that is spread out in this way, and its machines implement launch.Machine (machine.go).
 //

@@ -167,7 +167,7 @@ func (h *host) networkProblem() *Problem {
 		switch {
 		case o == h:
 		case o.number < h.number && o.greeting.Address.Addr() == h.greeting.Address.Addr():
-			return &Problem{"it has the same address as " + o.Name(), "write NAME=ADDRESS with an address that only this host has"}
+			return &Problem{"it has the same address as " + o.Name(), "write NAME=ADDRESS with an address of only this host"}
 		case h.delays[o.number] <= 0 && !isBlamed:
 			missing = append(missing, o.Name())
 		}
