@@ -137,7 +137,7 @@ func (c *conditions) askForDisk() Question {
 	}
 	return Question{Flag: "--fsync",
 		Text:    "Measure on each server, in a directory on its log disk. Then add one --fsync for each file.",
-		Command: "fio --name=wal --rw=write --fdatasync=1 --size=22m --bs=2300 --unlink=1 > fio.txt"}
+		Command: measured.FioCommand}
 }
 
 func (c *conditions) readDisk() error {

@@ -24,26 +24,36 @@ const (
 
 // ReadFile returns the text of a file in UTF-8. If the file does not exist, the error wraps fs.ErrNotExist.
 func ReadFile(path string) (string, error) {
-	var data []byte
-	in, err := os.Open(path)
+	data, err := readLimited(path, func(path string) (fs.File, error) { return os.Open(path) })
+	if err != nil {
+		return "", err
+	}
+	return decode(path, string(data))
+}
+
+// ReadBytes is like fs.ReadFile, but has the limit and the errors of ReadFile.
+func ReadBytes(dir fs.FS, name string) ([]byte, error) { return readLimited(name, dir.Open) }
+
+func readLimited(path string, open func(string) (fs.File, error)) (data []byte, err error) {
+	in, err := open(path)
 	if err == nil {
 		defer in.Close()
 		if info, err := in.Stat(); err == nil && info.IsDir() {
-			return "", fmt.Errorf("%s is a directory; specify a file in it", path)
+			return nil, fmt.Errorf("%s is a directory; specify a file in it", path)
 		}
 		data, err = io.ReadAll(io.LimitReader(in, MaxSize+1))
 	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", fmt.Errorf("%s: %w; check its name", path, fs.ErrNotExist)
+		return nil, fmt.Errorf("%s: %w; check its name", path, fs.ErrNotExist)
 	case errors.Is(err, fs.ErrPermission):
-		return "", fmt.Errorf("the file %s cannot be read (%w); check its permissions", path, err)
+		return nil, fmt.Errorf("the file %s cannot be read (%w); check its permissions", path, err)
 	case err != nil:
-		return "", fmt.Errorf("the file %s cannot be read: %w", path, err)
+		return nil, fmt.Errorf("the file %s cannot be read: %w", path, err)
 	case len(data) > MaxSize:
-		return "", fmt.Errorf("the file %s is larger than %d MiB; keep only a part of it, or use a histogram", path, MaxSize>>20)
+		return nil, fmt.Errorf("the file %s is larger than %d MiB; keep only a part of it, or use a histogram", path, MaxSize>>20)
 	}
-	return decode(path, string(data))
+	return data, nil
 }
 
 // binaryFormats lists the first bytes of files that are not text.
@@ -87,6 +97,7 @@ type file struct {
 	censored        float64 // see Samples.Censored
 	sparse          bool    // see Samples.Sparse
 	stored          bool    // whether results already depend on the file
+	hasColumns      bool    // whether a table must have several columns, so that "10,50,180" is no number
 }
 
 // lines iterates over the lines and their numbers, which start at 1. It removes the surrounding space.

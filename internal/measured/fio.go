@@ -28,6 +28,9 @@ var (
 	fioLogName = newPattern(`_(bw|iops|slat|clat|lat)(\.\d+)?\.log`)
 )
 
+// FioCommand measures the syncs of the disk that has the working directory.
+const FioCommand = "fio --name=wal --rw=write --fdatasync=1 --size=22m --bs=2300 --unlink=1 > fio.txt"
+
 // fioOperations lists the operations in the order in which fio numbers them.
 var fioOperations = []string{"read", "write", "trim", "sync"}
 
@@ -271,10 +274,8 @@ func (f *file) chooseFio(format string, results []*fioResult, names []string, p 
 	if len(used) > 1 && !slices.Contains(names, everything) {
 		return reading{}, &AmbiguousError{File: f.name, What: "jobs or operations", Names: used, canPool: true}
 	}
-	switch operation := chosen[0].operation; {
-	case p == Delay:
-		f.warn("has latencies of a disk, but this key is a delay of the network; check the name of the file")
-	case p == Fsync && operation != "sync" && !slices.Contains(names, operation) && !slices.Contains(names, used[0]):
+	operation := chosen[0].operation
+	if p == Fsync && operation != "sync" && !slices.Contains(names, operation) && !slices.Contains(names, used[0]) {
 		f.warn("has no latency of sync, so that of %s is used, which includes no fsync unless fio ran with --sync=1; use the normal output of fio 3.5 or later with --fdatasync=1", operation)
 	}
 	if others := distinct(append(slices.Clone(used), namesOf(all, nameOf)...))[len(used):]; len(others) > 0 {

@@ -9,22 +9,25 @@ import (
 
 // A format is a kind of file, with its parser.
 type format struct {
-	program string                 // that writes the format; "" for a table
-	matches func(text string) bool // reports whether a text has the format
-	parse   func(f *file, names []string, p Purpose) (reading, error)
+	program  string                 // that writes the format; "" for a table
+	measures Purpose                // what its times are; Other if that depends on the metric or the column
+	matches  func(text string) bool // reports whether a text has something that only this program writes
+	parse    func(f *file, names []string, p Purpose) (reading, error)
 }
 
-// formats are tried in this order. A text that has none of them must be a table.
+var pingFormat = format{"ping", Delay, inHead(pingSign.MatchString), readPing}
+
+// formats are tried in this order. A text that has none of them must have the form of a table.
 var formats = []format{
-	{"fio", inHead(isFioJSON), readFioJSON},
-	{"fio", inHead(fioTextSign.MatchString), readFioText},
-	{"fio", inHead(isFioLog), readFioLog},
-	{"Prometheus", inHead(prometheusSign.MatchString), readPrometheus},
-	{"etcd", isEtcdLog, readEtcdLog},
-	{"ZooKeeper", isZooKeeperLog, readZooKeeperLog},
-	{"a JVM", isJVMLog, readJVMLog},
-	{"mtr", inHead(mtrHeader.MatchString), readMtr},
-	{"ping", inHead(isPing), readPing},
+	{"fio", Fsync, inHead(isFioJSON), readFioJSON},
+	{"fio", Fsync, inHead(fioTextSign.MatchString), readFioText},
+	{"fio", Fsync, inHead(isFioLog), readFioLog},
+	{"Prometheus", Other, inHead(prometheusSign.MatchString), readPrometheus},
+	{"etcd", Fsync, isEtcdLog, readEtcdLog},
+	{"ZooKeeper", Fsync, isZooKeeperLog, readZooKeeperLog},
+	{"a JVM", Pause, isJVMLog, readJVMLog},
+	{"mtr", Delay, inHead(mtrHeader.MatchString), readMtr},
+	pingFormat,
 }
 
 const knownFormats = "the known ones are the output of ping, mtr and fio, Prometheus metrics, a JVM's log of pauses, " +
@@ -35,8 +38,11 @@ func inHead(matches func(string) bool) func(string) bool {
 	return func(text string) bool { return matches(text[:min(len(text), 1<<16)]) }
 }
 
-func (f *file) recognize() format {
+func (f *file) recognize(p Purpose) format {
 	for _, known := range formats {
+		if known.program == "ZooKeeper" && p == Pause && hasPauses(f.text) { // both it and its JVM can log to the standard output
+			continue
+		}
 		if known.matches(f.text) {
 			return known
 		}
@@ -44,10 +50,20 @@ func (f *file) recognize() format {
 	return format{parse: readTable}
 }
 
-// readTable reads a column of times. If that fails and the text does not resemble a table, its format is unknown.
+// checkPurpose rejects the output of a program that measures something else than p.
+func (f *file) checkPurpose(x format, p Purpose) error {
+	if p == Other || x.measures == Other || x.measures == p || f.stored {
+		return nil
+	}
+	return f.errorf(0, "is the output of %s, and has %s instead of %s; %s",
+		x.program, purposes[x.measures].times, purposes[p].times, purposes[p].remedy)
+}
+
+// readTable reads a column of times. A text that does not resemble a table has an unknown format.
 func readTable(f *file, names []string, p Purpose) (x reading, err error) {
 	t, err := f.parseTable()
-	if err == nil {
+	isTable := err == nil
+	if isTable {
 		x, err = t.readColumn(names)
 		f.warnOfPeerProbes(x.name)
 		if p == Delay { // a title or another column can name the metric
@@ -56,8 +72,15 @@ func readTable(f *file, names []string, p Purpose) (x reading, err error) {
 		if errors.As(err, new(summaryError)) {
 			return x, err
 		}
-		if x.format != "percentiles" && t.listsProperties() || (err != nil || x.spans == nil) && !t.resemblesTable() {
-			x.format, err = "", f.errorf(0, "has an unknown format; %s", knownFormats)
+		// Any text has spaces, so they are no evidence of columns.
+		isProven := err == nil && x.spans != nil && (f.stored || t.separator != ' ' && t.separator != 0 || timeWords.in(x.name))
+		if x.format != "percentiles" && t.listsProperties() || !isProven && !t.resemblesTable() {
+			x.format, isTable, err = "", false, f.errorf(0, "has an unknown format; %s", knownFormats)
+		}
+	}
+	if !isTable {
+		if quiet := f.rejectQuietLog(p); quiet != nil {
+			return x, quiet
 		}
 	}
 	if err != nil && x.format != "percentiles" && !f.stored {

@@ -89,7 +89,8 @@ var formatExamples = []example{
 
 	{name: "prose", text: "Dear colleague,\nthe cluster was slow on 3 days.\nWhat can we do?\n", want: unknown},
 	{name: "ioping", text: strings.Repeat("4 KiB <<< . (ext4 /dev/sda1): request=1 time=1.2 ms\n", 3), want: unknown},
-	{name: "another log", text: strings.Repeat("2026-01-05 10:00:00,123 [myid:1] - WARN the disk of server 2 took 1200 ms\n", 3), want: unknown},
+	{name: "another log", text: strings.Repeat("2026-01-05 10:00:00,123 [main] - WARN the disk of server 2 took 1200 ms\n", 3),
+		want: unknown},
 	{name: "mntr", want: unknown,
 		text: "zk_version\t3.6.1, built on 04/21/2020\nzk_server_state\tleader\nzk_avg_latency\t0.39\nzk_uptime\t5676\nzk_max_fsynctime\t15\n"},
 	{name: "srvr", text: "Mode: leader\nReceived: 12\nSent: 11\nConnections: 1\nOutstanding: 0\n", want: unknown},
@@ -114,7 +115,7 @@ func FuzzFormats(f *testing.F) { fuzzSamples(f, formatExamples) }
 func TestALogHasItsPeriod(t *testing.T) {
 	newYear := "Dec 31 23:59:30 db1 etcd[7]: sync duration of 2s\nJan  1 00:00:30 db1 etcd[7]: sync duration of 2s\n"
 	for _, text := range []string{jvmLog, java8Log, etcdLog, zooKeeperLog, safepoints, newYear} {
-		if s, err := Read(Reference{File: "x"}, text, Pause); err != nil || s.Period != time.Minute {
+		if s, err := Read(Reference{File: "x"}, text, Other); err != nil || s.Period != time.Minute {
 			t.Errorf("Read(%q) = %+v (error %v), want a period of one minute", text, s, err)
 		}
 	}

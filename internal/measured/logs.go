@@ -23,6 +23,12 @@ var (
 	collectorRuns = newPattern(`GC\(\d+\) (Garbage|Major|Minor) Collection \(|` +
 		`\] Using (The Z Garbage Collector|G1|Serial|Parallel|Shenandoah)\s*$`)
 
+	// These match the lines that a healthy server logs too.
+	zooKeeperLine = newPattern(`\[myid:\d*\] |` +
+		`\b(INFO|WARN|ERROR)\b.*(org\.apache\.zookeeper\.|o\.a\.z\.|QuorumPeer|ZooKeeperServer|ServerCnxn)`)
+	etcdLine = newPattern(`"caller": ?"(etcd\w+|embed|rafthttp|mvcc|wal)/|"logger": ?"raft"|` +
+		`\b[INWE] \| (etcd\w+|embed|raft\w*|mvcc|wal): `)
+
 	wallClock = newPattern(`(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)|^(\w{3} [ \d]\d \d\d:\d\d:\d\d)`)
 	jvmClock  = newPattern(`\[ *([\d.,]+[mn]?s)\]|^([\d.,]+): `)
 )
@@ -55,6 +61,24 @@ func isJVMLog(text string) bool {
 	return hasPauses(text) || hasEvent(text, collectorRuns, "Collection (", "] Using ")
 }
 
+// rejectQuietLog returns an error if f is the log of a server. It explains a file in which no format has found a time.
+func (f *file) rejectQuietLog(p Purpose) error {
+	var server, threshold, remedy string
+	switch {
+	case inHead(zooKeeperLine.MatchString)(f.stamped):
+		server, threshold, remedy = "ZooKeeper", "fsync.warningthresholdms, 1 s by default", "measure all syncs with "+FioCommand
+	case inHead(etcdLine.MatchString)(f.stamped):
+		server, threshold, remedy = "etcd", "1 s", "use etcd's /metrics, which has all syncs"
+	default:
+		return nil
+	}
+	if p == Delay || p == Pause {
+		return f.errorf(0, "is a log of %s, and has no %s; %s", server, purposes[p].times, purposes[p].remedy)
+	}
+	return f.errorf(0, "is a log of %s in which no sync exceeded the threshold (%s), so it has no times; %s",
+		server, threshold, remedy)
+}
+
 const (
 	formatEtcdLog      = "log of etcd"
 	formatZooKeeperLog = "log of ZooKeeper"
@@ -70,10 +94,7 @@ func readEtcdLog(f *file, names []string, _ Purpose) (reading, error) {
 	return f.readLog(reading{format: formatEtcdLog, name: "slow syncs", unit: "s"}, slowSync, names)
 }
 
-func readZooKeeperLog(f *file, names []string, p Purpose) (reading, error) {
-	if p == Pause && hasPauses(f.text) { // both ZooKeeper and its JVM can log to the standard output
-		return readJVMLog(f, names, p)
-	}
+func readZooKeeperLog(f *file, names []string, _ Purpose) (reading, error) {
 	f.warn("lacks all syncs below fsync.warningthresholdms (1 s by default), because ZooKeeper does not log them; " +
 		"fio measures all syncs")
 	var damaged tally
@@ -94,16 +115,14 @@ func readZooKeeperLog(f *file, names []string, p Purpose) (reading, error) {
 // FormatJVMLog is the Format of a file with the pauses of a JVM.
 const FormatJVMLog = "log of a JVM"
 
-// SafepointOption makes a JVM log its pauses, whichever collector it uses.
-const SafepointOption = "-Xlog:safepoint:file=safepoint.log"
+// SafepointOption makes a JVM log its pauses, whichever collector it uses. A JVM that cannot write its log does not start, so
+// the file is in a directory that any service can write to, and has the process ID in its name.
+const SafepointOption = "-Xlog:safepoint:file=/tmp/safepoint-%p.log (Java 9 or later)"
 
-func readJVMLog(f *file, names []string, p Purpose) (reading, error) {
+func readJVMLog(f *file, names []string, _ Purpose) (reading, error) {
 	if !hasPauses(f.text) {
 		return reading{}, f.errorf(0, "is the log of a JVM, but has no pause, as with ZGC's -Xlog:gc; start the JVM with %s",
 			SafepointOption)
-	}
-	if p == Delay || p == Fsync {
-		f.warn("has pauses of a JVM, but this key is not a pause; check the name of the file")
 	}
 	if hasSafepoints(f.text) {
 		return f.readLog(reading{format: FormatJVMLog, name: "safepoints", unit: "ms"}, safepoint, names)

@@ -1,8 +1,9 @@
-// Package measured reads the files in which users have their measurements: the output of ping, mtr and fio,
-// Prometheus metrics, logs and tables. Reading has three steps. The file clean.go cleans the text, format.go
+// Package measured reads the files in which users have their measurements: the output of ping, mtr and fio, Prometheus
+// metrics, logs, tables and published values. Reading has three steps. The file clean.go cleans the text, format.go
 // recognizes its format, and the file of that format parses it into spans of times.
 //
-// A reader uses a field, reports that it does not use the field, or refuses the file. Each error names the
+// A reader accepts a file only if it has a sign of its format, and only for the purpose that this format measures.
+// It uses a field, reports that it does not use the field, or refuses the file. Each error names the
 // file, the cause and a remedy. docs/reference/files.md has the rules.
 //
 // Package textfile decodes the bytes. A reader ignores what copying adds to a file,
@@ -46,6 +47,13 @@ const (
 	Fsync         // duration of an fsync
 	Pause         // length of a pause of a process
 )
+
+// purposes names the times of each purpose, and says how to measure them.
+var purposes = map[Purpose]struct{ times, remedy string }{
+	Delay: {"round trips", pingRemedy},
+	Fsync: {"disk latencies", "use etcd's /metrics, or run " + FioCommand},
+	Pause: {"pauses", "use a table of pauses, etcd's /metrics, or the log of a JVM with " + SafepointOption},
+}
 
 // PurposeOf returns the purpose of the file that a key of a scenario names, such as "link[0].delay".
 func PurposeOf(key string) Purpose {
@@ -98,15 +106,18 @@ type reading struct {
 
 // Read returns the times in text, which is the content of the file that r names.
 func Read(r Reference, text string, p Purpose) (*Samples, error) {
-	return readSamples(r, text, p, false)
-}
-
-func readSamples(r Reference, text string, p Purpose, stored bool) (*Samples, error) {
-	f, err := clean(r.File, text, stored)
+	f, err := clean(r.File, text, false)
 	if err != nil {
 		return nil, err
 	}
-	x, err := f.recognize().parse(f, r.Names, p)
+	return f.samples(f.recognize(p), r, p)
+}
+
+func (f *file) samples(kind format, r Reference, p Purpose) (*Samples, error) {
+	if err := f.checkPurpose(kind, p); err != nil {
+		return nil, err
+	}
+	x, err := kind.parse(f, r.Names, p)
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +131,8 @@ func readSamples(r Reference, text string, p Purpose, stored bool) (*Samples, er
 		s.ranges = x.spans
 	}
 	switch {
+	case x.roundTrip && (p == Fsync || p == Pause) && len(r.Names) == 0 && !f.stored:
+		return nil, f.errorf(0, "has round trips instead of %s; %s", purposes[p].times, purposes[p].remedy)
 	case r.Half || !x.roundTrip:
 	case p != Delay:
 		f.warn("has round trips of a network, but this key is not a delay; check the name of the file")

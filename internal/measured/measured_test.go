@@ -87,7 +87,7 @@ func TestRoundTripsAreHalvedOnceForADelay(t *testing.T) {
 	}{
 		{ping, false, Delay, 4, ""},
 		{ping, true, Delay, 4, ""},
-		{ping, false, Fsync, 8, "this key is not a delay"},
+		{ping, false, Other, 8, "this key is not a delay"},
 		{"rtt_ms\n8\n", false, Delay, 4, "use samples(x)/2 to confirm"},
 		{"rtt_ms\n8\n", true, Delay, 4, ""},
 		{"# round trips in ms\n8\n", false, Delay, 4, "has round trips"},

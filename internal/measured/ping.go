@@ -28,20 +28,24 @@ var (
 	windowsCounts = newPattern(`= ?(\d{1,12})[^\d=]+= ?(\d{1,12})[^\d=]+= ?(\d{1,12})`)
 )
 
-// isPing reports whether text has a reply or the summary of ping.
-func isPing(text string) bool {
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		timed := pingTime.MatchString(line) || otherUnit.MatchString(line) && pingReplySign.MatchString(line)
-		if timed && (pingReplySign.MatchString(line) || addressIn(line) != "") || strings.Contains(line, "icmp_seq=") ||
-			unixCounts.MatchString(line) || unixTimes.MatchString(line) || windowsCounts.MatchString(line) && (timed || strings.Contains(line, "%")) {
-			if pingReplySign.MatchString(line) || !percentileName.MatchString(line) { // not "med=2ms p(95)=6ms" of a load generator
-				return true
-			}
-		}
-	}
-	return false
+// An address and a time are no evidence of ping, because any log has them.
+const (
+	unixReply    = `icmp_(seq|req)=\d|\bseq=\d+ (ttl|hlim)=\d|^\s*(\d+ \pL.*=\d+ )?(?i:ttl)=\d+ \pL+=`
+	windowsReply = `[=<] ?\d+ ?[\pL\pM]+\.? TTL=\d`
+	unixSign     = `^PING \S+ ?\(|^\s*\d+ packets transmitted, |^\s*(rtt|round-trip) .*/.*= [\d.,]+/`
+	windowsSign  = `^\s*Minimum = \d+ ?ms, |^\s*\pL+ ?[:：]([^\d=\n]+= \d+){3}[,\s]*[(（][^\d\n]{0,12}\d`
+)
+
+// windowsReply6 returns the pattern of a reply over IPv6. It has no TTL, so only the word before the time tells it from a log.
+func windowsReply6(word string) string {
+	return `^\s*(\pL+ ){0,2}[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.%]+[\pL ]{0,12}: (` + word + `) ?[=<]\d+ ?(ms?|мс) *$`
 }
+
+var (
+	pingReply = newPattern(strings.Join([]string{unixReply, windowsReply, windowsReply6(`\pL+`)}, "|"))
+	pingSign  = newPattern("(?m)" + strings.Join([]string{unixReply, windowsReply, unixSign, windowsSign,
+		windowsReply6("time|Zeit|temps|tiempo|tempo|durata|время|时间|時間|시간")}, "|"))
+)
 
 // addressIn returns the first IP address in a line, or "".
 func addressIn(line string) string {
@@ -185,6 +189,9 @@ func (p *pingParser) parseLine(number int, line string) error {
 		address = addressIn(line)
 	}
 	if len(times) == 1 && (address != "" || pingReplySign.MatchString(line) || pingSequence.MatchString(line)) {
+		if sender == "" && !p.stored && !pingReply.MatchString(line) {
+			return p.errorf(number, "%.60q has a time, but is not a reply of ping; remove the line", line)
+		}
 		return p.addReply(number, line, address, times[0])
 	}
 	if len(times) == 3 && address == "" { // Windows prints minimum, maximum and mean

@@ -66,6 +66,8 @@ Ping-Statistik für 2001:db8::2:
 Ca. Zeitangaben in Millisek.:
     Minimum = 10ms, Maximum = 60ms, Mittelwert = 30ms
 `
+	onePing     = "64 bytes from 2001:db8::2: icmp_seq=1 ttl=52 time=10.0 ms\n"
+	oneReply    = "ping, 2001:db8::2, 1 time in ms, median 10 ms, 99th percentile 10 ms, 0 lost (0%)"
 	threeOfFour = ", 3 times in ms, median 20 ms, 99th percentile 60 ms, 1 lost (25%)"
 )
 
@@ -87,6 +89,16 @@ var pingExamples = []example{
 	{name: "PowerShell", text: littleEndian(withPrefix("01.02.2026 10:11:12 - ", germanPing)), want: "ping, db2.example" + threeOfFour},
 	{name: "code page 850", text: strings.ReplaceAll(germanPing, "ü", "\x81"), want: ":1: the file is not UTF-8"},
 	{name: "Russian", text: strings.NewReplacer("time", "время", "ms TTL", "мс TTL").Replace(windowsPing + windowsSummary), want: "ping, db2.example" + threeOfFour},
+	{name: "Czech", text: strings.NewReplacer("icmp_seq=", "pořadí=", "ttl", "TTL", "time", "čas").Replace(onePing),
+		want: oneReply},
+	{name: "IPv6 in French", text: "Réponse de 2001:db8::2 : temps=10 ms\n", want: oneReply},
+	{name: "IPv6 in Chinese", text: "来自 2001:db8::2 的回复: 时间=10ms\n", want: oneReply},
+	{name: "IPv6 in Japanese", text: "2001:db8::2 からの応答: 時間 =10ms\n", want: oneReply},
+	{name: "IPv6 in Dutch", want: oneReply,
+		text: "Antwoord van 2001:db8::2: tijd=10 ms\n" +
+			"    Pakketten: verzonden = 1, ontvangen = 1, verloren = 0\n    (0% verlies).\n"},
+	{name: "a line of a log", text: onePing + "INFO peer 2001:db8::2 has timeout = 9000 ms\n",
+		want: `line 2: "INFO peer 2001:db8::2 has timeout = 9000 ms" has a time, but is not a reply of ping`},
 	{name: "below 1 ms", text: "Reply from 192.0.2.2: bytes=32 time<1ms TTL=128\nRespuesta desde 192.0.2.2: bytes=32 tiempo<1m TTL=128\n", want: "ping, 192.0.2.2, 2 times in ms, median 0.5 ms, 99th percentile 0.99 ms, 0 lost (0%)"},
 	{name: "only the summary", text: windowsSummary, want: "ping, 192.0.2.2, 4 times in ms, median 26.67 ms, 99th percentile 59.25 ms, 0 lost (0%)", warning: "has only the summary"},
 	{name: "two runs", text: linuxPing + linuxSummary + busyBoxPing, want: "ping, db2.example, 6 times in ms, median 20 ms, 99th percentile 60 ms, 2 lost (25%)"},

@@ -287,25 +287,17 @@ func (p *page) obvious(all []*series, purpose Purpose) ([]*series, error) {
 	if times := filter(all, func(s *series) bool { return p.unitOf(s.metric) != 0 }); times != nil {
 		all = times
 	}
-	if purpose == Other || all[0].metric == "" {
-		return all, nil
-	}
 	metrics := namesOf(all, func(s *series) string { return s.metric })
-	switch {
-	case purpose == Delay && len(metrics) > 1:
-		return nil, p.errorf(0, "has no metric of round trips; %s. If a metric does measure the delay, use %v. It has %s",
-			pingRemedy, Reference{File: p.name, Names: []string{"NAME"}}, list(metrics))
-	case purpose == Delay:
-		p.warn("has no usual metric for this key, so %s is used; use %v to confirm this, or %s",
-			metrics[0], Reference{File: p.name, Names: metrics}, pingRemedy)
+	if purpose == Other || all[0].metric == "" || p.stored && len(metrics) == 1 {
 		return all, nil
-	case len(metrics) > 1:
-		return nil, p.errorf(0, "lacks the metric %s; save the whole output of /metrics. If another metric measures the same, use %v. It has %s",
-			usualMetrics[purpose], Reference{File: p.name, Names: []string{"NAME"}}, list(metrics))
 	}
-	p.warn("has no usual metric for this key (%s), so %s is used; use %v to confirm this",
-		usualMetrics[purpose], metrics[0], Reference{File: p.name, Names: metrics})
-	return all, nil
+	named := Reference{File: p.name, Names: []string{"NAME"}}
+	if purpose == Delay {
+		return nil, p.errorf(0, "has no metric of round trips; %s. If a metric does measure the delay, use %v. It has %s",
+			pingRemedy, named, list(metrics))
+	}
+	return nil, p.errorf(0, "lacks the metric %s; save the whole output of /metrics. "+
+		"If another metric measures the same, use %v. It has %s", usualMetrics[purpose], named, list(metrics))
 }
 
 // matching returns the series that match the first pattern with any match.

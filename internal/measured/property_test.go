@@ -147,7 +147,11 @@ func TestNoTimeAndNoCountIsDropped(t *testing.T) {
 				counts = append(counts, 1+r.IntN(pick(r, 9, 9999, 9999999)))
 			}
 			text, sums := generators[name](drawStyle(r), times, counts)
-			s, err := readSamples(Reference{File: "x_lat.1.log"}, text, Other, true) // random percentiles can skip the median
+			var s *Samples
+			f, err := clean("x_lat.1.log", text, true) // random percentiles can skip the median
+			if err == nil {
+				s, err = f.samples(f.recognize(Other), Reference{File: f.name}, Other)
+			}
 			if err != nil {
 				t.Fatalf("%s: cannot read the generated text: %v\n%s", name, err, text)
 			}

@@ -47,8 +47,10 @@ func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
 	if err != nil {
 		return nil, err
 	}
-	if program := f.recognize().program; program != "" {
-		return nil, f.errorf(0, `is the output of %s, which has no regions; use delay = "%v" instead, in [network] or in a [[link]]`, program, Reference{File: f.name})
+	if kind := f.recognize(Delay); kind.program != "" {
+		return nil, cmp.Or(f.checkPurpose(kind, Delay), f.errorf(0,
+			`is the output of %s, which has no regions; use delay = "%v" instead, in [network] or in a [[link]]`,
+			kind.program, Reference{File: f.name}))
 	}
 	t, err := f.parseTable()
 	if err != nil {

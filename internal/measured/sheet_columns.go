@@ -78,6 +78,10 @@ func (s *sheet) findColumns(names []string) error {
 	}
 	weights := filter(free, func(i int) bool { return weightKindOf(s.header.cells[i]) != noWeight && !(i == 0 && s.isIndex(i)) })
 	if len(found) == 0 && len(s.header.cells) > 1 {
+		if !s.stored && (isMatrix(s.header, s.body) || s.listsPairs()) {
+			return s.errorf(0, "has the times between several places; use it as network.rtt or --rtt, "+
+				"or name a column to use all its times, as in %v", Reference{File: s.name, Names: []string{"NAME"}})
+		}
 		column, err := s.findTimes(filter(free, func(i int) bool { return !slices.Contains(weights, i) }))
 		if err != nil {
 			return err
@@ -101,6 +105,19 @@ func (s *sheet) findColumns(names []string) error {
 		return err
 	}
 	return s.reportUnused(filter(free, func(i int) bool { return i != s.timeColumn && i != s.weightColumn && i != s.lowColumn }), len(names) > 0)
+}
+
+// isMatrix reports whether several names in a header also begin a row.
+func isMatrix(header row, body []row) bool {
+	labels := namesOf(body[:min(len(body), MaxColumns)], func(r row) string { return r.cells[0] })
+	return len(filter(header.cells, func(name string) bool { return name != "" && slices.Contains(labels, name) })) > 1
+}
+
+// listsPairs reports whether the rows have different sources or destinations.
+func (s *sheet) listsPairs() bool {
+	from, to := slices.IndexFunc(s.header.cells, sourceWords.in), slices.IndexFunc(s.header.cells, destinationWords.in)
+	return from >= 0 && to >= 0 && from != to && !isValue(s.body[0].at(from)) && !isValue(s.body[0].at(to)) &&
+		slices.ContainsFunc(s.body, func(r row) bool { return r.at(from) != s.body[0].at(from) || r.at(to) != s.body[0].at(to) })
 }
 
 // findTimes returns the only column of times among the given columns.
@@ -132,14 +149,23 @@ func (s *sheet) findTimes(columns []int) (int, error) {
 		})
 	}
 	switch {
-	case len(times) == 1:
+	case len(times) == 1 && (s.stored || !s.endsInterval(times[0])):
 		return times[0], nil
+	case len(times) == 1:
+		return 0, s.errorf(s.header.line, "%.60q says when something ended, not how long it took; "+
+			"add a column such as latency_ms", name(times[0]))
 	case len(columns) == 0:
 		return 0, s.errorf(s.header.line, "no column below %.80q has times; name the column in samples(), and give it a unit, as in delay_ms", s.header.text)
 	case len(times) == 0:
 		times = columns
 	}
 	return 0, &AmbiguousError{File: s.name, What: "columns", Names: namesOf(times, name)}
+}
+
+// endsInterval reports whether a column is like end_ms, beside a column start_ms.
+func (s *sheet) endsInterval(column int) bool {
+	start := strings.Replace(strings.ToLower(s.header.cells[column]), "end", "start", 1)
+	return !slices.Contains([]int{-1, column}, s.index(start))
 }
 
 // reportUnused names the columns that are not used. It refuses a table that looks like a histogram whose

@@ -76,7 +76,7 @@ func (s *sheet) findData(names []string) (header, first int) {
 	header, belowTimes := -1, false
 	for i, r := range s.rows {
 		switch {
-		case belowTimes && isDamagedData(r, s.rows[header]):
+		case belowTimes && (isDamagedData(r, s.rows[header]) || !s.stored && slices.ContainsFunc(r.cells, cellError.MatchString)):
 			return header, i
 		case isHeader(r):
 			header, belowTimes = i, namesTime(r)

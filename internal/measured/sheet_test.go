@@ -67,6 +67,7 @@ var columnExamples = []example{
 	{name: "unknown unit in the first time", text: "5 min\n7 s\n", want: `line 1: "5 min" is not a time`},
 	{name: "words in the first time", text: "delay_ms\nabout 12\n10\n", want: `line 2: "about 12" is not a time`},
 	{name: "error of a formula", text: "delay_ms\n#DIV/0!\n10\n", want: `line 2: "#DIV/0!" is not a time`},
+	{name: "error in a second column", text: "host,delay_ms\na,#DIV/0!\nb,10\n", want: `line 2: "#DIV/0!" is not a time`},
 	{name: "negative", text: "delay_ms\n-1\n", want: `line 2: "-1" is not a time between 0 and a day`},
 	{name: "multiple of a unit", text: "delay (0.1 ms)\n9\n", want: `line 1: "delay (0.1 ms)" names a multiple of a unit`},
 	{name: "rate", text: "MB/s\n9\n", want: `line 2: "9" has no unit`},

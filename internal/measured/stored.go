@@ -2,23 +2,36 @@ package measured
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/spreadsheet"
+	"raftzab/internal/text/textfile"
 )
 
-// Results store the text of their tables. Version 1.0 read each table literally, and so accepted some that
-// Read refuses. This file keeps such results readable.
+// Results store the text of their files, and earlier versions accepted some that Read refuses: 1.0 read each table
+// literally, and up to 1.8, any line with an address and a time passed for a reply of ping. This file keeps such results
+// readable.
 
 // ReadStored is like Read, for a file that is stored with results. If Read refuses the file, ReadStored reads
-// it literally, and the refusal becomes a warning.
+// it as an earlier version did, and the refusal becomes a warning.
 func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
-	s, refusal := readSamples(r, text, p, true)
+	f, refusal := clean(r.File, text, true)
 	if refusal == nil {
-		return s, nil
+		asPing := *f
+		s, err := f.samples(f.recognize(p), r, p)
+		if err == nil {
+			return s, nil
+		}
+		refusal = err
+		if s, err := asPing.samples(pingFormat, r, p); err == nil {
+			s.Warnings = append(s.Warnings, refusal.Error())
+			return s, nil
+		}
 	}
 	spans := parseLiterally(text).spans(r.Names)
 	if totalWeight(spans) == 0 {
@@ -28,6 +41,30 @@ func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
 	return &Samples{Description: description, Count: int64(totalWeight(spans)), Median: median(spans), P99: quantile(spans, 0.99),
 		Halved: r.Half, Distribution: distribution(cmp.Or(r.written, r.String()), spans, r.Half)}, nil
 }
+
+// ReadStoredPoints is like ReadPoints, for the copy in a results directory. If ReadPoints refuses the file, the refusal becomes
+// a warning, and the rows with plain numbers count.
+func ReadStoredPoints(name string, data []byte, rows []string) *Points {
+	text := string(textfile.Stored(data))
+	p, refusal := ReadPoints(name, text, rows)
+	if refusal == nil {
+		return p
+	}
+	p = &Points{Description: Description{File: name, Warnings: []string{refusal.Error()}}}
+	for _, cells := range parseLiterally(commentLine.ReplaceAllString(text, "")).rows {
+		r := row{cells: cells}
+		switch x, y := number.Parse(r.at(1)), number.Parse(r.at(2)); {
+		case math.IsNaN(y):
+		case rows != nil:
+			p.All = append(p.All, Point{Series: r.at(0), Row: r.at(1), Y: y})
+		case !math.IsNaN(x):
+			p.All = append(p.All, Point{Series: r.at(0), X: x, Y: y})
+		}
+	}
+	return p
+}
+
+var commentLine = newPattern(`(?m)^#.*\n`)
 
 // A literalTable has the cells of a CSV file or of a Markdown page, without empty rows.
 type literalTable struct {

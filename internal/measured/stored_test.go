@@ -31,3 +31,31 @@ func TestRefusedTablesOfStoredResultsAreReadLiterally(t *testing.T) {
 		t.Error("a table without times is accepted")
 	}
 }
+
+// Version 1.8 accepted these files. The means are those that it used.
+func TestMisreadFilesOfStoredResultsKeepTheirTimes(t *testing.T) {
+	for _, c := range []struct {
+		text    string
+		purpose Purpose
+		mean    time.Duration
+	}{
+		{quietZooKeeper, Fsync, 10 * time.Second},
+		{quietZooKeeper, Delay, 5 * time.Second},
+		{onePing + "INFO peer 2001:db8::2 has timeout = 30 ms\n", Delay, 10 * time.Millisecond},
+		{onePing, Fsync, 10 * time.Millisecond},
+		{jvmLog, Delay, 20 * time.Millisecond},
+		{etcdLog, Pause, 2 * time.Second},
+		{"a_ms{quantile=\"0\"} 2\na_ms{quantile=\"1\"} 2\n", Fsync, 2 * time.Millisecond},
+		{history, Delay, 25 * time.Millisecond},
+		{"from,to,rtt_ms\neu,us,80\neu,ap,120\n", Fsync, 100 * time.Millisecond},
+		{chattyLog, Fsync, 6 * time.Millisecond},
+	} {
+		if s, err := Read(Reference{File: "x"}, c.text, c.purpose); err == nil {
+			t.Errorf("%q is read as %v", c.text, s)
+		}
+		s, err := ReadStored(Reference{File: "x"}, c.text, c.purpose)
+		if err != nil || time.Duration(s.Distribution.Mean()) != c.mean {
+			t.Errorf("ReadStored(%q) = %v (error %v), want the mean %v", c.text, s, err, c.mean)
+		}
+	}
+}

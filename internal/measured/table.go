@@ -81,6 +81,9 @@ func (f *file) parseTable() (*table, error) {
 	} else {
 		t.separator = findSeparator(lines)
 	}
+	if t.separator == 0 && f.hasColumns {
+		t.separator = ','
+	}
 	if err := t.splitRows(lines); err != nil {
 		return nil, err
 	}
