@@ -31,6 +31,8 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	row("size of a scenario file", "%v MiB", maxFileSize>>20)
 	row("a [file with measurements](files.md)", "%v MiB and %v lines; in a table, %v MiB, %v columns and %v bytes per line",
 		measured.MaxSize>>20, measured.MaxLines, measured.MaxTableSize>>20, measured.MaxColumns, measured.MaxLineSize)
+	row("a file with [published values](files.md#published-values)", "as for a table of measurements, and %v values",
+		measured.MaxPoints)
 	row("nested brackets", "%v", maxNesting)
 	row("name of a key, with its section", "%v parts and %v bytes", maxKeyParts, maxKeyLength)
 	row("one text or number", "%v bytes", maxValueLength)

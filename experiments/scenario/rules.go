@@ -1,12 +1,9 @@
 package scenario
 
 import (
-	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"raftzab"
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
 	"raftzab/plots/figure"
@@ -79,19 +76,12 @@ func (f *source) compile(o Options) {
 		for _, p := range fig.Ignored() {
 			f.r.warn(x.originOf(join(path, p.Key), -1), p.Text)
 		}
-		if fig.Published != "" && !f.detached {
-			text, err := fs.ReadFile(raftzab.Beside(f.path), fig.Published)
-			if _, problem := fig.ParsePublished(text); problem != nil {
-				f.r.warn(x.originOf(path+".published", -1), problem.Error())
-			}
-			if err != nil {
-				f.r.add(x.originOf(path+".published", -1), "the file %s does not exist; put it into the scenario's directory", fig.Published)
-			}
-			f.warnIfOutside(filepath.Join(filepath.Dir(f.path), fig.Published))
-		}
 		if slices.ContainsFunc(x.doc.Figures[:i], func(o figure.Figure) bool { return o.Name == fig.Name }) {
 			f.r.add(x.originOf(path+".name", -1), "%q is listed twice; give each figure its own name", fig.Name)
 		}
+	}
+	if len(f.r.errors) == 0 && !f.detached {
+		x.checkPublished()
 	}
 	if len(f.r.errors) == 0 && x.hasStyle() {
 		x.checkStyle()

@@ -1,79 +1,94 @@
 package figure
 
 import (
-	"bytes"
-	"encoding/csv"
+	"cmp"
 	"fmt"
-	"io"
-	"math"
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/number"
-	"raftzab/internal/text/textfile"
+	"raftzab/internal/measured"
 )
-
-// A PublishedValue is a row of the file that the key published names.
-type PublishedValue struct {
-	Series string
-	X      string // a number, or for the mark dots the value of a row
-	Y      float64
-}
-
-// meanKeyword is the text in the y column of a row that holds a published mean. That row is not drawn,
-// because a mean is not a point of a curve.
-const meanKeyword = "mean"
-
-// ParsePublished reads the columns series, x and y, which commas, semicolons or tabs separate. The first row can be a header.
-// It returns no values for the marks that draw none.
-func (f *Figure) ParsePublished(text []byte) (all []PublishedValue, err error) {
-	if !slices.Contains(marksWithPublished, f.Mark) {
-		return nil, nil
-	}
-	text, err = textfile.Decode(f.Published, text)
-	if err != nil {
-		return nil, err
-	}
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	table := csv.NewReader(bytes.NewReader(text))
-	table.Comment, table.Comma = '#', separatorIn(text)
-	table.FieldsPerRecord = -1
-	for isFirst := true; ; {
-		row, err := table.Read()
-		if err == io.EOF {
-			return all, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w; use three columns: the series, x and y", f.Published, err)
-		}
-		for i := range row {
-			row[i] = strings.TrimSpace(row[i])
-		}
-		line, _ := table.FieldPos(0)
-		switch {
-		case strings.Join(row, "") == "":
-			continue
-		case len(row) < 3 || strings.Join(row[3:], "") != "":
-			return nil, fmt.Errorf("%s:%d has %d columns; use three: the series, x and y", f.Published, line, len(row))
-		case !math.IsNaN(number.Parse(row[2])) && (f.Mark == Dots || !math.IsNaN(number.Parse(row[1]))):
-			all = append(all, PublishedValue{row[0], row[1], number.Parse(row[2])})
-		case !isFirst && row[2] != meanKeyword:
-			return nil, fmt.Errorf("%s:%d: %q and %q are not two numbers; use the series, x and y", f.Published, line, row[1], row[2])
-		}
-		isFirst = false
-	}
-}
 
 var marksWithPublished = []string{Line, Dots, CDF}
 
-// separatorIn returns the separator that the first row has twice.
-func separatorIn(text []byte) rune {
-	for line := range strings.Lines(string(text)) {
-		for _, r := range ",;\t" {
-			if line[0] != '#' && strings.Count(line, string(r)) >= 2 {
-				return r
+// Published holds the values in the file that the key published names. Their series and rows are spelled as in the figure.
+type Published struct {
+	Points   []measured.Point
+	Warnings []string
+
+	series, rows []string // that the figure can have; only the mark dots has rows
+}
+
+// ReadPublished parses the published values of f. It returns none for the marks that draw none, and reads no trials. The copy
+// in a results directory is never rejected.
+func (s *Source) ReadPublished(f *Figure, text []byte, isCopy bool) (p Published, err error) {
+	if !slices.Contains(marksWithPublished, f.Mark) {
+		return p, nil
+	}
+	planned := *s
+	planned.planned = true
+	for _, group := range f.groups() {
+		l, _ := s.layoutOf(f, group) // Figure.Check reports an invalid condition.
+		for _, place := range planned.placements(l.cells, l) {
+			p.series = appendNew(p.series, s.newSeries(f, l, place, variationOf([]placement{place})).PublishedName())
+			if f.Mark == Dots {
+				p.rows = appendNew(p.rows, place.x)
 			}
 		}
 	}
-	return ','
+	if p.series == nil {
+		return p, nil
+	}
+	var file *measured.Points
+	if isCopy {
+		file = measured.ReadStoredPoints(f.Published, text, p.rows)
+	} else {
+		file, err = measured.ReadPoints(f.Published, string(text), p.rows)
+	}
+	if err != nil {
+		return p, err
+	}
+	p.Points, p.Warnings = file.All, file.Warnings
+	for i, v := range p.Points {
+		p.Points[i].Series, p.Points[i].Row = spelledAs(p.series, v.Series), spelledAs(p.rows, v.Row)
+	}
+	return p, nil
+}
+
+// PublishedName returns the name of s in a file of published values.
+func (s Series) PublishedName() string { return cmp.Or(s.Key, s.System) }
+
+// spelledAs returns the name that differs from the given one only in case, or else the given one.
+func spelledAs(names []string, name string) string {
+	i := slices.IndexFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
+	if i < 0 || slices.Contains(names, name) {
+		return name
+	}
+	return names[i]
+}
+
+// Undrawn describes the values of a file that none of its figures has a place for, or returns "".
+func Undrawn(file string, figures []Published) string {
+	var series, rows []string
+	drawn := map[int]bool{} // by line
+	for _, p := range figures {
+		series, rows = append(series, p.series...), append(rows, p.rows...)
+		for _, v := range p.Points {
+			if slices.Contains(p.series, v.Series) && (p.rows == nil || slices.Contains(p.rows, v.Row)) {
+				drawn[v.Line] = true
+			}
+		}
+	}
+	for _, p := range figures {
+		if i := slices.IndexFunc(p.Points, func(v measured.Point) bool { return !drawn[v.Line] }); i >= 0 {
+			v := p.Points[i]
+			kind, name, names := "series", v.Series, series
+			if slices.Contains(series, v.Series) {
+				kind, name, names = "row", v.Row, rows
+			}
+			return fmt.Sprintf("%s, line %d: no figure has the %s %.60q, so its values are not drawn; use one of %q",
+				file, v.Line, kind, name, slices.Compact(slices.Sorted(slices.Values(names))))
+		}
+	}
+	return ""
 }

@@ -21,6 +21,7 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/warning"
 	"raftzab/internal/files/owned"
+	tables "raftzab/internal/measured"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
@@ -253,11 +254,11 @@ func (r *Request) readPublished(f *figure.Figure) (text []byte, isCopy bool, err
 		return nil, false, fs.ErrNotExist
 	}
 	if r.Scenario != nil && r.Beside != nil {
-		if text, err := fs.ReadFile(r.Beside, f.Published); !errors.Is(err, fs.ErrNotExist) {
+		if text, err := tables.ReadBytes(r.Beside, f.Published); !errors.Is(err, fs.ErrNotExist) {
 			return text, false, err
 		}
 	}
-	text, err = owned.Dir(r.Dir).Read(filepath.Base(f.Published))
+	text, err = tables.ReadBytes(owned.Dir(r.Dir), filepath.Base(f.Published))
 	return text, true, err
 }
 

@@ -1,20 +1,17 @@
 package marks
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"image/color"
 	"io/fs"
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/internal/text/number"
-	"raftzab/internal/text/textfile"
+	tables "raftzab/internal/measured"
 	"raftzab/plots/figure"
 )
 
@@ -63,20 +60,21 @@ func (b *builder) addPublished() error {
 	if err != nil {
 		return fmt.Errorf("published values: %w", err)
 	}
-	if isCopy {
-		text = textfile.Stored(text)
+	values, err := b.source.ReadPublished(b.f, text, isCopy)
+	p := b.chart
+	if isCopy { // otherwise the scenario's check has shown them
+		for _, text := range values.Warnings {
+			p.warnf("%s", text)
+		}
 	}
-	values, err := b.f.ParsePublished(text)
-	p, names := b.chart, []string(nil)
-	for _, v := range values {
+	for _, v := range values.Points {
 		before := len(p.published)
 		for i := range p.panels {
 			for j := range p.panels[i].Series {
 				s := &p.panels[i].Series[j]
-				names = distinct(append(names, cmp.Or(s.Key, s.System)))
 				// In a shared panel, the key of a series includes its measure.
 				isFirst := b.f.Y != "" || s.Expression != "" || p.panels[i].Expressions[0] == b.f.Measures[0]
-				if x := p.placeOf(v, s); isFirst && cmp.Or(s.Key, s.System) == v.Series && !math.IsNaN(x) {
+				if x := p.placeOf(v, s); isFirst && s.PublishedName() == v.Series && !math.IsNaN(x) {
 					p.published = append(p.published, cross{x, v.Y, styleOf(s, p.systems).line.Color, i, s})
 				}
 			}
@@ -85,18 +83,15 @@ func (b *builder) addPublished() error {
 			p.remarks.PublishedOfOthers++
 		}
 	}
-	if values != nil && p.published == nil {
-		p.warnf("no row of %s fits the figure; in its first column, use %s", b.f.Published, strings.Join(names, " or "))
-	}
 	return err
 }
 
 // placeOf returns the Point.X of a published value in a series, or NaN if the series lacks its row.
-func (p *chart) placeOf(v figure.PublishedValue, s *figure.Series) float64 {
+func (p *chart) placeOf(v tables.Point, s *figure.Series) float64 {
 	if p.f.Mark != figure.Dots {
-		return number.Parse(v.X)
+		return v.X
 	}
-	if i := slices.IndexFunc(s.Points, func(x figure.Point) bool { return x.Row == v.X }); i >= 0 {
+	if i := slices.IndexFunc(s.Points, func(x figure.Point) bool { return x.Row == v.Row }); i >= 0 {
 		return s.Points[i].X
 	}
 	return math.NaN()
