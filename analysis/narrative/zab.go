@@ -15,7 +15,7 @@ func (t *teller) looked(id NodeID, until Time) []episode.Event {
 	return t.events(func(e episode.Event) bool { return e.Kind == protocols.RoundBegan && e.Node == id && e.At <= until })
 }
 
-// zabTimer returns the span of a timer that is no heartbeat. It has no cause if the step does not show what the timer was for.
+// zabTimer classifies a timer other than the heartbeat by the step it triggered. The cause is empty if that step does not tell.
 func (t *teller) zabTimer(w *episode.Wait, period interval) span {
 	switch looks := w.Role == protocols.Candidate; {
 	case w.Has(protocols.RoleChanged) && looks && len(t.looked(w.Node, w.To)) <= 1:
@@ -28,7 +28,8 @@ func (t *teller) zabTimer(w *episode.Wait, period interval) span {
 	case w.Has(protocols.RoleChanged):
 		return t.finalWait(w.Node, period)
 	case w.Sends && looks && !w.Has(protocols.RoundBegan):
-		return span{period, Repetition, fmt.Sprintf("server %d lacked a majority, and waited to repeat its vote", w.Node) + t.unheard(w.Node, w.To)}
+		text := fmt.Sprintf("server %d lacked a majority, and waited to repeat its vote", w.Node)
+		return span{period, Repetition, text + t.unheard(w.Node, w.To)}
 	case w.Sends && !looks:
 		return span{period, Connection, fmt.Sprintf("server %d could not connect to the new leader, and waited to try again", w.Node)}
 	}
@@ -113,7 +114,8 @@ func (t *teller) claimReportedRound(won episode.Event, period interval) {
 	case before.Length() < t.Settings.Zab.MinNotification.Time()-logSlack:
 		t.claim(span{before, Voting, "the servers exchanged their votes"})
 	case t.VotesUnheard > 0:
-		t.claim(span{before, Repetition, fmt.Sprintf("a server still followed the old leader when the vote of %d came, so votes had to be repeated", won.Node)})
+		t.claim(span{before, Repetition,
+			fmt.Sprintf("a server still followed the old leader when the vote of %d came, so votes had to be repeated", won.Node)})
 	}
 }
 
@@ -128,23 +130,19 @@ func (t *teller) preference(candidate NodeID, voters []NodeID, at Time) string {
 		fmt.Sprintf(": at equal epoch, its zxid %v was the newest", best.Last),
 		": at equal epoch and zxid, its myid was the highest"}
 	if t.Settings.Cluster.Shuffle {
-		reasons[2] += " in this trial's drawn order"
+		reasons[episode.ByMyid] += " in this trial's drawn order"
 	}
-	decisive := 0
+	decisive := episode.ByEpoch
 	for _, id := range voters {
 		looked := t.looked(id, at)
 		if len(looked) == 0 {
 			return ""
 		}
-		switch other := looked[len(looked)-1]; {
-		case other.OwnEpoch < best.OwnEpoch:
-		case other.OwnEpoch == best.OwnEpoch && other.Last.Less(best.Last):
-			decisive = max(decisive, 1)
-		case other.OwnEpoch == best.OwnEpoch && other.Last == best.Last && (id < candidate || t.Settings.Cluster.Shuffle):
-			decisive = 2
-		default: // an extension or a variant has decided
+		by, isBetter := best.Compare(looked[len(looked)-1].Ballot, id < candidate || t.Settings.Cluster.Shuffle)
+		if !isBetter {
 			return ""
 		}
+		decisive = max(decisive, by)
 	}
 	return reasons[decisive]
 }
@@ -154,8 +152,8 @@ func (t *teller) zabDeed(e episode.Event) string {
 	isReplaced := func(x episode.Event) bool {
 		return x.Kind == protocols.VoteCast && x.Node == e.Node && x.At > e.At && x.At-e.At <= t.moment()
 	}
-	switch {
-	case int(e.Node) > t.Settings.Cluster.Voters && e.Kind != protocols.Elected && e.Kind != protocols.Activated && e.Node != t.Read.Server:
+	switch isObserver := int(e.Node) > t.Settings.Cluster.Voters; {
+	case isObserver && e.Kind != protocols.Elected && e.Kind != protocols.Activated && e.Node != t.Read.Server:
 	case e.Kind == protocols.RoundBegan && len(t.looked(e.Node, e.At)) > 1:
 		return "gave up, and looked for a leader again"
 	case e.Kind == protocols.RoundBegan:

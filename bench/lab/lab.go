@@ -9,9 +9,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"strconv"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/episode"
 	"raftzab/internal/kv"
 	"raftzab/internal/settings"
 	"raftzab/internal/trace"
@@ -56,6 +57,7 @@ type World struct {
 	members int
 	delay   protocols.Time
 	now     protocols.Time
+	poll    *poll  // nil for Raft
 	events  []byte // JSON of the events in the current call of Run
 	err     error
 }
@@ -85,6 +87,9 @@ func Open(s *Setup) (*World, error) {
 		return nil, err
 	}
 	w := &World{members: x.Cluster.Servers(), delay: delay}
+	if catalog.Of(s.System).Protocol == "zab" {
+		w.poll = &poll{map[vote]episode.Ballot{}, map[protocols.NodeID]vote{}, x.Cluster.Shuffle}
+	}
 	w.stepper, err = run.NewStepper(cell, s.Trial, s.Probed, w.onEvent, w.onLog)
 	return w, err
 }
@@ -163,14 +168,24 @@ func (w *World) onEvent(e *trace.Event) {
 	case trace.Lost:
 		w.add(json.Marshal(delivery{e.Order, toMillis(e.At), e.Kind, e.Message, e.Text}))
 	case trace.Message:
-		text, err := e.MarshalJSON()
-		if err == nil {
-			text = append(strconv.AppendUint(append(text[:len(text)-1], `,"message":`...), uint64(e.Message), 10), '}')
-		}
-		w.add(text, err)
+		w.addWith(e, "message", e.Message)
 	default:
-		w.add(e.MarshalJSON())
+		if w.poll != nil && e.Type == protocols.VoteCast.String() {
+			w.addWith(e, "reason", w.poll.reasonFor(e, w.stepper.Status(e.Node)))
+		} else {
+			w.add(e.MarshalJSON())
+		}
 	}
+}
+
+// addWith adds an event with a field that only the page needs.
+func (w *World) addWith(e *trace.Event, name string, value any) {
+	text, err := e.MarshalJSON()
+	if err == nil {
+		field, _ := json.Marshal(value) // it has only numbers and texts
+		text = fmt.Appendf(text[:len(text)-1], ",%q:%s}", name, field)
+	}
+	w.add(text, err)
 }
 
 // A logChange is a change to a server's log. The log is cut after the entry with the ID After, and then

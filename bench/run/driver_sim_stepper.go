@@ -61,6 +61,12 @@ func (s *Stepper) Postponed() (delay Time, waits bool) {
 // Checksum returns the checksum of all events so far, computed as in [Replay].
 func (s *Stepper) Checksum() uint64 { return s.checksum() }
 
+// Status returns the status of a server that runs.
+func (s *Stepper) Status(node NodeID) protocols.Status {
+	status, _ := s.trial.sys.Status(node)
+	return status
+}
+
 // Alarm returns the time of a server's next timer, or 0 if it has none.
 func (s *Stepper) Alarm(node NodeID) Time { return s.nextWake(node) }
 

@@ -27,7 +27,7 @@ func (h *trialHandler) noteEvent(now Time, node NodeID, e *protocols.Event) {
 	x := episode.Event{At: now, Node: node, Kind: e.Kind, Role: e.Role, Phase: e.Phase, Peer: e.Peer, Epoch: e.Epoch}
 	if e.Kind == protocols.RoundBegan && h.config.Protocol == "zab" {
 		s, _ := h.sys.Status(node)
-		x.OwnEpoch, x.Last = s.Epoch, s.Last
+		x.Ballot = episode.BallotOf(s)
 	}
 	h.chronicle.events = append(h.chronicle.events, x)
 }

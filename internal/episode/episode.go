@@ -84,17 +84,14 @@ func (f *Fault) Separates(a, b NodeID) bool {
 
 // An Event is a protocols.Event with its time and its server.
 type Event struct {
-	At    Time
-	Node  NodeID
-	Kind  protocols.EventKind
-	Role  protocols.Role  `json:",omitzero"`
-	Phase protocols.Phase `json:",omitzero"`
-	Peer  NodeID          `json:",omitzero"`
-	Epoch uint64          `json:",omitzero"`
-
-	// With Zab's RoundBegan, these are the values by which the server's own vote is compared.
-	OwnEpoch uint64            `json:",omitzero"`
-	Last     protocols.EntryID `json:",omitzero"`
+	At     Time
+	Node   NodeID
+	Kind   protocols.EventKind
+	Role   protocols.Role  `json:",omitzero"`
+	Phase  protocols.Phase `json:",omitzero"`
+	Peer   NodeID          `json:",omitzero"`
+	Epoch  uint64          `json:",omitzero"`
+	Ballot                 // with Zab's RoundBegan
 }
 
 // EventKinds are the kinds of events that an episode has.

@@ -29,15 +29,12 @@ function raftReason({ at, node, peer, round, refused }, before, step, run) {
 }
 
 // zabReason follows receiveVote and Vote.beats of package zab.
-function zabReason({ at, node, peer, round }, before, step, run) {
+function zabReason({ peer, round }, before, step) {
   const m = step.parts.find((p) => p.what === "receive")?.e, heard = ballotIn(m);
   if (!heard || step.parts.some((p) => p.e.type === "RoundBegan")) return ["ownvote", round];
   if (before?.round !== round) return ["newround", m.node, round, peer];
-  const old = ballotIn(run.events.findLast((e) => e.kind === "message" && e.node === node && e.at_ms <= at && (e.at_ms < before.at || ballotIn(e)?.leader === before.peer)));
-  const change = [m.node, before.peer, peer];
-  if (old?.round !== round || old.leader !== before.peer) return ["better", ...change]; // the old vote was still waiting for the disk
-  if (heard.epoch !== old.epoch) return ["byepoch", ...change, heard.epoch, old.epoch];
-  return heard.zxid !== old.zxid ? ["byzxid", ...change, heard.zxid, old.zxid] : ["bynumber", ...change];
+  const [name, ...values] = step.parts.findLast((p) => p.e.type === "VoteCast").e.reason; // from bench/lab/votes.go
+  return [name, m.node, before.peer, peer, ...values];
 }
 
 const explain = (vote) => t("does", vote.node) + t(...vote.reason) + (vote.interrupts ? t("interrupts") : "");
