@@ -2,9 +2,7 @@ package analysis
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -59,13 +57,10 @@ type Cell struct {
 	Failed    int              // number of failed trials
 	Disturbed int              // number of live trials that other work on the machine disturbed
 
-	recorded         string      // the verdict that the recorded violations demand; see AddViolations
-	starts           map[int]int // for each live trial, the number of the start of its servers
-	probed, unprobed bool        // whether the cell has rows with and without probing clients
-
-	// These are as in the manifest. Only Cells sets them.
-	settings        json.RawMessage
-	acceptsFewReads bool
+	recorded         string        // the verdict that the recorded violations demand; see AddViolations
+	starts           map[int]int   // for each live trial, the number of the start of its servers
+	probed, unprobed bool          // whether the cell has rows with and without probing clients
+	described        *results.Cell // as in the manifest; only Cells sets it
 }
 
 // Add adds a row. The cell keeps the pointer.
@@ -98,19 +93,6 @@ func (c *Cell) Select(probed bool) []*results.Trial {
 			rows = append(rows, row)
 		}
 	}
-	return rows
-}
-
-// Ranked returns the rows that have a column, the highest value first. A bound ranks by its lower end.
-func (c *Cell) Ranked(column string) []*results.Trial {
-	rows, values := c.Select(true), map[*results.Trial]float64{}
-	for _, row := range rows {
-		values[row] = row.State(column).Low
-	}
-	rows = slices.DeleteFunc(rows, func(t *results.Trial) bool { return math.IsNaN(values[t]) })
-	slices.SortFunc(rows, func(a, b *results.Trial) int {
-		return cmp.Or(cmp.Compare(values[b], values[a]), cmp.Compare(a.Trial, b.Trial))
-	})
 	return rows
 }
 
@@ -169,13 +151,12 @@ func (c *Cell) sample(column string, probed bool) Sample {
 	var values, prolonged []Range
 	var trials []int
 	rows := c.Select(probed || results.ColumnOf(column).Probes)
-	isChance := column == "stale_time_ms" && c.settings != nil && !c.acceptsFewReads && HasFewReads(rows, settings.Of(c.settings))
-	if Measures(rows, column) && !isChance {
+	if Measures(rows, column) && !IsChance(c.described, rows, column) {
 		for _, row := range rows {
 			if x := RangeOf(row, column); !x.IsAbsent() {
 				values = append(values, x)
 				trials = append(trials, row.Trial)
-				if c.settings != nil && slices.Contains(RunningTotals, column) && NotRecovered(row, settings.Of(c.settings)) {
+				if c.described != nil && slices.Contains(RunningTotals, column) && NotRecovered(row, settings.Of(c.described.Settings)) {
 					x = RangeOf(Prolonged{row}, column)
 				}
 				prolonged = append(prolonged, x)
@@ -228,7 +209,7 @@ func (c *Cell) CountDisturbed(rule disturbance.Rule) {
 func Cells(d *results.Data) []*Cell {
 	var cells []*Cell
 	for _, c := range d.Manifest.Cells {
-		cells = append(cells, &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}, settings: c.Settings, acceptsFewReads: c.AcceptsFewReads})
+		cells = append(cells, &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}, described: &c})
 	}
 	known := byKey(cells)
 	var cell *Cell

@@ -1,14 +1,22 @@
 package analysis
 
 import (
+	"slices"
 	"time"
 
+	"raftzab/internal/column"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
 
 // FewReadsReason explains [HasFewReads], and says what to change.
 const FewReadsReason = "hardly any read met a recent write to its key; raise workload.rate or observe, or lower workload.keys"
+
+// IsChance reports whether some columns include a staleness window for which the rows of a cell have too few reads. The cell
+// can be nil.
+func IsChance(c *results.Cell, rows []*results.Trial, columns ...string) bool {
+	return c != nil && !c.AcceptsFewReads && slices.Contains(columns, column.StalenessWindow) && HasFewReads(rows, settings.Of(c.Settings))
+}
 
 // HasFewReads reports whether some trials saw few stale reads, and would not have seen more if followers lagged by one message
 // delay. Their staleness is then mostly chance, and usually 0.

@@ -17,20 +17,28 @@ type Stall struct {
 // IsCensored reports whether the trial has measured only a lower bound.
 func (s Stall) IsCensored() bool { return s.High > s.Low }
 
-// Stalls ranks the trials of a cell, the longest stall first. A censored trial ranks by its lower bound, because that is the
-// stall that its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
+// Ranked returns the rows that have a column, the highest value first. A censored trial ranks by its lower bound, because that is
+// what its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
+func (c *Cell) Ranked(column string) []*results.Trial {
+	rows, states := c.Select(true), map[*results.Trial]results.State{}
+	for _, row := range rows {
+		states[row] = row.State(column)
+	}
+	rows = slices.DeleteFunc(rows, func(t *results.Trial) bool { return math.IsNaN(states[t].Low) })
+	slices.SortFunc(rows, func(a, b *results.Trial) int {
+		return cmp.Or(cmp.Compare(states[b].Low, states[a].Low), cmp.Compare(states[b].High, states[a].High), cmp.Compare(a.Trial, b.Trial))
+	})
+	return rows
+}
+
+// Stalls has the stalls of a cell in the order of [Cell.Ranked].
 type Stalls []Stall
 
 // Stalls ranks the trials that have measured a write stall. That excludes failed trials, and those that statistics leave out.
 func (c *Cell) Stalls() (all Stalls) {
-	for _, row := range c.Rows {
-		if state := row.State(LongestWait); row.Probed && !math.IsNaN(state.Low) {
-			all = append(all, Stall{row.Trial, state})
-		}
+	for _, row := range c.Ranked(LongestWait) {
+		all = append(all, Stall{row.Trial, row.State(LongestWait)})
 	}
-	slices.SortFunc(all, func(a, b Stall) int {
-		return cmp.Or(cmp.Compare(b.Low, a.Low), cmp.Compare(b.High, a.High), cmp.Compare(a.Trial, b.Trial))
-	})
 	return all
 }
 

@@ -10,7 +10,6 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/expression"
 	"raftzab/internal/catalog"
-	"raftzab/internal/column"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -99,8 +98,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		cell := e.data.trialsOf(c)
 		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
 		left.absent += cell.Failed
-		if d := e.data.described[c.String()]; d != nil && !d.AcceptsFewReads && slices.Contains(r.columns, column.StalenessWindow) &&
-			analysis.HasFewReads(cell.Select(r.probed), settings.Of(d.Settings)) {
+		if analysis.IsChance(e.data.described[c.String()], cell.Select(r.probed), r.columns...) {
 			return analysis.Sample{}, &analysis.MissingError{Reason: "too few reads: " + analysis.FewReadsReason, Cause: analysis.FewReads}
 		}
 		rows := e.data.rowsOf(c, &r)
