@@ -77,13 +77,29 @@ func (t *teller) claimFaults() {
 		return
 	}
 	id, leader := t.Read.Server, t.leaderAt(t.From)
+	if t.hasForgotten() {
+		t.claim(span{t.Interval, Restart, fmt.Sprintf("server %d had applied the write, but lost its state in a restart, "+
+			"and had not yet learned again which entries are committed", id)})
+	}
 	t.claimAll(t.pausesOf(id, t.Interval))
 	isDown := func(f *episode.Fault) bool { return slices.Contains(f.Halted, id) }
-	t.claimAll(t.while(isDown, span{t.Interval, CatchUp, fmt.Sprintf("server %d was down, and missed the write", id)}))
+	t.claimAll(t.while(isDown, span{t.Interval, CatchUp, fmt.Sprintf("server %d was down", id)}))
+	cutOff := fmt.Sprintf("server %d was cut off from ", id)
 	isStray := func(f *episode.Fault) bool { return slices.Contains(f.Strays, id) }
-	t.claimAll(t.while(isStray, span{t.Interval, Cut, fmt.Sprintf("server %d was cut off from the majority, and could not learn of the write", id)}))
+	t.claimAll(t.while(isStray, span{t.Interval, Cut, cutOff + "the majority, and could not learn of the write"}))
 	isApart := func(f *episode.Fault) bool { return f.Separates(id, leader) && t.takesPart(leader, f.At) }
-	t.claimAll(t.while(isApart, span{t.Interval, Cut, fmt.Sprintf("server %d was cut off from the leader, server %d", id, leader)}))
+	t.claimAll(t.while(isApart, span{t.Interval, Cut, fmt.Sprint(cutOff, "the leader, server ", leader)}))
+}
+
+// hasForgotten reports whether the server of a stale read had once applied the write that it missed.
+func (t *teller) hasForgotten() bool {
+	step := t.latest(func(w *episode.Wait) bool { return w.Kind == episode.Reply && w.To == t.From })
+	for step != nil && step.Applied == (protocols.EntryID{}) {
+		step = step.After
+	}
+	return step != nil && t.Read.Applied.Less(step.Applied) && slices.ContainsFunc(t.Waits, func(w *episode.Wait) bool {
+		return w.Node == t.Read.Server && w.To < t.To && !w.Applied.Less(step.Applied)
+	})
 }
 
 // claimRest claims all time that is still free.
@@ -94,7 +110,7 @@ func (t *teller) claimRest() {
 		isRefusal := func(w *episode.Wait) bool { return w.IsRefusal && period.From <= w.From && w.From < period.To }
 		switch s := t.obstacle(period, matters); {
 		case s.cause != "":
-			t.claim(s)
+			t.claim(span{period, s.cause, "meanwhile " + s.text})
 		case t.Quantity == episode.Stall && slices.ContainsFunc(t.Waits, isRefusal):
 			t.claim(span{period, Refusal, "the servers refused the writes that they got"})
 		}

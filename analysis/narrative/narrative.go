@@ -81,6 +81,7 @@ const (
 	Fsync       Cause = "fsync"
 	Processing  Cause = "processing"
 	CatchUp     Cause = "catching up"
+	Restart     Cause = "restart"
 	Heartbeat   Cause = "next heartbeat"
 	NextWrite   Cause = "next write"
 	Refusal     Cause = "refused writes"

@@ -58,12 +58,16 @@ func (t *teller) latestLeader(before Time) *episode.Wait {
 // follow claims the waits that have led to a step. If they begin with a client's request, it returns that one, and continues
 // from the last election.
 func (t *teller) follow(last *episode.Wait) (request *episode.Wait) {
-	lags := t.lagsBefore(last)
+	lags, next := t.lagsBefore(last), last
 	for w := last; w != nil && w.To > t.From; {
 		if w.Kind == episode.Request {
 			t.follow(t.latestLeader(w.From))
+			if t.Quantity == episode.Stall && next.Kind == episode.Fsync { // a later write may only have kept the disk busy
+				return t.latest(func(own *episode.Wait) bool { return own.Kind == episode.Request && own.ID == t.Write })
+			}
 			return w
 		}
+		next = w
 		t.claimAll(t.partsOf(w, lags))
 		if w.Kind == episode.Reset && !w.IsLost {
 			t.tell(w.To, minor, fmt.Sprintf("saw the connection to %d close", w.Peer), w.Node)
@@ -93,7 +97,8 @@ func (t *teller) claimNextWrite(w *episode.Wait) {
 func (t *teller) followTimer(w *episode.Wait) *episode.Wait {
 	changes := func(x *episode.Wait) bool { return x.Events&episode.EventKinds != 0 }
 	first := w
-	for x := w.After; x.Kind == episode.Timer && !changes(x) && (changes(w) || !x.Sends); x = x.After { // a timeout can be counted in ticks
+	// A timeout can be counted in ticks.
+	for x := w.After; x.Kind == episode.Timer && !changes(x) && (changes(w) || !x.Sends); x = x.After {
 		t.claimAll(t.partsOf(x, nil))
 		first = x
 	}
@@ -160,18 +165,18 @@ func (t *teller) lagsBefore(last *episode.Wait) map[lag][]*episode.Wait {
 func (t *teller) partsOf(w *episode.Wait, lags map[lag][]*episode.Wait) []span {
 	due := cmp.Or(w.Due, t.To)
 	late, own := between(due, w.To), between(w.From, due)
-	// A pause has held the wait up unless it ended first.
-	parts := slices.DeleteFunc(t.pausesOf(w.Node, between(w.From, cmp.Or(w.To, t.To))), func(s span) bool { return s.To < min(due, t.To) || w.Kind == episode.Reply })
+	isHarmless := func(pause span) bool { return pause.To < min(due, t.To) || w.Kind == episode.Reply }
+	parts := slices.DeleteFunc(t.pausesOf(w.Node, between(w.From, cmp.Or(w.To, t.To))), isHarmless)
 	parts = append(parts, span{late, Processing, fmt.Sprintf("server %d was busy with other work", w.Node)})
-	switch {
+	switch server := fmt.Sprint("server ", w.Node); {
 	case w.Kind == episode.Timer, w.Kind == episode.Injected:
 		return parts
 	case w.Kind == episode.Fsync:
-		return append(parts, span{own, Fsync, fmt.Sprintf("server %d waited for an fsync", w.Node)})
+		return append(parts, span{own, Fsync, server + " waited for an fsync"})
 	case w.Kind == episode.Work && w.After.Kind == episode.Reset:
-		return append(parts, span{own, Processing, fmt.Sprintf("server %d waited for the process to exit, and shut down its own role", w.Node)})
+		return append(parts, span{own, Processing, server + " waited for the process to exit, and shut down its own role"})
 	case w.Kind == episode.Work:
-		return append(parts, span{own, Processing, fmt.Sprintf("server %d did its own processing", w.Node)})
+		return append(parts, span{own, Processing, server + " did its own processing"})
 	}
 	return append(parts, t.transitOf(w, own, lags)...)
 }
@@ -231,7 +236,8 @@ func (t *teller) obstacle(period interval, matters func(*episode.Wait) bool) (be
 	most := period.Length() / 3
 	for _, w := range t.Waits {
 		at := max(w.From, period.From)
-		if w.Kind != episode.Message && w.Kind != episode.Fsync || at >= period.To || !matters(w) || !t.takesPart(w.Node, at) || !t.takesPart(w.Peer, at) {
+		isTransfer := w.Kind == episode.Message || w.Kind == episode.Fsync
+		if !isTransfer || at >= period.To || !matters(w) || !t.takesPart(w.Node, at) || !t.takesPart(w.Peer, at) {
 			continue
 		}
 		for _, s := range t.partsOf(w, nil) {

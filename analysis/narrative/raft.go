@@ -15,6 +15,10 @@ func isCampaign(e episode.Event) bool {
 	return e.Kind == protocols.PreVoteBegan || e.Kind == protocols.RoundBegan
 }
 
+func isRefusal(e episode.Event) bool {
+	return e.Kind == protocols.LeaderKept || e.Kind == protocols.LogPreferred
+}
+
 // campaigns returns the pre-votes and rounds that began in a period, on servers that could win.
 func (t *teller) campaigns(period interval) []episode.Event {
 	return t.events(func(e episode.Event) bool {
@@ -26,7 +30,8 @@ func (t *teller) campaigns(period interval) []episode.Event {
 func (t *teller) followElectionTimeout(w *episode.Wait) {
 	leader := t.leaderAt(t.From + 1)
 	t.follow(t.latest(func(x *episode.Wait) bool { // a leader that gave up has started the followers' timers
-		return x.Node == leader && x.To < w.From+t.Settings.Raft.ElectionTimeout.Min.Time() && x.To < w.To && t.isStepDown(x) && !t.isStray(leader, x.To)
+		isEarly := x.To < min(w.To, w.From+t.Settings.Raft.ElectionTimeout.Min.Time())
+		return x.Node == leader && isEarly && t.isStepDown(x) && !t.isStray(leader, x.To)
 	}))
 	t.claimTimeouts(between(t.From, w.Due))
 }
@@ -42,7 +47,8 @@ func (t *teller) claimRaft(period interval) {
 		if active == 0 {
 			continue
 		}
-		own := slices.DeleteFunc(t.campaigns(between(t.From, won.At)), func(e episode.Event) bool { return e.Node != won.Node || e.Epoch != won.Epoch })
+		isOther := func(e episode.Event) bool { return e.Node != won.Node || e.Epoch != won.Epoch }
+		own := slices.DeleteFunc(t.campaigns(between(t.From, won.At)), isOther)
 		began := t.From
 		for i, e := range own { // the last pre-vote has led to the round
 			if i == 0 || e.Kind == protocols.PreVoteBegan {
@@ -50,12 +56,14 @@ func (t *teller) claimRaft(period interval) {
 			}
 		}
 		t.claim(span{between(began, won.At).Within(period), Voting, fmt.Sprintf("server %d collected its votes", won.Node)})
-		t.claim(span{between(won.At, active).Within(period), Activation, fmt.Sprintf("server %d waited until a majority had its first entry", won.Node)})
+		t.claim(span{between(won.At, active).Within(period), Activation,
+			fmt.Sprintf("server %d waited until a majority had its first entry", won.Node)})
 	}
-	if campaigns := t.campaigns(period); t.stateAt(t.From).HandsOver && t.IsReplayed && len(campaigns) > 0 { // the path can begin with a write
+	campaigns := t.campaigns(period)
+	if t.stateAt(t.From).HandsOver && t.IsReplayed && len(campaigns) > 0 { // the path can begin with a write
 		t.claim(span{between(t.From, campaigns[0].At), Handover, "the leader was handing over"})
 	}
-	reportsTimeouts := len(t.campaigns(period)) > 0 || t.Quantity == episode.StaleRead && t.Settings.Declared == nil
+	reportsTimeouts := len(campaigns) > 0 || t.Quantity == episode.StaleRead && t.Settings.Declared == nil
 	if t.Protocol == "raft" && t.lastStep() == nil && (t.IsReplayed || reportsTimeouts) {
 		t.claimTimeouts(period)
 	}
@@ -112,7 +120,8 @@ func (t *teller) claimTimeouts(period interval) {
 		case isCampaign(e):
 			next = t.failureOf(e)
 		}
-		if isOvertaken := next.cause == Unanswered && e.At < last.answeredAt; next.cause != "" && next.text != last.text && !isOvertaken {
+		isOvertaken := next.cause == Unanswered && e.At < last.answeredAt
+		if next.cause != "" && next.text != last.text && !isOvertaken {
 			finish(e.At)
 			last = next
 		}
@@ -148,6 +157,10 @@ type failure struct {
 	answeredAt Time // of the last vote or refusal
 }
 
+func (f *failure) because(c Cause, text string, answeredAt Time) failure {
+	return failure{span{f.interval, c, text}, f.candidate, answeredAt}
+}
+
 // concerns reports whether a wait can have kept the votes from the candidate.
 func (f *failure) concerns(w *episode.Wait) bool {
 	return w.Kind == episode.Fsync || w.From >= f.From && (w.Node == f.candidate || w.Peer == f.candidate)
@@ -177,12 +190,10 @@ func (t *teller) failureOf(e episode.Event) failure {
 		case !counts && t.Quantity == episode.Election, len(winners) > 0 && t.activationOf(winners[0]) > 0:
 			return f
 		case len(winners) > 0:
-			f.cause, f.text, f.candidate = Unanswered, "the winner of "+what+" committed nothing in time", winners[0].Node
-			return f
+			f.candidate = winners[0].Node
+			return f.because(Unanswered, "the winner of "+what+" committed nothing in time", 0)
 		case outcome == episode.Split:
-			f.cause, f.text = SplitVote, "after the split in "+what+", the servers waited for the next timeout"
-			f.answeredAt = t.endOfVoting(e.Epoch)
-			return f
+			return f.because(SplitVote, "after the split in "+what+", the servers waited for the next timeout", t.endOfVoting(e.Epoch))
 		}
 	}
 	refusals := func(kind protocols.EventKind, until Time) []episode.Event {
@@ -200,15 +211,14 @@ func (t *teller) failureOf(e episode.Event) failure {
 			willing++
 		}
 	}
-	switch wait := "; all waited for the next timeout"; {
+	const wait = "; all waited for the next timeout"
+	switch {
 	case willing >= t.Quorum || len(loyal)+len(newer) == 0:
-		f.cause, f.text = Unanswered, what+" found no majority in time"
+		return f.because(Unanswered, what+" found no majority in time", 0)
 	case len(loyal) >= len(newer):
-		f.cause, f.text, f.answeredAt = KeptLeader, what+" failed, as voters had recently heard from the leader"+wait, loyal[len(loyal)-1].At
-	default:
-		f.cause, f.text, f.answeredAt = Outdated, what+" failed, as voters had a newer log"+wait, newer[len(newer)-1].At
+		return f.because(KeptLeader, what+" failed, as voters had recently heard from the leader"+wait, loyal[len(loyal)-1].At)
 	}
-	return f
+	return f.because(Outdated, what+" failed, as voters had a newer log"+wait, newer[len(newer)-1].At)
 }
 
 // outcomeOf returns how a round has ended, if it counts.
@@ -249,7 +259,8 @@ func (t *teller) tally(r episode.Round) string {
 		return fmt.Sprintf("term %d had no winner", r.Number)
 	}
 	verdict := map[episode.Outcome]string{episode.Split: "split vote", episode.Refused: "no winner"}[r.Outcome]
-	return fmt.Sprintf("%s in term %d: %s; a quorum is %d", verdict, r.Number, strings.Replace(strings.Join(parts, "; "), " by", " was backed by", 1), t.Quorum)
+	parts[0] = strings.Replace(parts[0], " by", " was backed by", 1)
+	return fmt.Sprintf("%s in term %d: %s; a quorum is %d", verdict, r.Number, strings.Join(parts, "; "), t.Quorum)
 }
 
 // raftDeed returns what the server of an event did, or "" if the story does not need it.

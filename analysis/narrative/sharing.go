@@ -17,8 +17,9 @@ type sign struct {
 }
 
 var (
-	failedAttempt = sign{"had a refused round or a failed pre-vote", func(t *results.Trial) bool { return t.RefusedRounds > 0 || t.FailedPreVotes > 0 }}
-	slowStart     = sign{"spent most of their time after the vote", func(t *results.Trial) bool { return 2*t.ActivateMS > t.ElectMS }}
+	failedAttempt = sign{"had a refused round or a failed pre-vote",
+		func(t *results.Trial) bool { return t.RefusedRounds > 0 || t.FailedPreVotes > 0 }}
+	slowStart = sign{"spent most of their time after the vote", func(t *results.Trial) bool { return 2*t.ActivateMS > t.ElectMS }}
 
 	signs = map[Cause]sign{
 		Detection:  {"spent most of their time on detection", func(t *results.Trial) bool { return 2*t.DetectMS > t.ElectMS }},
@@ -38,7 +39,8 @@ func (s *Story) Excess(typical []Part) Cause {
 		total += p.MS
 	}
 	excess := func(p Part) float64 { return p.MS - timeOf(typical, p.Cause) }
-	if p := slices.MaxFunc(s.Times, func(a, b Part) int { return cmp.Compare(excess(a), excess(b)) }); typical != nil && p.Cause != Skipped && 20*excess(p) >= total {
+	p := slices.MaxFunc(s.Times, func(a, b Part) int { return cmp.Compare(excess(a), excess(b)) })
+	if typical != nil && p.Cause != Skipped && 20*excess(p) >= total {
 		return p.Cause
 	}
 	return ""
@@ -48,7 +50,8 @@ func (s *Story) Excess(typical []Part) Cause {
 // The rows are ranked, the longest first.
 func Sharing(q episode.Quantity, row *results.Trial, ranked []*results.Trial, causes ...Cause) string {
 	length := func(t *results.Trial) float64 { return t.State(q.Column()).Low }
-	s := sign{"were at least half as bad; the results do not store their causes", func(t *results.Trial) bool { return 2*length(t) >= length(row) }}
+	s := sign{"were at least half as bad; the results do not store their causes",
+		func(t *results.Trial) bool { return 2*length(t) >= length(row) }}
 	i := slices.IndexFunc(causes, func(c Cause) bool { return q == episode.Election && signs[c].has != nil && signs[c].has(row) })
 	if i >= 0 {
 		s = signs[causes[i]]

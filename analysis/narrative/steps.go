@@ -112,7 +112,7 @@ func (t *teller) deedOf(e episode.Event) string {
 	switch {
 	case e.At < t.From && (e.Kind != protocols.Activated || t.takesPart(t.Read.Server, t.From)):
 		return ""
-	case (e.Kind == protocols.LeaderKept || e.Kind == protocols.LogPreferred) && t.hasWon(e.Peer, e.At):
+	case isRefusal(e) && t.hasWon(e.Peer, e.At):
 		return ""
 	case t.stepsDown(e) && t.Protocol != "zab":
 		return "stepped down"
@@ -158,7 +158,7 @@ func (t *teller) tellDeeds() {
 			step.Round, step.weight = first.Epoch, major
 		case first.Kind == protocols.Activated && first.At == t.To:
 			step.weight = essential
-		case first.Kind == protocols.Activated, first.Kind == protocols.RoleChanged, first.Kind == protocols.LeaderKept, first.Kind == protocols.LogPreferred:
+		case first.Kind == protocols.Activated, first.Kind == protocols.RoleChanged, isRefusal(first):
 			step.weight = major
 		}
 	}

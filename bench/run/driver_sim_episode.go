@@ -59,12 +59,12 @@ func isTelling(w *episode.Wait, e *episode.Episode) bool {
 	switch {
 	case w.To == 0:
 		return !w.IsLost || w.From >= e.From
+	case w.Node == e.Read.Server && e.Read.Applied.Less(w.Applied), w.Kind == episode.Reply && w.To == e.From:
+		return true
 	case w.To < e.From:
 		return false
-	case w.To >= e.To && w.Node == e.Read.Server && e.Read.Applied.Less(w.Applied):
-		return true
 	}
 	isLong := 50*(w.To-w.From) >= e.Length()
 	isOfElection := w.Events&episode.EventKinds != 0 || w.Role == protocols.Candidate
-	return w.From <= e.To && (isLong || isOfElection || w.IsRefusal || w.Kind == episode.Reply && w.ID == e.Write)
+	return w.From <= e.To && (isLong || isOfElection || w.IsRefusal || e.Quantity == episode.Stall && w.ID == e.Write)
 }

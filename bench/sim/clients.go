@@ -21,6 +21,7 @@ func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
 	e.request[0] = *r
 	if c.tracing {
 		e.wait = c.beginOutside(episode.Request, to)
+		e.wait.ID = r.ID
 	}
 	c.sendRequest(e, r.ID.Session, network.RequestSize+int(r.Size))
 }

@@ -118,7 +118,8 @@ func (c *Cluster[M]) bootNode(h *host[M]) {
 	if c.tracing {
 		c.emitTrace(trace.Event{Kind: trace.Boot, Node: h.id, Text: fmt.Sprintf("boots from registers %v, log %v..%v", h.disk.Registers[:2], h.disk.Base, lastEntry(&h.disk))})
 	}
-	h.tracedStatus, h.timers, h.nextSync = noStatus, nil, nil
+	h.tracedStatus = noStatus
+	h.timers, h.nextSync = nil, nil
 	if c.cfg.Witness != nil {
 		c.cfg.Witness.Booted(c.now, h.id, rec)
 	}

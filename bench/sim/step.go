@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 
+	"raftzab/internal/episode"
 	"raftzab/internal/trace"
 )
 
@@ -31,11 +32,7 @@ func (c *Cluster[M]) handleEvent(h *host[M], e *event[M]) {
 		if h.incarnation != e.incarnation || h.syncCount == 0 || e.at != h.syncEnd { // the process has stopped, or the fsync was rescheduled
 			return
 		}
-		if c.tracing {
-			c.endWait(h.thisSync, e.at)
-		}
-		if h.failNext {
-			c.failFsync(h)
+		if !c.endFsync(h, h.thisSync, e.at) {
 			return
 		}
 		seq := h.finishSync()
@@ -48,11 +45,7 @@ func (c *Cluster[M]) handleEvent(h *host[M], e *event[M]) {
 		if h.incarnation != e.incarnation || h.saving == nil || e.at != h.saveEnd {
 			return
 		}
-		if c.tracing {
-			c.endWait(h.save, e.at)
-		}
-		if h.failNext {
-			c.failFsync(h)
+		if !c.endFsync(h, h.save, e.at) {
 			return
 		}
 		if s, ok := h.finishSave(); ok {
@@ -85,6 +78,18 @@ func (c *Cluster[M]) handleEvent(h *host[M], e *event[M]) {
 		h.node.Wake(now, &c.out)
 	}
 	c.carryOut(h)
+}
+
+// endFsync reports whether an fsync has succeeded. If it has not, the process crashes.
+func (c *Cluster[M]) endFsync(h *host[M], w *episode.Wait, due Time) bool {
+	if c.tracing {
+		c.endWait(w, due)
+	}
+	if h.failNext {
+		c.failFsync(h)
+		return false
+	}
+	return true
 }
 
 // flushObservations passes the collected events to the handler.

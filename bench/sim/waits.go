@@ -17,7 +17,8 @@ func (c *Cluster[M]) ReportWaits(report func(*episode.Wait)) {
 	c.tracing, c.reportWait = true, report
 	if c.tcp != nil {
 		c.tcp.Observe = func(e *event[M], t tcp.Transit) {
-			e.wait.Left, e.wait.IsResent, e.wait.IsLimited = t.SentAt, t.ResentAt > e.wait.From, t.IsLimited
+			e.wait.Left, e.wait.IsLimited = t.SentAt, t.IsLimited
+			e.wait.IsResent = t.ResentAt > e.wait.From
 		}
 	}
 }
@@ -35,7 +36,8 @@ func (c *Cluster[M]) beginWait(kind episode.WaitKind, node, peer NodeID) *episod
 
 // endWait begins the step for which a server has waited.
 func (c *Cluster[M]) endWait(w *episode.Wait, due Time) {
-	w.Due, w.To, c.step = due, c.now, w
+	w.Due, w.To = due, c.now
+	c.step = w
 }
 
 // beginOutside begins a wait that no server has set off.
@@ -47,7 +49,8 @@ func (c *Cluster[M]) beginOutside(kind episode.WaitKind, node NodeID) *episode.W
 
 func (c *Cluster[M]) beginMessage(p *event[M]) {
 	p.wait = c.beginWait(episode.Message, p.node, p.peer)
-	p.wait.Name, p.wait.IsSnapshot, c.step.Sends = c.cfg.KindName(p.msg.Kind()), p.snapshot != nil, true
+	p.wait.Name, p.wait.IsSnapshot = c.cfg.KindName(p.msg.Kind()), p.snapshot != nil
+	c.step.Sends = true
 	if to := c.hosts[p.node]; to.up && to.node != nil {
 		leader, other := c.hosts[p.peer].node.Status(), to.node.Status()
 		if other.Role == protocols.Leader {

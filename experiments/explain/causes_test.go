@@ -35,6 +35,8 @@ func TestRemovingTheNamedCauseRemovesTheDelay(t *testing.T) {
 		{narrative.Pause, episode.Stall, "raft", probes + "fault = [{at = '8s', kind = 'pause', target = «'leader'¦'follower'», for = '700ms'}]"},
 		{narrative.Heartbeat, episode.StaleRead, "raft", strings.Replace(reads, "0.95", "0.995", 1) +
 			"raft.election_timeout = '2s-4s'\nraft.heartbeat = '200ms'\nraft.commit_notice = «'heartbeat'¦'eager'»"},
+		{narrative.Restart, episode.StaleRead, "raft", "observe = '2s'\nworkload = {rate = 1000, reads = 0.9, keys = 1, stay = true}\n" +
+			"raft.election_timeout = '1s-2s'\n«fault = [{at = '5s', kind = 'crash', target = 'follower', for = '500ms'}]¦»"},
 		{narrative.Cut, episode.StaleRead, "raft", reads + "«fault = [{at = '5s', kind = 'isolate', target = 'follower', for = '1s'}]¦»"},
 	} {
 		before, rest, _ := strings.Cut("run = [{mode = 'sim', systems = ['"+c.system+"'], trials = 8}]\n"+c.text, "«")

@@ -152,7 +152,8 @@ func readRows(dir string, d *results.Data, systems [][]*run.Cell) error {
 		return err
 	}
 	if i := slices.IndexFunc(d.Missing, func(name string) bool { return strings.HasPrefix(name, "trials") }); i >= 0 {
-		return exit.Errorf(exit.Usage, "%s lacks %s; to simulate missing trials again: raftzab data %s", dir, d.Missing[i], escape.ShellPath(dir))
+		return exit.Errorf(exit.Usage, "%s lacks %s; to simulate missing trials again: raftzab data %s",
+			dir, d.Missing[i], escape.ShellPath(dir))
 	}
 	return nil // a trial without events says so
 }
@@ -207,7 +208,8 @@ func (t *Trial) pick(name string) error {
 	case err == nil:
 		i := slices.IndexFunc(rows, func(row *results.Trial) bool { return row.Trial == number })
 		if i < 0 {
-			return exit.Errorf(exit.Usage, "--trial: %s has no measurements of trial %d; its %d trials are numbered from 0", t.Cell, number, t.Cell.Trials)
+			return exit.Errorf(exit.Usage, "--trial: %s has no measurements of trial %d; its %d trials are numbered from 0",
+				t.Cell, number, t.Cell.Trials)
 		}
 		t.Row = rows[i]
 	case len(t.ranked) > 0 && name == Worst:
@@ -243,7 +245,8 @@ func CheckReplay(stored, replayed *results.Trial) error {
 			continue
 		}
 		was, is := stored.State(c.Name).Low, replayed.State(c.Name).Low
-		isLost := math.IsNaN(is) && !math.IsNaN(was) && slices.ContainsFunc(episode.Quantities, func(q episode.Quantity) bool { return q.Column() == c.Name })
+		isTold := slices.ContainsFunc(episode.Quantities, func(q episode.Quantity) bool { return q.Column() == c.Name })
+		isLost := isTold && math.IsNaN(is) && !math.IsNaN(was)
 		if isLost || math.Abs(was-is) > 1e-5*max(1, math.Abs(was)) {
 			return exit.Errorf(exit.Violated, "the replay of trial %d of %s gives %s = %.6g, but the results have %.6g; "+
 				"they come from another version or were edited, so run the scenario again", stored.Trial, stored.System, c.Name, is, was)

@@ -51,8 +51,8 @@ var ErrNoStory = errors.New("has no story")
 
 // Explain tells the story of a trial in at most 20 lines.
 func (t *Trial) Explain() (*Explanation, error) {
-	x := &Explanation{System: t.Cell.System, Mode: string(t.Cell.Mode), Case: t.Cell.Case, Swept: append([]results.Setting{}, t.Cell.Swept...),
-		Quantity: t.Quantity}
+	x := &Explanation{System: t.Cell.System, Mode: string(t.Cell.Mode), Case: t.Cell.Case,
+		Swept: append([]results.Setting{}, t.Cell.Swept...), Quantity: t.Quantity}
 	if t.Row == nil || t.Quantity == "" || !(t.lengthOf(t.Row) > 0) {
 		return nil, fmt.Errorf("%s %w: %s", t.name(), ErrNoStory, t.whyNothing())
 	}
@@ -60,7 +60,8 @@ func (t *Trial) Explain() (*Explanation, error) {
 	if err != nil {
 		return nil, err
 	}
-	x.Heading, x.Told, x.Unseen = t.heading(e), Told{t.Row.Trial, t.lengthOf(t.Row), *story}, t.unseen(e)
+	x.Heading, x.Unseen = t.heading(e), t.unseen(e)
+	x.Told = Told{t.Row.Trial, t.lengthOf(t.Row), *story}
 	if row := t.median(); row != t.Row {
 		x.Median = &Told{Trial: row.Trial, MS: t.lengthOf(row)}
 		if _, median, err := t.tell(row); err == nil { // its length alone is still of use
@@ -69,7 +70,8 @@ func (t *Trial) Explain() (*Explanation, error) {
 	}
 	x.Sharing = narrative.Sharing(t.Quantity, t.Row, t.ranked, x.Excess, x.Times[0].Cause)
 	if t.CanReplay() && t.dir != "" {
-		x.Diagram = fmt.Sprintf("%s replay %s %s --trial %d --trace html --out trial.html", registry.Command(), escape.ShellPath(t.dir), flagsOf(t.Cell), t.Row.Trial)
+		x.Diagram = fmt.Sprintf("%s replay %s %s --trial %d --trace html --out trial.html",
+			registry.Command(), escape.ShellPath(t.dir), flagsOf(t.Cell), t.Row.Trial)
 		if t.Quantity != episode.Election { // by default, a diagram shows only the election
 			x.Diagram += fmt.Sprintf(" --from %dms --to %dms", max(0, e.From/1e6-20), e.To/1e6+20)
 		}
@@ -138,7 +140,8 @@ func (t *Trial) whyNoEvents(row *results.Trial) string {
 	case kept == nil:
 		return "its trials cannot be replayed, and these results have none of their events; to store them, run the scenario again with --force"
 	}
-	return fmt.Sprintf("its trials cannot be replayed, and the results have no events of trial %d; they have those of %s", row.Trial, prose.List(kept))
+	return fmt.Sprintf("its trials cannot be replayed, and the results have no events of trial %d; they have those of %s",
+		row.Trial, prose.List(kept))
 }
 
 // name names the system and its cell.

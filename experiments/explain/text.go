@@ -40,7 +40,8 @@ func (x *Explanation) Lines() (lines []string) {
 	}
 	add("time: ", "  ", describeTimes(x.Times, x.MS))
 	if m := x.Median; m != nil {
-		add(fmt.Sprintf("median trial %d: ", m.Trial), "  ", strings.TrimSuffix(number.Format(m.MS)+" ms, with "+describeTimes(m.Times, m.MS), ", with "))
+		text := number.Format(m.MS) + " ms, with " + describeTimes(m.Times, m.MS)
+		add(fmt.Sprintf("median trial %d: ", m.Trial), "  ", strings.TrimSuffix(text, ", with "))
 	}
 	cause := string(x.Times[0].Cause)
 	if x.Excess != "" && x.Excess != x.Times[0].Cause {

@@ -18,8 +18,10 @@ import (
 type witness struct {
 	*trace.Trace
 	settings *settings.Settings
-	origin   protocols.Time
+	origin   protocols.Time // of the episode
+	finish   protocols.Time
 	step     narrative.Step
+	isAside  bool // the step names something that was under way, but does not end with it
 }
 
 // A claim is a kind of sentence. Its function gets the numbers in the pattern's groups.
@@ -29,6 +31,7 @@ type claim struct {
 }
 
 func (w *witness) check() string {
+	w.step.Text, w.isAside = strings.CutPrefix(w.step.Text, "meanwhile ")
 	for _, c := range claims {
 		if m := regexp.MustCompile(c.pattern).FindStringSubmatch(w.step.Text); m != nil {
 			if c.holds(w, numbersIn(strings.Join(m[1:], " "))) {
@@ -131,6 +134,55 @@ func (w *witness) ownVote(id protocols.NodeID) (vote []int) {
 	return vote
 }
 
+// latest returns the last event of a server, up to a time, that has one of some types.
+func (w *witness) latest(id int, until protocols.Time, types ...string) (last trace.Event) {
+	for _, e := range w.Events {
+		if int(e.Node) == id && e.At <= until && slices.Contains(types, e.Type) {
+			last = e
+		}
+	}
+	return last
+}
+
+// bootOf returns when a server last started before the end of the episode.
+func (w *witness) bootOf(id int) (at protocols.Time) {
+	for _, e := range w.Events {
+		if e.Kind == trace.Boot && int(e.Node) == id && e.At <= w.finish {
+			at = e.At
+		}
+	}
+	return at
+}
+
+// isSummed reports whether the step adds up several gaps. Then only its beginning is known.
+func (w *witness) isSummed() bool { return strings.HasSuffix(w.step.Text, "several times") }
+
+// within returns an instant just before the end of a gap.
+func (w *witness) within() protocols.Time {
+	if w.isSummed() {
+		return w.now()
+	}
+	return w.end() - 1000
+}
+
+// count counts the voters that run, are connected, and satisfy a condition.
+func (w *witness) count(matches func(id int) bool) (n int) {
+	for id := 1; id <= w.Voters; id++ {
+		if !w.isUnder(id, fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate) && matches(id) {
+			n++
+		}
+	}
+	return n
+}
+
+// lags reports whether a server has not applied all that another one has committed, at the end of the step.
+func (w *witness) lags(id int, at protocols.Time) bool {
+	applied := w.latest(id, at, "Applied", "Restored", "CommitAdvanced").Position
+	return w.any(func(e *trace.Event) bool {
+		return e.Type == "CommitAdvanced" && e.At <= w.end() && applied.Less(e.Position)
+	})
+}
+
 func event(kind string) func(*witness, []int) bool {
 	return func(w *witness, _ []int) bool { return w.did(kind, nil) }
 }
@@ -158,8 +210,10 @@ var claims = []claim{
 	{`failed, as voters had a newer log`, func(w *witness, _ []int) bool {
 		return w.any(func(e *trace.Event) bool { return e.Type == "LogPreferred" && e.At >= w.now() })
 	}},
-	{`^term (\d+) found no majority`, func(w *witness, n []int) bool { return !w.hasWinner(n[0]) || w.step.Cause != narrative.SplitVote }},
-	{`^the pre-vote of server (\d+) found no majority`, leadsTo("PreVoteBegan")},
+	{`^term (\d+) found no majority`, func(w *witness, n []int) bool { return !w.hasWinner(n[0]) && !w.isSplit(n[0]) }},
+	{`^the pre-vote of server (\d+) found no majority`, func(w *witness, n []int) bool {
+		return w.latest(n[0], w.within(), "PreVoteBegan", "RoundBegan").Type == "PreVoteBegan"
+	}},
 	{`^the winner of term (\d+) committed nothing`, func(w *witness, n []int) bool {
 		return w.hasWinner(n[0]) && !w.any(func(e *trace.Event) bool { return e.Type == "Activated" && int(e.Epoch) == n[0] && e.At < w.end() })
 	}},
@@ -181,7 +235,14 @@ var claims = []claim{
 		return !w.hasWinner(n[0]) && (w.isSplit(n[0]) || w.step.Text[0] == 'n') && numbersIn(parts[len(parts)-1])[0] == w.Voters/2+1
 	}},
 	{`^round (\d+) led to no leader`, func(w *witness, n []int) bool { return len(w.votes(n[0])) > 0 }},
-	{`^the servers waited for an election timeout`, func(w *witness, _ []int) bool { return w.Protocol == "raft" }},
+	{`^the servers waited for an election timeout`, func(w *witness, _ []int) bool {
+		isEarly := func(id int) bool { return w.latest(id, w.within(), "PreVoteBegan", "RoundBegan").At > w.now() }
+		return w.count(isEarly) == 0 || w.any(func(won *trace.Event) bool { // an early rival is in the winner's own term
+			return won.Type == "Elected" && won.At > w.now() && !isEarly(int(won.Node)) && !w.any(func(e *trace.Event) bool {
+				return e.Type == "RoundBegan" && e.At > w.now() && e.Epoch < won.Epoch
+			})
+		})
+	}},
 	{`^the servers exchanged their votes`, func(w *witness, _ []int) bool {
 		return w.any(func(e *trace.Event) bool {
 			return (e.Type == "RoundBegan" || e.Type == "PreVoteBegan") && e.At <= w.now() && e.At >= w.origin
@@ -234,11 +295,18 @@ var claims = []claim{
 	}},
 	{`^server (\d+) waited for (?:its|the) leader`, leadsTo("is candidate")},
 	{`^server (\d+) led, but heard from no majority`, leadsTo("RoleChanged")},
-	{`^too few servers had noticed`, func(w *witness, _ []int) bool { return w.Protocol == "zab" }},
+	{`^too few servers had noticed`, func(w *witness, _ []int) bool {
+		return 2*w.count(func(id int) bool { return w.latest(id, w.within(), "RoundBegan").At >= w.origin }) <= w.Voters
+	}},
 	{`^server \d+ (?:did its own|waited for the process)`, func(w *witness, _ []int) bool { return w.System == "zookeeper" }},
 	{`^server \d+ was busy`, func(w *witness, _ []int) bool { return w.settings.CPU.Message > 0 || w.hadFault(fault.Pause) }},
 	{`^server (\d+) was paused`, func(w *witness, n []int) bool { return w.isUnder(n[0], fault.Pause) }},
 	{`^server (\d+) was down`, func(w *witness, n []int) bool { return w.isUnder(n[0], fault.Crash) }},
+	{`^server (\d+) had applied the write, but lost`, func(w *witness, n []int) bool {
+		boot := w.bootOf(n[0])
+		now := w.latest(n[0], w.finish, "Applied", "Restored")
+		return boot > w.origin && (now.At < boot || now.Position.Less(w.latest(n[0], boot-1, "Applied", "Restored").Position))
+	}},
 	{`^server (\d+) was cut off`, func(w *witness, n []int) bool { return w.isUnder(n[0], fault.Isolate) }},
 	{`^no majority of the servers`, func(w *witness, _ []int) bool {
 		out := 0
@@ -249,17 +317,19 @@ var claims = []claim{
 		}
 		return 2*out > w.Voters
 	}},
-	{`waited for an fsync`, func(w *witness, _ []int) bool { return w.settings.Disk.Fsync.Mean() > 0 || w.hadFault(fault.Disk) }},
-	{`was behind, and had to catch up`, func(w *witness, _ []int) bool {
-		return w.any(func(e *trace.Event) bool { return e.Type == "CommitAdvanced" })
+	{`^server (\d+) waited for an fsync`, func(w *witness, n []int) bool { // a trace has no fsyncs, but it has the step after one
+		isSlow := w.settings.Disk.Fsync.Mean() > 0 || w.hadFault(fault.Disk)
+		acts := func(e *trace.Event) bool { return int(e.Node) == n[0] && e.At > w.within() && e.At < w.end()+1000 }
+		return isSlow && (w.isSummed() || w.isAside || w.end()+1000 > w.finish || w.any(acts))
 	}},
+	{`^server (\d+) was behind, and had to catch up`, func(w *witness, n []int) bool { return w.lags(n[0], w.now()) }},
 	{`^(?:\S+ from (\d+) to (\d+))?.* resent lost packets`, func(w *witness, n []int) bool {
 		return (w.settings.Network.Loss > 0 || w.hadFault(fault.Isolate)) && (n == nil || w.isInFlight(n))
 	}},
 	{`(?:the cut|back-off)(?:, several times)?$`, func(w *witness, _ []int) bool { return w.hadFault(fault.Isolate) }},
 	{`^the (?:write to|reply of|close of the connection from) .*(?:on its way|window)`, func(w *witness, _ []int) bool { return w.step.Cause == narrative.Delay }},
 	{`from (\d+) to (\d+) (?:was on its way|was lost|waited behind)`, (*witness).isInFlight},
-	{`of the commit only with`, func(w *witness, _ []int) bool { return w.Protocol == "raft" }},
+	{`told server (\d+) of the commit only with`, func(w *witness, n []int) bool { return w.lags(n[0], w.within()) }},
 	{`^the leader, server (\d+), waited for its next heartbeat`, func(w *witness, n []int) bool {
 		return w.any(func(e *trace.Event) bool { return e.Kind == trace.Message && int(e.Node) == n[0] && e.At > w.now() })
 	}},

@@ -2,9 +2,8 @@ package episode
 
 import "raftzab/protocols"
 
-// A Wait is something that took time in a simulated trial, and the step of a server with which it ended. Each step has one
-// trigger, which an earlier step has set off. So the links After lead from any step back through time without a gap, along
-// its critical path.
+// A Wait is a delay in a simulated trial, together with the server step that ends it. Every step has exactly one trigger, which an
+// earlier step caused, so following After from any step yields its critical path.
 type Wait struct {
 	Kind  WaitKind
 	Node  NodeID // the server that takes the step; for a Reply, the one that sent it
@@ -23,7 +22,7 @@ type Wait struct {
 	IsLimited bool // the link had a limited bandwidth
 	IsLost    bool
 	IsRefusal bool                // a Reply that reports no success
-	ID        protocols.RequestID // of a Reply
+	ID        protocols.RequestID // of a Request or a Reply
 
 	// Behind is set for a message from or to a leader. It counts the committed entries that the other server lacked.
 	Behind     uint64

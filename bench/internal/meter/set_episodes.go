@@ -14,7 +14,8 @@ func (s *Set) Episode(q episode.Quantity) episode.Episode {
 	e := episode.Episode{Quantity: q, Quorum: m.electionQuorum()}
 	switch q {
 	case episode.Election:
-		e.From, e.To, e.IsOpen = m.t0, m.activeAt, m.winner == 0
+		e.From, e.To = m.t0, m.activeAt
+		e.IsOpen = m.winner == 0
 	case episode.Stall:
 		e.Interval, e.Write = s.wait.longest, s.wait.endedBy
 		if s.wait.cluster != nil && s.wait.isLongestOpen() {
@@ -25,7 +26,8 @@ func (s *Set) Episode(q episode.Quantity) episode.Episode {
 	}
 	last := uint64(math.MaxUint64)
 	if m.winner != 0 {
-		last, e.ConnectRetries, e.VotesUnheard = m.winningRound(), m.retries.refused, m.retries.unheard[m.winner]
+		last = m.winningRound()
+		e.ConnectRetries, e.VotesUnheard = m.retries.refused, m.retries.unheard[m.winner]
 		e.Rounds = []episode.Round{{Number: last, Outcome: episode.Won}}
 	}
 	for _, r := range m.rounds {
