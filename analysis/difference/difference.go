@@ -74,6 +74,8 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 		return onlyBound
 	case isUnresolved:
 		return Result{Finding: None, Reason: "within one probe interval"}
+	case gap <= bucketOf(measure, a.X):
+		return Result{Finding: None}
 	case gap <= lower.unseenLoss(measure):
 		return Result{Finding: None, Reason: "a rare packet loss can close the gap"}
 	}

@@ -29,8 +29,9 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 	isOfRequests := c.Family == column.WriteLatency || c.Family == column.ReadLatency || c.Family == column.Staleness
 
 	if s.presupposesWork(c) {
-		undone := s.undoneWork(rows, c)
-		add(undone != "", "measured while requests failed or stalled", undone)
+		for _, undone := range s.undoneWork(rows, c) {
+			add(true, "measured while requests failed or stalled", undone)
+		}
 	}
 	if c.Family == column.Election && c.Unit == "ms" || c.Family == column.Outage || c.Family == column.Resumption || c.Name == "down_ms" {
 		lost := meanOf(rows, column.NoMajority)
@@ -74,9 +75,8 @@ const (
 	leastStalled = 0.1
 )
 
-// undoneWork describes the requests that a cell did not serve in time, or returns "".
-func (s Side) undoneWork(rows []*results.Trial, c results.Column) string {
-	var parts []string
+// undoneWork describes the requests that a cell did not serve in time.
+func (s Side) undoneWork(rows []*results.Trial, c results.Column) (parts []string) {
 	failed := func(requests string) {
 		var part, all float64
 		for _, t := range rows {
@@ -95,13 +95,13 @@ func (s Side) undoneWork(rows []*results.Trial, c results.Column) string {
 		failed("writes")
 	}
 	if parts != nil || c.Family == column.WriteLatency || c.Family == column.ReadLatency {
-		return strings.Join(parts, " and ")
+		return parts
 	}
 	stall := meanOf(rows, "commit_p99_ms") // patient clients sit out an outage without a failure
 	if s.Settings.Observe > 0 && stall > leastStalled*settings.Milliseconds(s.Settings.Observe) {
-		return "writes waited for " + number.Format(stall) + " ms"
+		return []string{"writes waited for " + number.Format(stall) + " ms"}
 	}
-	return ""
+	return nil
 }
 
 // meanOf returns the mean of a column's values or lower bounds. A row without a finite one counts as 0.

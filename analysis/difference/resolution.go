@@ -5,6 +5,7 @@ import (
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/expression"
+	"raftzab/internal/column/latency"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -25,6 +26,15 @@ func (s Side) resolution(measure *expression.Tree) float64 {
 		return step / settings.Milliseconds(s.Settings.Observe)
 	}
 	return step
+}
+
+// bucketOf returns the width of the histogram's bucket at a percentile of requests, or 0 for other measures. Two values in
+// neighbouring buckets can be equal but for their rounding.
+func bucketOf(measure *expression.Tree, value float64) float64 {
+	if x := measure.Statistic(); !x.OfRequests() || x.Name != "median" && x.Name != "quantile" {
+		return 0
+	}
+	return 2 * latency.Resolution * value
 }
 
 // scaled returns by how much a statistic of milliseconds grows if each trial takes d longer.

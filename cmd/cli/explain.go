@@ -9,11 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/bench/run"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/explain"
 	"raftzab/experiments/runner"
 	"raftzab/internal/episode"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
 )
 
@@ -87,7 +89,10 @@ few trials, including the worst and the median one. raftzab manual explain descr
 	return cmd
 }
 
-// hasEpisode reports whether a trial has something to explain.
-func hasEpisode(t *results.Trial) bool {
-	return slices.ContainsFunc(episode.Quantities, func(q episode.Quantity) bool { return t.State(q.Column()).Low > 0 })
+// hasStory reports whether a cell has something to explain. The first election of an observed cluster is no news.
+func hasStory(c runner.Cell) bool {
+	return c.Spec.Mode != run.Conversation && slices.ContainsFunc(episode.Quantities, func(q episode.Quantity) bool {
+		return (q != episode.Election || settings.StudiesElection(&c.Spec.Settings)) &&
+			slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.State(q.Column()).Low > 0 })
+	})
 }

@@ -52,9 +52,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	p.before.Reset()
 	p.after.Reset()
 	p.signed = nil
-	p.hasStory = slices.ContainsFunc(m.Cells, func(c runner.Cell) bool {
-		return c.Spec.Mode != run.Conversation && slices.ContainsFunc(c.Rows, hasEpisode)
-	})
+	p.hasStory = slices.ContainsFunc(m.Cells, hasStory)
 	if !p.isBuiltIn() {
 		defer p.printWarnings(m, "warning")
 	} else if !p.isBrief() { // the user has nothing to correct, but the fact belongs beside the numbers

@@ -144,7 +144,7 @@ func (p *page) doubts(q *quantity, cell int) (marks []string) {
 		return nil
 	}
 	for _, d := range p.side(q, cell).Doubts(q.tree(), p.Cells[cell].Select(true)) {
-		marks = append(marks, p.notes.mark(d.Reason, d.Detail, p.nameOf(cell)))
+		marks = warning.Union(marks, []string{p.notes.mark(d.Reason, d.Detail, p.nameOf(cell))})
 	}
 	return marks
 }

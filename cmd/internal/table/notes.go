@@ -185,7 +185,7 @@ func printSkipped(out io.Writer, skipped []results.Skipped) {
 		if n < len(names) {
 			list += fmt.Sprintf(" and %d more", len(names)-n)
 		}
-		if line := "skipped settings (see raftzab check): " + list; len(line) <= terminal.Width || n == 1 {
+		if line := "skipped where a system lacks a setting (see raftzab check): " + list; len(line) <= terminal.Width || n == 1 {
 			terminal.PrintWrapped(out, line)
 			return
 		}

@@ -5,10 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis/warning"
 	"raftzab/experiments/runner"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 )
 

@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/experiments/runner"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // A table is shortened above the lines of a screen, and has details only up to half of that.

@@ -227,7 +227,7 @@ func TestSkippedCellsGetOneLine(t *testing.T) {
 	}
 	var out strings.Builder
 	printSkipped(&out, skipped)
-	if want := "skipped settings (see raftzab check): raft in a, raft in b, raft in c, raft in d and 4 more\n"; out.String() != want {
+	if want := "skipped where a system lacks a setting (see raftzab check): raft in a, raft in b and 6 more\n"; out.String() != want {
 		t.Errorf("got %q, want %q", &out, want)
 	}
 }
