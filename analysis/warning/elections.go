@@ -6,14 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 var heldPolicy = &kind{

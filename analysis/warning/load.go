@@ -9,10 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 	"raftzab/protocols"
 )
 

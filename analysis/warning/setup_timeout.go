@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/internal/catalog"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 	"raftzab/protocols"
 )
 

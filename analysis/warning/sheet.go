@@ -6,10 +6,9 @@ import (
 	"strings"
 	"sync"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // A Sheet collects the warnings of the numbers that one output shows, so that the output prints each sentence once.

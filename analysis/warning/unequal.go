@@ -6,13 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 var systemsDiffer = &kind{

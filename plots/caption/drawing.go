@@ -5,9 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // This file states what only the finished drawing shows: scales are chosen by the data, and marks can overlap.

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 

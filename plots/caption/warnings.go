@@ -7,12 +7,11 @@ import (
 	"strings"
 	"unicode"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/describe"
 	"raftzab/plots/figure"
 )

@@ -4,11 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/internal/catalog"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/prose"
 )
 
 // describeGaps says which real servers could not run, and whether the others used the relay. Each reason includes its remedy.

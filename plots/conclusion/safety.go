@@ -5,14 +5,13 @@ import (
 	"fmt"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/loss"
 	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // Safety counts the trials of a scenario.

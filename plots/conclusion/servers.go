@@ -5,12 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/analysis/headline"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 

@@ -10,13 +10,12 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // The type of a swept key decides whether its values have positions on an axis, and what these positions mean:

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/warning"
+	"raftzab/internal/text/prose"
 )
 
 // A quantity can have several correct values: a mean and a median, and in a simulated trial that ran twice, one with probes and

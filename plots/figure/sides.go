@@ -3,14 +3,13 @@ package figure
 import (
 	"slices"
 
-	"raftzab/internal/text/prose"
-
 	"raftzab/analysis"
 	"raftzab/analysis/difference"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // This file applies package difference to heat maps, so that they show no difference that the terminal denies.
