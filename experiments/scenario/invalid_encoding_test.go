@@ -8,17 +8,18 @@ import (
 )
 
 func TestWrongEncodingIsReported(t *testing.T) {
-	for name, text := range map[string]string{
-		"latin":         "title = \"Fr\xfchling\"\n",
-		"old-mac":       "title = \"a\"\rseed = 1\r",
-		"a-fixed-space": "title =\u00a0\"a\"\n",
+	for text, remedy := range map[string]string{
+		"title = \"Fr\xfchling\"\n": "save it as UTF-8 text",
+		"title =\u00a0\"a\"\n":      "save it as UTF-8 text",
+		"title = \"a\"\rseed = 1\r": "Unix or Windows line ends",
+		"```toml\nseed = 1\n```\n":  "remove the backticks",
 	} {
-		path := filepath.Join(t.TempDir(), name+".toml")
+		path := filepath.Join(t.TempDir(), "x.toml")
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Load([]string{path}, Options{}); err == nil || !strings.Contains(err.Error(), "save it as UTF-8 text") {
-			t.Errorf("%s: error = %v, want the advice to save the file as UTF-8", name, err)
+		if _, err := Load([]string{path}, Options{}); err == nil || !strings.Contains(err.Error(), remedy) {
+			t.Errorf("%q: error = %v, want the advice %q", text, err, remedy)
 		}
 	}
 }

@@ -166,15 +166,25 @@ func (f *source) parseTree(text []byte) {
 			f.r.add(wholeFile, "is not valid TOML: %v; see the other scenarios for the format", err)
 			return
 		}
-		remedy := `text and durations need quotes (warmup = "1s"), and each key may occur only once in its section`
-		if slices.ContainsFunc([]string{"UTF", "0x0d", `\u00a0`}, func(sign string) bool { return strings.Contains(syntax.Message, sign) }) {
-			remedy = "the file contains look-alike characters or uses the wrong encoding; save it as UTF-8 text"
-		}
-		f.r.add(s.originOfLine(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s", strings.TrimSuffix(syntax.Message, "."), remedy)
+		f.r.add(s.originOfLine(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s",
+			strings.TrimSuffix(syntax.Message, "."), syntaxRemedy(syntax.Message))
 		return
 	}
 	f.root = buildTree(path, tree, keys, s)
 	f.root.at.line = 1
+}
+
+// syntaxRemedy returns the remedy for a message of the TOML parser.
+func syntaxRemedy(message string) string {
+	switch {
+	case strings.Contains(message, "0x0d"):
+		return "its lines end with a bare carriage return; save it with Unix or Windows line ends"
+	case strings.Contains(message, "'`'"):
+		return "remove the backticks, such as those of a Markdown code block"
+	case strings.Contains(message, "UTF"), strings.Contains(message, `\u00a0`):
+		return "the file contains look-alike characters or uses the wrong encoding; save it as UTF-8 text"
+	}
+	return `text and durations need quotes (warmup = "1s"), and each key may occur only once in its section`
 }
 
 var (
