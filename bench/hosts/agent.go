@@ -88,10 +88,7 @@ func Serve(ctx context.Context, argument string, disk DiskMeter) error {
 // the other ends reach the socket.
 func openSocket(address string) (*net.UDPConn, netip.AddrPort, *Problem) {
 	at := cmp.Or(parseAddress(address), addressOfSSHD())
-	if problem := problemOf(lan.Possible()); problem != nil {
-		return nil, at, problem
-	}
-	bound, files, err := acrossReexec(func() (netip.AddrPort, []*os.File, error) {
+	bound, files, err := withPrivileges(func() (netip.AddrPort, []*os.File, error) {
 		bound, file, err := bindFor(at, addressOfSSHD())
 		return bound, []*os.File{file}, err
 	})
@@ -103,19 +100,6 @@ func openSocket(address string) (*net.UDPConn, netip.AddrPort, *Problem) {
 		return nil, at, bindProblem(at, err)
 	}
 	return conn, bound, nil
-}
-
-// problemOf converts an error of package lan. It returns nil for nil.
-func problemOf(err error) *Problem {
-	var parts interface{ Parts() (what, remedy string) }
-	switch {
-	case errors.As(err, &parts):
-		what, remedy := parts.Parts()
-		return &Problem{what, "on that host: " + remedy}
-	case err != nil:
-		return &Problem{err.Error(), "see raftzab doctor"}
-	}
-	return nil
 }
 
 func describeHost(address netip.AddrPort) greeting {

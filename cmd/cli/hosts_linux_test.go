@@ -248,7 +248,7 @@ func TestDoctorAndRunGiveARemedyForEachHost(t *testing.T) {
 	}
 	edit("known_hosts", "h2,", "alias,")
 	edit("config", "Host h1", "Host h1 alias")
-	edit("h1/boot", "cd /;", "mount -t tmpfs -o noexec,size=1m none /tmp; cd /;")
+	edit("h1/boot", "cd /;", "mount -t tmpfs -o noexec,size=1m none /tmp; rm /dev/net/tun; cd /;")
 	_, address, _ := strings.Cut(hosts[2], "=")
 	taken, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.ParseIP(address)})
 	if err != nil {
@@ -257,7 +257,7 @@ func TestDoctorAndRunGiveARemedyForEachHost(t *testing.T) {
 	defer taken.Close()
 	broken := fmt.Sprintf("%s:%d,%s", rig.Hosts, taken.LocalAddr().(*net.UDPAddr).Port, strings.Replace(hosts[0], "h1", "alias", 1))
 	remedies := []string{"host h2: ssh: Host key verification failed", "accept its host key once",
-		"host h3: another program", "give another port",
+		"host h3: another program", "give another port", "host h1: there is no /dev/net/tun",
 		"host h1: /tmp has only 1 MB free", "export TMPDIR=", "host alias: it is the same machine as h1"}
 	r.expect("doctor --hosts "+broken, exit.Environment,
 		append(remedies, "do not run on these hosts", "host h1 127.201.", "host h1: /tmp is mounted with noexec")...)

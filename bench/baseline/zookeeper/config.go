@@ -99,15 +99,14 @@ const (
 
 const dataFolder = "data"
 
-// writeFiles creates the directory and configuration files of server id. The server sees the directory at the path
-// there. The result is the path of zoo.cfg.
-func (c Config) writeFiles(dir, there string, id protocols.NodeID, all []netip.Addr) (cfg string, err error) {
+// writeFiles creates the directory and configuration files of server id. The result is the path of zoo.cfg.
+func (c Config) writeFiles(dir string, id protocols.NodeID, all []netip.Addr) (cfg string, err error) {
 	if err := os.MkdirAll(filepath.Join(dir, dataFolder), 0o755); err != nil {
 		return "", err
 	}
 	cfg = filepath.Join(dir, "zoo.cfg")
 	for name, text := range map[string]string{
-		cfg:                                    c.formatZooCfg(there, id, all),
+		cfg:                                    c.formatZooCfg(id, all),
 		filepath.Join(dir, dataFolder, "myid"): fmt.Sprintln(id),
 		filepath.Join(dir, "log4j.properties"): log4j,
 		filepath.Join(dir, "logback.xml"):      logback,
@@ -142,13 +141,13 @@ func copyFile(from, to string) error {
 }
 
 // formatZooCfg returns the contents of zoo.cfg for server id.
-func (c Config) formatZooCfg(dir string, id protocols.NodeID, all []netip.Addr) string {
+func (c Config) formatZooCfg(id protocols.NodeID, all []netip.Addr) string {
 	var b strings.Builder
 	set := func(key string, value any) { fmt.Fprintf(&b, "%s=%v\n", key, value) }
 	set("tickTime", c.Tick.Milliseconds())
 	set("initLimit", c.InitLimit)
 	set("syncLimit", c.SyncLimit)
-	set("dataDir", filepath.Join(dir, dataFolder))
+	set("dataDir", "./"+dataFolder) // Java reads this file as Latin-1, which would garble an absolute path
 	set("clientPort", clientPort)
 	set("clientPortAddress", all[id-1]) // the server.N lines below set the address for the other two ports
 	set("admin.enableServer", false)

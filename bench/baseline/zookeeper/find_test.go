@@ -42,7 +42,7 @@ func TestFindErrorExplainsTheInstallation(t *testing.T) {
 func TestConfigurationHasTimeoutsAndForceSync(t *testing.T) {
 	c := Default()
 	c.Tick, c.InitLimit, c.SyncLimit = 45*time.Millisecond, 20, 5
-	text := c.formatZooCfg("/d", 2, addresses(3))
+	text := c.formatZooCfg(2, addresses(3))
 	for _, want := range []string{"tickTime=45\n", "initLimit=20\n", "syncLimit=5\n", "forceSync=yes\n", "clientPort=2181\n", "clientPortAddress=127.9.8.2\n",
 		"minSessionTimeout=1000\n", "maxSessionTimeout=20000\n", "server.1=127.9.8.1:2888:3888\n", "server.3=127.9.8.3:2888:3888\n"} {
 		if !strings.Contains(text, want) {
@@ -85,7 +85,7 @@ func TestConfigurationMarksObservers(t *testing.T) {
 	c := Default()
 	c.Observers = 1
 	for id := protocols.NodeID(1); id <= 4; id++ {
-		text := c.formatZooCfg("/d", id, addresses(4))
+		text := c.formatZooCfg(id, addresses(4))
 		if !strings.Contains(text, "server.3=127.9.8.3:2888:3888\n") || !strings.Contains(text, "server.4=127.9.8.4:2888:3888:observer\n") ||
 			strings.Contains(text, "peerType=observer\n") != (id == 4) {
 			t.Errorf("server %d has\n%s", id, text)

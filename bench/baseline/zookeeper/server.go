@@ -145,7 +145,7 @@ func newServers(dir string, c Config, network lan.Network) (servers []*server, e
 		if _, err := os.Stat(s.dir); err == nil {
 			return nil, fmt.Errorf("zookeeper: %s is there already: an ensemble starts with empty data directories", s.dir)
 		}
-		s.cfg, err = c.writeFiles(s.dir, launch.On(network, s.id).Path(s.dir), s.id, all)
+		s.cfg, err = c.writeFiles(s.dir, s.id, all)
 		if err != nil {
 			return nil, fmt.Errorf("zookeeper: configuration of server %d: %w", s.id, err)
 		}
