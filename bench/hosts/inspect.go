@@ -66,12 +66,13 @@ func (i inspection) space() string {
 }
 func (i inspection) noExec() string { return i.TempDir + " is mounted with noexec" }
 
-// instance adds the boot ID to what the fingerprint has, because clones of one disk image can share their name and machine ID.
+// instance identifies the running kernel, and the container in it. A name or a machine ID would not do, because clones of one disk
+// image can share both.
 func instance() string {
-	name, _ := os.Hostname()
-	machine, _ := os.ReadFile("/etc/machine-id")
 	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, name, machine, boot)))
+	network, _ := os.Readlink("/proc/self/ns/net")
+	name, _ := os.Hostname()
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, boot, network, name)))
 }
 
 func isNoExec(dir string) bool {
