@@ -354,4 +354,10 @@ var corrections = []correction{
 		applies: func(c *cell) bool {
 			return c.hasRow(func(t *results.Trial) bool { return t.StaleTime >= 0 }) && analysis.HasFewReads(c.trials.Rows, c.Settings)
 		}},
+	{number: 21, name: "host-clocks", columns: named("clock_error_ms"),
+		was:     "the bound on the clock error covered only one of two hosts, and too little drift",
+		applies: func(c *cell) bool { return c.hasRow(func(t *results.Trial) bool { return t.ClockError > 0 }) }},
+	{number: 21, name: "host-outages", columns: allColumns,
+		was:     "a brief outage of the network between the hosts could pass as a failure of the protocol",
+		applies: func(c *cell) bool { return c.hasRow(func(t *results.Trial) bool { return t.RealLoss > 0 }) }},
 }

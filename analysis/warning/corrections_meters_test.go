@@ -75,3 +75,15 @@ func TestVotesOfRealProductsAreCorrected(t *testing.T) {
 		}
 	}
 }
+
+func TestOldResultsOfHostsAreDoubtedIfTheyLostPackets(t *testing.T) {
+	for loss, want := range map[results.Number]string{0: "host-clocks", 0.007: "host-clocks host-outages"} {
+		row := results.NewTrial()
+		row.Mode, row.System, row.States, row.ClockError, row.RealLoss = "live", "raft", "complete", 0.1, loss
+		d := &results.Data{Run: results.Run{Corrections: results.Format18}, Trials: []results.Trial{row}}
+		d.Manifest.Cells = []results.Cell{{Mode: "live", System: "raft", Settings: []byte("{}")}}
+		if got := strings.Join(In(d).Outdated(IDOf(&d.Manifest.Cells[0])), " "); got != want {
+			t.Errorf("a loss of %v has the corrections %q", loss, got)
+		}
+	}
+}

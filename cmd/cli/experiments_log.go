@@ -67,6 +67,6 @@ func (p sentencePrinter) printSentence(d *results.Data) {
 	}
 	isDisturbed := func(c results.CellRun) bool { return c.Live != nil && c.Live.Kept > 0 }
 	if p.parts != onlySimulated && slices.ContainsFunc(d.Run.Cells, isDisturbed) {
-		fmt.Fprintln(p.out, "note: other work on this machine disturbed some trials, so their timings may be inflated")
+		fmt.Fprintln(p.out, "note: other work or a fault of the testbed disturbed some trials, so their timings may be inflated")
 	}
 }

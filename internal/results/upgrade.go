@@ -19,7 +19,7 @@ import (
 
 // Format is the version of the results that this program writes. It increases with each change of their meaning, and with each
 // correction. The manifest records it as "format", and run.json as "corrections".
-const Format = 20
+const Format = 21
 
 // The formats of the releases. Format13 is that of version 1.3.
 const (

@@ -59,7 +59,9 @@ func (c *draft) footer() string {
 	if c.hasWarning(warning.Violated) {
 		parts = append(parts, "safety was violated: see the caption")
 	}
-	if c.hasWarning(warning.Disturbed) {
+	if c.hasWarning(warning.Disturbed) && c.hosts() != nil {
+		parts = append(parts, DisturbedSign+": the hosts or their network disturbed trials")
+	} else if c.hasWarning(warning.Disturbed) {
 		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
 	}
 	if tallyOf(c.Figure, c.Panels).notRecovered {

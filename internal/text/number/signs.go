@@ -14,7 +14,7 @@ const (
 )
 
 // DisturbedNote explains the sign that follows a number from disturbed trials.
-const DisturbedNote = DisturbedSign + ": other work on this machine disturbed trials, so times can be too long"
+const DisturbedNote = DisturbedSign + ": other work or a fault of the testbed disturbed trials, so times can be too long"
 
 // Signs returns the signs that follow a number with the named warnings. All other warnings share an asterisk.
 func Signs(warnings ...string) (signs string) {
