@@ -11,8 +11,31 @@ import (
 
 // trace lets only numeric keys trace lines.
 func (l *layout) trace(f *Figure) {
+	if l.x != "" && !isNumericKey(l.cells, l.x) && l.isNumericWhereItVaries() {
+		l.followOwnKeys(append([]string{l.x}, l.freeSweptKeys(f)...))
+		return
+	}
 	l.separateCategories(f)
 	l.followOwnKeys(l.freeSweptKeys(f))
+}
+
+// isNumericWhereItVaries reports whether only systems that run without the key l.x keep it from being numeric.
+func (l *layout) isNumericWhereItVaries() bool {
+	var varying []*verdict.Cell
+	for _, cells := range l.cellsBySystem() {
+		if distinctValues(cells, l.x) > 1 {
+			varying = append(varying, cells...)
+		}
+	}
+	return varying != nil && isNumericKey(varying, l.x)
+}
+
+func (l *layout) cellsBySystem() map[string][]*verdict.Cell {
+	bySystem := map[string][]*verdict.Cell{}
+	for _, c := range l.cells {
+		bySystem[c.System] = append(bySystem[c.System], c)
+	}
+	return bySystem
 }
 
 // freeSweptKeys returns the keys that could trace a line instead of x.
@@ -40,14 +63,11 @@ func (l *layout) followOwnKeys(candidates []string) {
 	if l.x == "" || l.comparison.spans("system") {
 		return
 	}
-	bySystem := map[string][]*verdict.Cell{}
-	for _, c := range l.cells {
-		bySystem[c.System] = append(bySystem[c.System], c)
-	}
+	bySystem := l.cellsBySystem()
 	l.along = map[string]string{}
 	for system, cells := range bySystem {
 		i := slices.IndexFunc(candidates, func(key string) bool { return distinctValues(cells, key) > 1 && isNumericKey(cells, key) })
-		if i >= 0 && distinctValues(cells, l.x) <= 1 {
+		if i >= 0 && (candidates[i] == l.x || distinctValues(cells, l.x) <= 1) {
 			l.along[system] = candidates[i]
 		}
 	}

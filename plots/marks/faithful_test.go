@@ -70,6 +70,17 @@ figure = [{name = "f", mark = "line", x = "mean(rounds)", y = "mean(votes)"}]
 	}
 }
 
+func TestAKeyThatOneSystemOmitsStillJoinsTheOthersPoints(t *testing.T) {
+	const text = `run = [{mode = "sim", systems = ["raft"], trials = 1},
+	{mode = "sim", systems = ["zab"], trials = 1, sweep = {"cluster.voters" = []}}]
+sweep."cluster.voters" = [5, 7]
+figure = [{name = "f", mark = "line", x = "mean(elect_ms)", y = "mean(votes)"}]
+`
+	if b, _ := build(t, measured(t, text), text); !b.chart.hasLines() {
+		t.Errorf("the figure has no line, and the text %q", textOf(b))
+	}
+}
+
 func TestVariantsOfSeveralSystemsHaveTheirOwnMarkers(t *testing.T) {
 	systems, seen := []string{"raft", "zab"}, map[shape]bool{}
 	for i := range 10 {
