@@ -15,6 +15,9 @@ var Formulas = []Formula{
 	{"second_round", Parse("share(rounds > 1)")},
 	{"stale_time", Parse("mean(stale_time_ms)")},
 	{"split_votes", Parse("share(split_votes > 0)")},
+	{"hidden_write", Parse("share(t_max_ms > 500)")},
+	{"hidden_time", Parse("mean(where(t_max_ms, t_max_ms > 500))")},
+	{"refused_reads", Parse("mean(reads_failed)")},
 }
 
 // FormulaOf returns the formula that a function computes. It reports false for other functions.

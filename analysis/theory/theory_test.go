@@ -115,6 +115,21 @@ workload = {clients = 4, rate = %f, attach = "leader"}`, max(10, 500/s.raft.Writ
 	return lag - s.raft.ClientDelay // a read needs this time to reach the follower
 }
 
+// hiddenWrite loses a busy leader, in every second setting by isolation. Its heartbeats are frequent, so that only a hidden write
+// makes a read half a timeout stale.
+func (s setting) hiddenWrite(t *testing.T) (predicted, simulated float64) {
+	x, kind := &s.raft, []string{"power-off", "isolate"}[s.seed%2]
+	x.Writes, x.Heartbeat = drawSetting(s.seed).raft.Writes, x.Timeout/10
+	reads := 20_000 / x.Timeout
+	keys := s.failure("raft", kind) + fmt.Sprintf(`observe = "%gms"
+workload = {clients = 4, rate = %f, reads = %f, keys = 1, from = "fault"}
+readers.attach = "followers"`, 300+x.Timeout, x.Writes+reads, reads/(x.Writes+reads))
+	predicted = x.HiddenWrite(x.Heartbeat, kind == "isolate")
+	return predicted, s.simulate(t, "raft", 1000, keys, func(row *results.Trial) results.Number {
+		return results.Number(min(1, math.Floor(row.State("t_max_ms").Low/(x.Timeout/2))))
+	})
+}
+
 // A formula returns its value and that of the simulation.
 type formula struct {
 	name        string
@@ -146,6 +161,7 @@ var formulas = []formula{
 		s.raft.Writes = drawSetting(s.seed).raft.Writes
 		return s.zab().StaleTime(), s.staleTime(t, "zab")
 	}},
+	{"Raft's hidden write", true, func(t *testing.T, s setting) (float64, float64) { return s.hiddenWrite(t) }},
 }
 
 // A formula may miss in one setting of twenty. A time must be within 10 %, and a probability within 10 % or one point.

@@ -21,6 +21,9 @@ var formulas = map[string]func(c *theoryCell) (float64, error){
 	"outage_time":      (*theoryCell).outageTime,
 	"second_round":     (*theoryCell).secondRound,
 	"stale_time":       (*theoryCell).staleTime,
+	"hidden_write":     (*theoryCell).hiddenWrite,
+	"hidden_time":      (*theoryCell).hiddenTime,
+	"refused_reads":    (*theoryCell).refusedReads,
 }
 
 // addFormulas adds the formulas to the environment of a series.

@@ -86,7 +86,7 @@ var Docs = map[string]string{
 		"the reads that miss the write. Default: as for x_scale, but bars are linear, and so are fractions if they reach 25%",
 	"expected": "line: expression for the theoretical value; it is drawn as a line. " +
 		"The [formulas](../formulas.md#plotting-the-formulas) are election_latency(), outage_time(), second_round(), " +
-		"stale_time() and split_votes().",
+		"stale_time(), split_votes(), hidden_write(), hidden_time() and refused_reads().",
 	"published": "line, dots, cdf: a CSV file in the scenario's directory with published values, drawn as crosses. Its " +
 		"columns: the value that tells the series apart, x (dots: the case or swept value of the row), and y, in the units " +
 		"of the figure's CSV file. With several measures, the values belong to the first",

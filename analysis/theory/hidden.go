@@ -1,0 +1,46 @@
+package theory
+
+import "math"
+
+// HiddenWrite returns the probability that a leader is lost after it has acknowledged a write, and before its followers know that
+// the write is committed. The leader announces a commit with its next write or heartbeat, or at once if heartbeat is 0.
+//
+// The packets of a dead leader still arrive. An isolated one loses them, which hides the commits of one more delay.
+func (c Cluster) HiddenWrite(heartbeat float64, isIsolated bool) (p float64) {
+	rate, lost := c.Writes/1000, 0.0
+	if isIsolated {
+		lost = c.Delay
+	}
+	anyWriteIn := func(period float64) float64 { return -math.Expm1(-rate * period) }
+	if heartbeat == 0 {
+		return anyWriteIn(lost)
+	}
+	const steps = 10000
+	for i := range steps { // over the age of the last message that arrives
+		age := heartbeat * (float64(i) + 0.5) / steps
+		isHeartbeat := math.Exp(-rate*age) / steps
+		isWrite := isHeartbeat * rate * (heartbeat - age)
+		earlier := anyWriteIn(min(age+lost, c.commitTime())) // an earlier write has committed since
+		if age+lost > c.commitTime() {                       // so has the message's own write
+			p += isWrite + isHeartbeat*earlier
+		} else {
+			p += (isWrite + isHeartbeat) * earlier
+		}
+	}
+	return p
+}
+
+// HiddenTime returns for how long followers hide such a write if they answer reads during an election of some length. They learn of
+// the new leader's first commit with its next message.
+func (c Cluster) HiddenTime(election, heartbeat float64) float64 {
+	return election + c.messageGap(heartbeat) + c.Delay
+}
+
+// HashicorpFailover returns the election latency of three servers of hashicorp/raft whose shortest timeout is T.
+//
+// A follower looks at random intervals of T to 2T whether its leader has been silent for T, and refuses all candidates until then.
+// So both followers must have looked after T, and the later one takes 142/135 T on average.
+func (c Cluster) HashicorpFailover(T float64) float64 {
+	const roundTrips, fsyncs = 4, 14 // the pre-vote, the vote, and two for the first commit; each side's vote takes six fsyncs
+	return c.Delay - c.messageGap(0.15*T) + T*(1+142.0/135) + roundTrips*2*c.Delay + fsyncs*c.Fsync
+}
