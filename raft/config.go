@@ -69,6 +69,14 @@ type Config struct {
 	// uses leases, all servers must have these two settings.
 	ClockDrift float64
 
+	// MaxStale, if not zero, makes a server refuse ReadLocal unless it leads, or has heard from a leader within this time.
+	// Contact proves no freshness: the server may lag, and a new leader does not know at first which entries are committed.
+	MaxStale protocols.Time
+
+	// CaughtUp makes MaxStale count only contact that leaves the server with all entries that the leader has committed,
+	// including one of the leader's own term. A leader needs such an entry too, and contact with a majority.
+	CaughtUp bool
+
 	CommitNotice CommitNotice
 	Backtrack    Backtrack
 

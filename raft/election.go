@@ -153,6 +153,9 @@ func (r *Replica) followLeader(now protocols.Time, leader protocols.NodeID, out 
 	r.leader = leader
 	r.suspects = false
 	r.refuseVotesUntil = now + r.refusalTime(now)
+	if !r.cfg.CaughtUp {
+		r.inContactUntil = now + r.cfg.MaxStale
+	}
 	r.resetElectionTimer(now)
 }
 

@@ -9,15 +9,15 @@ type pendingRead struct {
 	index, round uint64
 }
 
-// Read permits ReadLocal and ReadLeader at once, because they need only this server's own state. Only the
-// leader serves the other modes; other servers reject them.
+// Read permits ReadLocal and ReadLeader at once, because they need only this server's own state; but see
+// Config.MaxStale. Only the leader serves the other modes; other servers reject them.
 //
 // While the leader has a lease, it permits ReadLease at once. Without a lease, ReadLease works like
 // ReadIndex.
 func (r *Replica) Read(now protocols.Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
 	leads := r.role == protocols.Leader
 	switch {
-	case mode == protocols.ReadLocal,
+	case mode == protocols.ReadLocal && r.isInContact(now),
 		mode == protocols.ReadLeader && leads && r.isActive():
 		out.Reads = append(out.Reads, protocols.ReadState{ID: id})
 	case mode == protocols.ReadLease && leads && r.isActive() && now < r.leaseEnd():
@@ -33,6 +33,17 @@ func (r *Replica) Read(now protocols.Time, id protocols.RequestID, mode protocol
 		r.refuse(id, r.leader, out)
 	}
 	r.setWake(out)
+}
+
+// isInContact reports whether MaxStale permits a local read.
+func (r *Replica) isInContact(now protocols.Time) bool {
+	switch {
+	case r.cfg.MaxStale == 0:
+		return true
+	case r.role == protocols.Leader:
+		return !r.cfg.CaughtUp || r.isActive() && now-r.quorumHeardAt < r.cfg.MaxStale
+	}
+	return now < r.inContactUntil
 }
 
 // startRound starts a round of heartbeats. All further requests carry the new round number. A response with
@@ -59,7 +70,7 @@ func (r *Replica) confirmRounds(now protocols.Time, out *Output) {
 	if r.timedRound != 0 && r.timedRound <= r.confirmedRound {
 		r.confirmedAt, r.leaseStarted, r.timedRound = r.timedRoundAt, true, 0
 	}
-	if r.cfg.CheckQuorum {
+	if r.cfg.CheckQuorum || r.cfg.CaughtUp {
 		r.quorumHeardAt = protocols.Time(r.quorumValue(func(p *progress) uint64 { return uint64(p.heardAt) }))
 	}
 	if len(r.reads) == 0 {

@@ -53,6 +53,7 @@ type Replica struct {
 
 	// Until refuseVotesUntil, the server assumes that its last leader is still running.
 	refuseVotesUntil protocols.Time
+	inContactUntil   protocols.Time // MaxStale after the last message of a leader
 	policyAt         protocols.Time // the deadline that the TimeoutPolicy has asked for
 	suspects         bool           // the connection to the leader has closed since the leader's last message
 

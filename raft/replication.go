@@ -222,6 +222,9 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 	// Do not commit beyond the message's last entry. The rest of the log may differ from the leader's log
 	// (figure 2).
 	r.commit(min(m.LeaderCommit, lastNew), out)
+	if r.cfg.CaughtUp && r.delivered >= m.LeaderCommit && r.isActive() {
+		r.inContactUntil = now + r.cfg.MaxStale
+	}
 }
 
 // ackHeartbeatEarly answers a heartbeat at once if the response to an earlier heartbeat still waits for the

@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/settings"
 )
 
-// defaultWindows has the default of raft.window for each system that uses the key.
+// defaultWindows has the default of raft.window for each system that sends one message per write.
 var defaultWindows = map[string]int{"raft": 64, "etcd": 512}
 
 var windows = &kind{

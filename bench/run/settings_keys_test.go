@@ -100,6 +100,8 @@ var samples = map[string]sample{
 	"raft.heartbeat":                {value: `"30ms"`},
 	"raft.clock_drift":              {"0.01", []string{"raft.check_quorum = true"}},
 	"raft.commit_notice":            {value: `"eager"`},
+	"raft.max_stale":                {value: `"200ms"`},
+	"raft.caught_up":                {"true", []string{`raft.max_stale = "200ms"`}},
 	"raft.backtrack":                {value: `"one"`},
 	"zab.max_notification_interval": {value: `"30s"`},
 	"zab.sync":                      {value: `"quorum"`},

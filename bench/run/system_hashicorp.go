@@ -83,6 +83,7 @@ func hashicorpConfig(s *settings.Settings, seed uint64) hashicorp.Config {
 		cfg.PreVote = *x.PreVote
 	}
 	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
+	cfg.MaxInFlight, cfg.MaxStale = cmp.Or(x.Window, cfg.MaxInFlight), x.MaxStale.Time()
 	cfg.CommitTimeout = cmp.Or(x.CommitTimeout.Time(), cfg.CommitTimeout)
 	cfg.SnapshotEntries, cfg.Spares = s.Cluster.SnapshotEntries, s.Cluster.Spare
 	if x.Trailing != nil {

@@ -58,3 +58,17 @@ raft.commit_timeout = `
 		}
 	}
 }
+
+func TestMaxStaleBoundsTheReadsOfACutOffFollower(t *testing.T) {
+	const keys = `observe = "5s"
+workload = {clients = 3, keys = 1, rate = 300, reads = 0.7, stay = true}
+`
+	for _, system := range []string{"raft", "hashicorp"} {
+		for bound, isBounded := range map[string]bool{"": false, `raft.max_stale = "200ms"`: true} {
+			r := runFaults(t, system, 1, keys+bound, `{at = "3s", kind = "isolate", target = "follower"}`)[0]
+			if age := r.State("t_max_ms").Low; age < 1000 != isBounded || r.ReadsFailed > 0 != isBounded {
+				t.Errorf("%s with %q: the stalest read is %v ms old, and %v reads failed", system, bound, age, r.ReadsFailed)
+			}
+		}
+	}
+}

@@ -16,7 +16,7 @@ import (
 var raftSystem = &System{
 	Notes: []string{noSockets}, notes: raftNotes,
 	check: func(mode Mode, s *settings.Settings) []Unsupported {
-		return slices.Concat(checkHeartbeat(mode, s), checkLeases(s), checkDisconnect(mode, s))
+		return slices.Concat(checkHeartbeat(mode, s), checkLeases(s), checkCaughtUp(s), checkDisconnect(mode, s))
 	}, complete: completeRaft,
 	messageTypes: typesOf(raft.KindName, raft.ElectionKind),
 	open: simOpener("raft", func(s *settings.Settings, m simMembers) factory[raft.Message] {
@@ -49,6 +49,7 @@ func raftConfig(s *settings.Settings) raft.Config {
 	cfg.CandidateTimeout = raft.Timeout{Min: x.CandidateTimeout.Min.Time(), Max: x.CandidateTimeout.Max.Time()}
 	cfg.DisconnectTimeout = raft.Timeout{Min: x.Disconnect.Min.Time(), Max: x.Disconnect.Max.Time()}
 	cfg.Heartbeat = x.Heartbeat.Time()
+	cfg.MaxStale, cfg.CaughtUp = x.MaxStale.Time(), x.CaughtUp
 	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = settings.IsTrue(x.PreVote), settings.IsTrue(x.CheckQuorum), x.ClockDrift
 	if x.CommitNotice == eager {
 		cfg.CommitNotice = raft.NoticeEager
@@ -77,6 +78,13 @@ func completeRaft(x *settings.Settings) {
 	r.PreVote, r.CheckQuorum, r.Trailing = new(cfg.PreVote), new(cfg.CheckQuorum), new(int(cfg.Trailing))
 	r.CommitNotice, r.Backtrack = cmp.Or(r.CommitNotice, byHeartbeat), cmp.Or(r.Backtrack, byTerm)
 	r.Window, r.MaxEntries, r.ChunkSize = cfg.Window, cfg.MaxEntries, int(cfg.ChunkSize)
+}
+
+func checkCaughtUp(x *settings.Settings) []Unsupported {
+	if x.Raft.CaughtUp && x.Raft.MaxStale == 0 {
+		return []Unsupported{{"raft.caught_up", `it needs a bound; also set max_stale = "200ms", or remove it`}}
+	}
+	return nil
 }
 
 // checkLeases returns the settings that would make leases unsafe. A lease relies on followers that refuse

@@ -74,6 +74,7 @@ var foreignKeys = []foreignName{
 	{"", "heartbeatTimeout", "raft.election_timeout", `where HeartbeatTimeout = 1s of hashicorp/raft is "1s-2s"`},
 	{"", "raftMultiplier performance", "raft.election_timeout", `where Consul's raft_multiplier = 5 is "5s-10s"`},
 	{"", "leaderLeaseTimeout", "", "the lease follows from raft.election_timeout; raft.check_quorum makes a leader without a majority step down"},
+	{"", "freshness maxStale maxStaleness discoveryMaxStale", "raft.max_stale", ""},
 	{"", "commitTimeout", "raft.commit_timeout", ""},
 	{"", "preVoteDisabled raftPrevoteDisabled disablePreVote", "raft.prevote", "with the opposite value"},
 	{"", "maxAppendEntries maxSizePerMsg batchSize", "raft.max_entries", "a number of entries"},

@@ -44,10 +44,10 @@ x.toml:18: raft.chunk_size: not supported by etcd: it keeps its whole log here; 
 x.toml:19: raft.trailing: not supported by etcd: it keeps its whole log here; remove it, or remove etcd from systems`},
 	{`what hashicorp cannot have`, runSectionFor("hashicorp") + `[raft]
 check_quorum = false
-window = 3
+chunk_size = 3
 `,
 		`x.toml:15: raft.check_quorum: not supported by hashicorp: its leaders always step down without a majority, and its servers always refuse votes while they have a leader; remove it, or remove hashicorp from systems
-x.toml:16: raft.window: not supported by hashicorp: it has at most two AppendEntries in flight to a server; remove it, or remove hashicorp from systems`},
+x.toml:16: raft.chunk_size: not supported by hashicorp: it sends a snapshot as one stream; remove it, or remove hashicorp from systems`},
 	{`heartbeats that hashicorp would run with twice`, runSectionFor("hashicorp") + `[sweep]
 "raft.heartbeat" = ["50ms", "90ms"]
 `,

@@ -36,7 +36,6 @@ var hashicorpLacks = map[string]string{
 	"network.channel":   NoDatagrams,
 	"node":              noNodes,
 	"raft.check_quorum": "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
-	"raft.window":       "it has at most two AppendEntries in flight to a server",
 	"raft.chunk_size":   "it sends a snapshot as one stream",
 	"fault.fail":        "its disks do not fail here",
 }

@@ -34,6 +34,7 @@ var names = map[string]string{
 
 	"raft.prevote": "PreVote", "raft.check_quorum": "CheckQuorum", "raft.forward": "forwarding",
 	"raft.clock_drift": "clock drift bound", "raft.trailing": "trailing entries",
+	"raft.max_stale": "bound on local reads", "raft.caught_up": "only caught-up contact",
 	"zab.init_limit": "initLimit", "zab.sync_limit": "syncLimit", "zab.finalize_wait": "finalizeWait",
 	"zab.jvm": "JVM flags", "zab.jvm_warmup": "JVM warm-up", "zab.ours": "voters running our Zab",
 

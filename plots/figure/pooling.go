@@ -32,7 +32,7 @@ func (f *Figure) checkPool(s verdict.Scope) (problems []Problem) {
 
 // decisiveKeys are the timeouts and loads. A mean over several of their values describes no cluster that anybody runs.
 var decisiveKeys = strings.Fields(`raft.election_timeout raft.candidate_timeout raft.disconnect_timeout raft.heartbeat zab.tick
-	zab.sync_limit workload.rate workload.clients workload.reads probe.interval`)
+	raft.max_stale zab.sync_limit workload.rate workload.clients workload.reads probe.interval`)
 
 // poolingWarnings returns a warning for each dimension across which a figure pools such values without asking for it.
 // A registered system's parameters count too, because they often are its timeouts.

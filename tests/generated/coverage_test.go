@@ -23,7 +23,7 @@ var notDrawn = map[string][]string{
 		"clients.keepalive", "clients.keepalive_timeout",
 		"workload.preload"},
 	"is for systems without replay": {"raft.commit_timeout", "etcd.commit_timeout", "hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
-	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
+	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.max_stale", "etcd.caught_up", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
 }
 
 func isExcused(key string) bool {

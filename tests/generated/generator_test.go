@@ -270,6 +270,9 @@ func (g *generator) drawTimeouts(top *section) {
 	g.maybe(10, s, "chunk_size", 64, 4096)
 	g.maybe(10, s, "trailing", 0, 10)
 	g.needsStreams = g.maybe(20, s, "disconnect_timeout", "1ms-50ms", "10ms-10ms")
+	if g.maybe(15, s, "max_stale", g.timeout/2, 2*g.timeout) {
+		g.maybe(50, s, "caught_up", true)
+	}
 }
 
 func (g *generator) drawZab(timeouts string) {

@@ -28,7 +28,7 @@ var (
 	ofZab     = []string{"system=zab", "zab.", "cluster.shuffle"}
 	ofEtcd    = []string{"system=etcd", "raft.forward", "raft.ticks"}
 	ofOurRaft = []string{"system=raft", "raft.candidate_timeout", "raft.disconnect_timeout", "raft.clock_drift",
-		"raft.commit_notice", "raft.backtrack", "raft.max_entries", "raft.chunk_size", "raft.trailing"}
+		"raft.max_stale", "raft.caught_up", "raft.commit_notice", "raft.backtrack", "raft.max_entries", "raft.chunk_size", "raft.trailing"}
 	ofAnyRaft   = []string{"system=raft", "system=etcd", "raft.", "kind=transfer", "node[0].election_timeout", "node[0].term"}
 	ofStaging   = []string{"cluster.behind", "fault[0].phase"}
 	ofAbsence   = []string{"cluster.absent", "kind=start"}

@@ -306,7 +306,8 @@ func (c *Cluster) serve(inc *incarnation, conn uint32, r *bench.Request) {
 		c.mu.Unlock()
 		go inc.applyWrite(conn, *r)
 		return
-	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader && inc.watch.Raft.State() == raft.Leader:
+	case r.Mode == protocols.ReadLocal && c.cfg.MayReadLocally(inc.watch.Raft),
+		r.Mode == protocols.ReadLeader && inc.watch.Raft.State() == raft.Leader:
 		a.Value, a.Version = inc.kv.Read(r.Key)
 		a.Size = inc.kv.ValueSize(r.Key)
 	default:

@@ -21,7 +21,7 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Settings holds the library's settings and the transport's RPCTimeout. The simulated cluster and package
+// Settings holds the settings of the library, its transport and its reads. The simulated cluster and package
 // hashicorpnode both use them.
 type Settings struct {
 	HeartbeatTimeout Time // a follower's minimum timeout; the maximum is twice as long
@@ -34,6 +34,8 @@ type Settings struct {
 	CommitTimeout Time
 	RPCTimeout    Time // how long the transport waits for a response
 	MaxEntries    int  // maximum number of entries in one AppendEntries
+	MaxInFlight   int  // the transport's MaxRPCsInFlight
+	MaxStale      Time // see MayReadLocally; 0 sets no bound
 	PreVote       bool
 }
 
@@ -76,6 +78,7 @@ func Default() Config {
 		CommitTimeout:    Time(d.CommitTimeout),
 		RPCTimeout:       Time(10 * time.Second),
 		MaxEntries:       d.MaxAppendEntries,
+		MaxInFlight:      raft.DefaultMaxRPCsInFlight,
 		PreVote:          true,
 	}}
 }
@@ -121,6 +124,12 @@ func (s Settings) Library(id NodeID) *raft.Config {
 	l.NoLegacyTelemetry = true
 	l.Logger = hclog.NewNullLogger()
 	return l
+}
+
+// MayReadLocally applies MaxStale as Consul and rqlite do. The library also counts it as contact if a server grants a vote, or
+// steps down as leader.
+func (s Settings) MayReadLocally(r *raft.Raft) bool {
+	return s.MaxStale == 0 || r.State() == raft.Leader || time.Since(r.LastContact()) < time.Duration(s.MaxStale)
 }
 
 // EnableSnapshots makes a server take a snapshot after the given number of entries, unless that number is 0.

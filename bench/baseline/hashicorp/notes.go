@@ -43,8 +43,8 @@ func LibraryNotes(s Settings, snapshotEntries int) []string {
 			"majority has detected the leader's failure",
 		"the leader sends each follower a heartbeat at random intervals of T/10 to T/5, and waits for the response before " +
 			"it sends the next",
-		fmt.Sprintf("as in the library's TCP transport, at most two AppendEntries requests with entries are in flight per "+
-			"follower; each carries up to %d entries", s.MaxEntries),
+		fmt.Sprintf("as in the library's TCP transport, at most %d AppendEntries requests with entries are in flight per "+
+			"follower; each carries up to %d entries", s.MaxInFlight, s.MaxEntries),
 		fmt.Sprint("an RPC to an unresponsive server times out after ", time.Duration(s.RPCTimeout)),
 		snapshots,
 	}

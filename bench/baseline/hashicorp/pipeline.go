@@ -8,7 +8,7 @@ import (
 )
 
 // A pipeline sends a leader's AppendEntries to one follower on one connection. It has the structure of the
-// library's netPipeline with the default of MaxRPCsInFlight. So at most two requests are in flight.
+// library's netPipeline: one request is being sent, one is awaited, and the channel holds the others in flight.
 type pipeline struct {
 	t      *transport
 	to     NodeID
@@ -43,13 +43,18 @@ func (t *transport) AppendEntriesPipeline(_ raft.ServerID, to raft.ServerAddress
 	if t.inc.stopped {
 		return nil, errStopped
 	}
-	p := &pipeline{t: t, to: Number(to), conn: t.takeConnection(Number(to)), sent: make(chan *appendFuture), answered: make(chan raft.AppendFuture), closed: make(chan struct{})}
+	queued := c.cfg.MaxInFlight - 2
+	if queued < 0 {
+		return nil, raft.ErrPipelineReplicationNotSupported
+	}
+	p := &pipeline{t: t, to: Number(to), conn: t.takeConnection(Number(to)), sent: make(chan *appendFuture, queued),
+		answered: make(chan raft.AppendFuture, queued), closed: make(chan struct{})}
 	t.pipelines[p.to] = p.conn
 	go p.readResponses()
 	return p, nil
 }
 
-// AppendEntries sends a request. It then waits until the response to the previous request has arrived.
+// AppendEntries sends a request. It then waits until there is room for another one.
 func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	c := p.t.inc.n.c
 	c.mu.Lock()

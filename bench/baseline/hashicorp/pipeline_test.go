@@ -6,9 +6,15 @@ import (
 	"raftzab/internal/random"
 )
 
-// A leader sends a second AppendEntries without waiting for the response to the first one, but not a third.
-func TestTwoAppendEntriesAreInFlight(t *testing.T) {
+func TestMaxInFlightLimitsTheUnansweredAppendEntries(t *testing.T) {
+	for _, limit := range []int{1, Default().MaxInFlight, 5} {
+		checkInFlight(t, limit)
+	}
+}
+
+func checkInFlight(t *testing.T, limit int) {
 	cfg := config150ms(0)
+	cfg.MaxInFlight = limit
 	cfg.Network.Default.Delay = random.Always(10 * ms)
 	inFlight, most := map[NodeID]int{}, 0
 	cfg.Sent = func(now Time, from, to NodeID, kind uint8, _ int) {
@@ -26,8 +32,8 @@ func TestTwoAppendEntriesAreInFlight(t *testing.T) {
 			})
 		}
 	}, func(s *script) {
-		if most != 2 || len(s.replies) != 10 {
-			t.Errorf("%d messages in flight and %d replies, want 2 and 10", most, len(s.replies))
+		if most != limit || len(s.replies) != 10 {
+			t.Errorf("%d messages in flight and %d replies, want %d and 10", most, len(s.replies), limit)
 		}
 	})
 }

@@ -17,6 +17,7 @@ type requestHandler struct {
 	raft        *raft.Raft
 	machine     *stateMachine
 	leader      func() NodeID
+	settings    hashicorp.Settings
 	addressOf   func(NodeID) raft.ServerAddress
 	barrierTerm atomic.Uint64 // last term in which a Barrier has completed
 }
@@ -94,7 +95,7 @@ func (h *requestHandler) awaitReply(a *pendingRequest) bench.Reply {
 func (h *requestHandler) mayRead(a *pendingRequest) bool {
 	switch a.request.Mode {
 	case protocols.ReadLocal:
-		return true
+		return h.settings.MayReadLocally(h.raft)
 	case protocols.ReadLeader:
 		return h.raft.State() == raft.Leader
 	}

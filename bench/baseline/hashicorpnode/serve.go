@@ -78,7 +78,8 @@ func (n *node) start() (err error) {
 		return fmt.Errorf("hashicorpnode: listen for peers on %v: %w", self, err)
 	}
 	streams := streamLayer{listener, cfg.Proxy}
-	n.trans = raft.NewNetworkTransportWithLogger(streams, maxPool, time.Duration(cfg.Library.RPCTimeout), log.Named("transport"))
+	n.trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: streams, MaxPool: maxPool,
+		MaxRPCsInFlight: cfg.Library.MaxInFlight, Timeout: time.Duration(cfg.Library.RPCTimeout), Logger: log.Named("transport")})
 	m := &stateMachine{reporter: n.reporter}
 	withEvents := hashicorp.ElectionLog{Logger: log, Emit: n.reporter.onLogged, MemberAt: cfg.memberAt}
 	n.raft, err = raft.NewRaft(cfg.libraryConfig(withEvents), m, n.disk.logs, n.disk.files, n.disk.snaps, n.trans)
@@ -87,7 +88,7 @@ func (n *node) start() (err error) {
 	}
 	n.reporter.report(func() { n.reporter.watch.Raft = n.raft })
 	n.raft.RegisterObserver(raft.NewObserver(nil, false, n.reporter.observe))
-	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader, addressOf: cfg.address}
+	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader, settings: cfg.Library, addressOf: cfg.address}
 	n.clients, err = guest.Listen(cfg.Clients, d.begin)
 	return err
 }
