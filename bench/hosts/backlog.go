@@ -21,7 +21,8 @@ type backlog struct {
 func (b *backlog) add(f func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.todo = append(b.todo, f); len(b.todo) == 1 {
+	b.todo = append(b.todo, f)
+	if len(b.todo) == 1 {
 		go b.run(f)
 	}
 }
@@ -30,7 +31,8 @@ func (b *backlog) run(f func()) {
 	for f != nil {
 		f()
 		b.mu.Lock()
-		if f, b.todo[0], b.todo = nil, nil, b.todo[1:]; len(b.todo) > 0 {
+		f, b.todo[0], b.todo = nil, nil, b.todo[1:]
+		if len(b.todo) > 0 {
 			f = b.todo[0]
 		}
 		b.mu.Unlock()

@@ -180,7 +180,8 @@ func TestPipesThatNobodyReadsDoNotLoseTheHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = commands.Write(make([]byte, 1<<20)) // the process never reads them
-	if err = errors.Join(err, n.PowerOff(1)); err != nil {
+	err = errors.Join(err, n.PowerOff(1))
+	if err != nil {
 		t.Fatalf("with two full pipes, the host fails: %v", err)
 	}
 	if got, _ := io.Copy(io.Discard, events); got != size || p.Wait().Code != 0 || s.Err() != nil {

@@ -100,7 +100,8 @@ func (h *host) receive(r *reply) error {
 // deliver passes a reply to a process without waiting for its pipes.
 func (h *host) deliver(p *process, r *reply) error {
 	d, cost := cmp.Or(h.outputs[r.ID], &delivery{}), int64(costOf(r.Data))
-	if h.outputs[r.ID] = d; r.Kind == exited {
+	h.outputs[r.ID] = d
+	if r.Kind == exited {
 		h.waiting.Delete(r.ID)
 		delete(h.outputs, r.ID)
 	}
@@ -111,7 +112,8 @@ func (h *host) deliver(p *process, r *reply) error {
 		if err := p.receive(r); err != nil {
 			h.fail(err)
 		}
-		if d.consumed += cost; d.consumed >= outputWindow/4 {
+		d.consumed += cost
+		if d.consumed >= outputWindow/4 {
 			d.unconsumed.Add(-d.consumed)
 			h.send(request{Op: consumed{r.ID, d.consumed}})
 			d.consumed = 0

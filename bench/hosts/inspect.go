@@ -43,7 +43,8 @@ func Inspect() {
 	dir := os.TempDir()
 	found := inspection{Instance: instance(), Obstacles: switchObstacles(), TempDir: filepath.Dir(dir), NoExec: isNoExec(dir)}
 	var err error
-	if found.Free, err = limit.FreeSpace(dir); err == nil && found.Free < leastSpace {
+	found.Free, err = limit.FreeSpace(dir)
+	if err == nil && found.Free < leastSpace {
 		found.Obstacles = append(found.Obstacles, Problem{found.space(), tmpRemedy})
 	}
 	text, _ := json.Marshal(found)

@@ -133,7 +133,8 @@ func newTunnel(ctx context.Context, self int, routes []route, connOf func(peer i
 	users := map[*net.UDPConn]int64{}
 	for _, r := range routes {
 		conn := connOf(r.Peer)
-		if users[conn]++; users[conn] == 1 {
+		users[conn]++
+		if users[conn] == 1 {
 			conn.SetReadBuffer(wantedBuffer)
 			conn.SetWriteBuffer(wantedBuffer)
 			t.conns = append(t.conns, conn)
