@@ -100,6 +100,7 @@ var samples = map[string]sample{
 	"raft.heartbeat":                {value: `"30ms"`},
 	"raft.clock_drift":              {"0.01", []string{"raft.check_quorum = true"}},
 	"raft.commit_notice":            {value: `"eager"`},
+	"raft.window":                   {value: "3"},
 	"raft.max_stale":                {value: `"200ms"`},
 	"raft.caught_up":                {"true", []string{`raft.max_stale = "200ms"`}},
 	"raft.backtrack":                {value: `"one"`},

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"raftzab/analysis"
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
 	"raftzab/internal/results"
@@ -121,7 +122,11 @@ func checkAccounts(g *generator, cell *run.Cell, rows []results.Trial) error {
 			return v
 		}
 		all := of("mean(%s)")
-		if s := summaries[column.Name]; column.Summary > 0 && (all.N != s.N || all.Censored != s.Censored) {
+		want, d := all, dataOf(cell, rows)
+		if analysis.IsChance(&d.Manifest.Cells[0], analysis.Cells(d)[0].Select(true), column.Name) {
+			want = verdict.Value{} // as in figures, which have the manifest
+		}
+		if s := summaries[column.Name]; column.Summary > 0 && (want.N != s.N || want.Censored != s.Censored) {
 			return fmt.Errorf("summary and figures count different trials: %+v and %+v", s, all)
 		}
 		// A condition and its opposite divide the trials, apart from those for which both are open.
