@@ -24,7 +24,7 @@ var topics = []struct {
 		conversations promises split-votes-range message-complexity who-wins finalize-wait election-servers
 		initial-terms stale-logs`)},
 	{"Reads and observers", strings.Fields(`
-		read-staleness failover-reads own-writes commit-notice pause-stale-reads sync-limits
+		read-staleness failover-reads bounded-reads own-writes commit-notice pause-stale-reads sync-limits
 		observers observers-live observers-election observer-regions`)},
 	{"Writes and throughput", strings.Fields(`
 		any-server hops commit-messages read-share throughput-over-time`)},
