@@ -4,13 +4,8 @@ import "math"
 
 // HiddenWrite returns the probability that a leader is lost after it has acknowledged a write, and before its followers know that
 // the write is committed. The leader announces a commit with its next write or heartbeat, or at once if heartbeat is 0.
-//
-// The packets of a dead leader still arrive. An isolated one loses them, which hides the commits of one more delay.
 func (c Cluster) HiddenWrite(heartbeat float64, isIsolated bool) (p float64) {
-	rate, lost := c.Writes/1000, 0.0
-	if isIsolated {
-		lost = c.Delay
-	}
+	rate, lost := c.Writes/1000, c.lostTime(isIsolated)
 	anyWriteIn := func(period float64) float64 { return -math.Expm1(-rate * period) }
 	if heartbeat == 0 {
 		return anyWriteIn(lost)
@@ -28,6 +23,31 @@ func (c Cluster) HiddenWrite(heartbeat float64, isIsolated bool) (p float64) {
 		}
 	}
 	return p
+}
+
+// HashicorpHiddenWrite is HiddenWrite for hashicorp/raft, which announces a commit with the next write, or else when it has sent
+// nothing for the time idle.
+//
+// With window requests in flight, a message waits for a response. It then leaves just before that response advances the commit
+// index, and so cannot announce it. Erlang's loss formula gives the fraction of such messages.
+func (c Cluster) HashicorpHiddenWrite(idle float64, window int, isIsolated bool) float64 {
+	rate, lost := c.Writes/1000, c.lostTime(isIsolated)
+	load, waits := rate*c.commitTime(), 1.0
+	for k := 1; k <= window; k++ {
+		waits = load * waits / (float64(k) + load*waits)
+	}
+	byTimer := math.Exp(-rate * (max(idle, c.commitTime()) + lost))
+	byWrite := math.Exp(-rate*lost) * -math.Expm1(-2*rate*(c.commitTime()-lost)) / 2
+	return 1 - (1-waits)*(byTimer+byWrite)
+}
+
+// lostTime returns how much of a leader's last output never arrives. The packets of a dead leader are delivered, but those of an
+// isolated one are dropped on their way.
+func (c Cluster) lostTime(isIsolated bool) float64 {
+	if isIsolated {
+		return c.Delay
+	}
+	return 0
 }
 
 // HiddenTime returns for how long followers hide such a write if they answer reads during an election of some length. They learn of

@@ -14,6 +14,7 @@ import (
 type lostLeader struct {
 	theory.Cluster
 	heartbeat  float64 // the longest wait for the announcement of a commit; 0 if it is announced at once
+	window     int     // hashicorp/raft: its requests in flight
 	election   float64
 	serving    float64 // Zab: for how long followers go on answering
 	isIsolated bool
@@ -39,6 +40,7 @@ func (c *theoryCell) lostLeader() (x lostLeader, _ error) {
 		x.serving = c.zab(true).Timeout
 	case c.system == "hashicorp" && x.Servers == 3: // it waits for one to two times CommitTimeout
 		x.heartbeat = 1.5 * cmp.Or(settings.Milliseconds(c.Raft.CommitTimeout), 50)
+		x.window = cmp.Or(c.Raft.Window, 2)
 		x.election = x.HashicorpFailover(raft.Timeout)
 	case c.system == "raft" && c.Raft.CommitNotice != "eager":
 		x.heartbeat = raft.Heartbeat
@@ -57,6 +59,9 @@ func (c *theoryCell) hiddenWrite() (float64, error) {
 	x, err := c.lostLeader()
 	if bound := settings.Milliseconds(c.Raft.MaxStale); c.Raft.CaughtUp && bound > 0 && bound < hiddenAge {
 		return 0, err
+	}
+	if x.window > 0 {
+		return x.HashicorpHiddenWrite(x.heartbeat, x.window, x.isIsolated), err
 	}
 	return x.HiddenWrite(x.heartbeat, x.isIsolated), err
 }
