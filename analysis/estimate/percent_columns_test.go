@@ -13,6 +13,8 @@ func TestTheTableOfColumnsDecidesWhatIsAShare(t *testing.T) {
 		"median(where(minority_kept, rounds > 1))": true, "warmup_short": true, "mean(stale - own_write_missed)": true,
 		"mean(reads_failed / reads)": true, "sum(best_leader) / n(best_leader)": true,
 
+		"hidden_write()": true, "second_round()": true, "hidden_time()": false, "100 * second_round()": false,
+
 		"100 * mean(best_leader)": false, "sum(best_leader)": false, "n(best_leader == 1)": false, "mean(rounds)": false,
 		"mean(stale * reads)": false, "mean(by_role.stale)": false, // both count reads
 	}

@@ -87,7 +87,7 @@ func (c *draft) addLine(t *tally) {
 	parts := labels{name(c.Panels[0].Along)}
 	for _, panel := range c.Panels {
 		for _, s := range panel.Series {
-			if s.Along != "" {
+			if s.Along != "" && s.Along != panel.Along {
 				parts.add("or the " + name(s.Along) + " for " + s.Label)
 			}
 		}

@@ -70,7 +70,7 @@ type Series struct {
 	Scattered    bool                      `json:",omitempty"` // Point.Trials has the latencies of requests, which replace the line.
 	OnlyMode     bool                      `json:",omitempty"` // Label names the mode and nothing else.
 	Column       int                       `json:",omitempty"` // see Panel.Columns
-	Along        string                    `json:",omitempty"` // the swept key that the series follows, if it is not Panel.Along
+	Along        string                    `json:",omitempty"` // the swept key that the series follows, if the systems can differ in it
 	Disturbed    int                       `json:",omitempty"` // number of trials that other work on the machine disturbed
 
 	selection *verdict.Series // of the trials behind Sample

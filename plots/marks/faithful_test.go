@@ -76,8 +76,12 @@ func TestAKeyThatOneSystemOmitsStillJoinsTheOthersPoints(t *testing.T) {
 sweep."cluster.voters" = [5, 7]
 figure = [{name = "f", mark = "line", x = "mean(elect_ms)", y = "mean(votes)"}]
 `
-	if b, _ := build(t, measured(t, text), text); !b.chart.hasLines() {
+	b, _ := build(t, measured(t, text), text)
+	if !b.chart.hasLines() {
 		t.Errorf("the figure has no line, and the text %q", textOf(b))
+	}
+	if n := strings.Count(b.caption.Text, "the number of servers"); n != 1 {
+		t.Errorf("the caption names the key of the line %d times, want once: %s", n, b.caption.Text)
 	}
 }
 
