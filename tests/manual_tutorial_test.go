@@ -17,13 +17,23 @@ import (
 // tutorialStep matches a part of a scenario with the name of its file, or a command with its output.
 var tutorialStep = regexp.MustCompile("(?s)`([a-z]+\\.toml)`:\n\n```toml\n(.*?)```|```console\n\\$ raftzab (.*?)\n(.*?)```")
 
-// Simulated output must be as the page shows it. Of the live output, only the names at the start of a line must agree.
 func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 	need.Slow(t)
 	t.Parallel()
-	steps := tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(clitest.Root, "docs", "tutorial.md"))), -1)
-	if len(steps) < 10 {
-		t.Fatalf("the tutorial has %d steps, want at least 10", len(steps))
+	followPage(t, "docs/tutorial.md", 10)
+}
+
+func TestTheREADMEShowsWhatItsCommandsPrint(t *testing.T) {
+	t.Parallel()
+	followPage(t, "README.md", 3)
+}
+
+// followPage saves the scenarios of a page, and runs its commands. Simulated output must be as the page shows it. Of the live
+// output, only the names at the start of a line must agree.
+func followPage(t *testing.T, page string, leastSteps int) {
+	steps := tutorialStep.FindAllStringSubmatch(string(read(t, filepath.Join(clitest.Root, page))), -1)
+	if len(steps) < leastSteps {
+		t.Fatalf("%s has %d steps, want at least %d", page, len(steps), leastSteps)
 	}
 	dir := t.TempDir()
 	scenarios := map[string]string{}
@@ -49,7 +59,7 @@ func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 			t.Fatalf("raftzab %s failed: %v\n%s", command, err, printed)
 		}
 		if missing := firstMissingLine(shown, string(printed), isLive); missing != "" {
-			t.Errorf("the tutorial shows %q, but raftzab %s prints:\n%s", missing, command, printed)
+			t.Errorf("%s shows %q, but raftzab %s prints:\n%s", page, missing, command, printed)
 		}
 	}
 }

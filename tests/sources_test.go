@@ -35,6 +35,7 @@ import (
 //	timeouts/compared              medians of live cells and of their simulations: case, swept, system, measure, mode, value, n
 //	timeouts/totals                sums over the cells of a system: mode, system, trials, chaos_minutes
 //	all-partitions/kinds           of figures/stable.csv, the partitions that are always stable: panel, series, always
+//	bounded-reads/predicted        of the tables beside formulas, the live cells and those inside their interval: set, cells, inside
 //	repeated/failover              the results in a subfolder
 type sources map[string][][]string
 
@@ -209,6 +210,8 @@ func loadSource(name string) ([][]string, error) {
 	case base == "kinds":
 		stable, err := readCSV(path.Join(dir, "figures", "stable.csv"))
 		return kindsTable(stable), err
+	case base == "predicted":
+		return predictedTable(dir, "chance", "duration", "refused")
 	case base == "figure":
 		return readCSV(path.Join(dir, "figures", path.Base(dir)+".csv"))
 	case path.Ext(base) == ".csv":
@@ -247,6 +250,27 @@ func kindsTable(stable [][]string) [][]string {
 		table = append(table, []string{key[0], key[1], strconv.Itoa(n)})
 	}
 	return table
+}
+
+// predictedTable counts the formulas that lie inside the interval of real servers. Each table has the formula in its third column,
+// and the measurement in its fourth.
+func predictedTable(dir string, figures ...string) ([][]string, error) {
+	cells, inside := 0, 0
+	for _, name := range figures {
+		table, err := readCSV(path.Join(dir, "figures", name+".csv"))
+		if err != nil {
+			return nil, err
+		}
+		header := table[0]
+		low, high := slices.Index(header, header[3]+", low"), slices.Index(header, header[3]+", high")
+		for _, row := range rowsThatMeet(header, table[1:], "mode=live") {
+			cells++
+			if x := number.Parse(row[2]); number.Parse(row[low]) <= x && x <= number.Parse(row[high]) {
+				inside++
+			}
+		}
+	}
+	return [][]string{{"set", "cells", "inside"}, {"all", strconv.Itoa(cells), strconv.Itoa(inside)}}, nil
 }
 
 // totalsTable sums the trials of each system, and the time for which they inject random faults.
