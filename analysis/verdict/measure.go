@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/expr-lang/expr"
@@ -199,20 +200,69 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	if !ok {
 		return Value{X: number(got)}, nil
 	}
-	if x.undefined != "" {
-		return Value{}, absentIfMissing(missing("%s", x.undefined))
+	return x.asValue()
+}
+
+// Shares returns the fraction of a series' trials between each two neighbouring edges. The expression must be a column. A bin
+// includes its lower edge, and the last one also its upper edge.
+func (m *Measure) Shares(d *Data, s *Series, edges []float64) (shares []Value, err error) {
+	c, err := m.column(d, s)
+	if err != nil {
+		return nil, err
 	}
-	left := x.e.leftOut
-	v := Value{X: x.value.Value(), N: x.n, Censored: x.censored, Warning: x.warning, Requests: x.requests, Failed: x.failed,
-		Unfinished: left.unfinished, WithoutFault: left.withoutFault, Absent: left.absent, NotRecovered: x.notRecovered,
-		Provisional: x.provisional}
-	v.Warnings = x.warnings(x.e.data.Warnings)
+	atMost, less := func(a, b float64) bool { return a <= b }, func(a, b float64) bool { return a < b }
+	for i, upper := range edges[1:] {
+		below := less
+		if i == len(edges)-2 {
+			below = atMost
+		}
+		isIn := c
+		isIn.e = new(*c.e) // each share has its own sources
+		isIn.value = func(t row) analysis.Range {
+			x := c.value(t)
+			return analysis.Exact(edges[i]).Compare(x, atMost).Combine(x.Compare(analysis.Exact(upper), below), math.Min)
+		}
+		share, err := isIn.newStatistic("share", 0, metric.Sample.Mean)
+		if err != nil {
+			return nil, absentIfMissing(err)
+		}
+		v, err := share.asValue()
+		if err != nil {
+			return nil, err
+		}
+		shares = append(shares, v)
+	}
+	return shares, nil
+}
+
+// column evaluates an expression that has one value for each trial.
+func (m *Measure) column(d *Data, s *Series) (Column, error) {
+	got, err := m.runProgram(d, s)
+	if err != nil {
+		return Column{}, err
+	}
+	if err := m.Fits(true); err != nil {
+		return Column{}, err
+	}
+	c := got.(Column)
+	return c, c.checkOnePerTrial()
+}
+
+func (s Statistic) asValue() (Value, error) {
+	if s.undefined != "" {
+		return Value{}, absentIfMissing(missing("%s", s.undefined))
+	}
+	left := s.e.leftOut
+	v := Value{X: s.value.Value(), N: s.n, Censored: s.censored, Warning: s.warning, Requests: s.requests, Failed: s.failed,
+		Unfinished: left.unfinished, WithoutFault: left.withoutFault, Absent: left.absent, NotRecovered: s.notRecovered,
+		Provisional: s.provisional}
+	v.Warnings = s.warnings(s.e.data.Warnings)
 	v.AllWarnings = v.Warnings
-	if x.value.IsOpen() {
-		v.Bounds = new(metric.Interval(x.value))
+	if s.value.IsOpen() {
+		v.Bounds = new(metric.Interval(s.value))
 	}
-	if x.hasInterval() {
-		inferred := x.infer()
+	if s.hasInterval() {
+		inferred := s.infer()
 		v.Interval, v.inference = &inferred.Interval, &inferred
 		v.Needs = inferred.Needs
 	}
@@ -265,15 +315,8 @@ func (m *Measure) Spreads() bool {
 // Sample returns the value of the expression in each trial of a series. The expression must be a column.
 // An unfinished trial has its greatest possible value, which is usually +Inf.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
-	got, err := m.runProgram(d, s)
+	c, err := m.column(d, s)
 	if err != nil {
-		return nil, err
-	}
-	if err := m.Fits(true); err != nil {
-		return nil, err
-	}
-	c := got.(Column)
-	if err := c.checkOnePerTrial(); err != nil {
 		return nil, err
 	}
 	p, err := c.e.collectSample(c.rowSelector, c.value)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column/latency"
@@ -66,39 +65,38 @@ func (s *Source) fillBins(f *Figure, panels []Panel) error {
 		panel.LogBins, panel.WholeBins = bins.isLog, bins.areSingleValues
 		for j := range panel.Series {
 			series := &panel.Series[j]
-			for k := range bins.edges[1:] {
+			shares, err := s.sharesOf(series, cmp.Or(series.Expression, panel.Expressions[0]), bins.edges)
+			if err != nil {
+				return err
+			}
+			for k, share := range shares {
 				bin := [2]float64{bins.edges[k], bins.edges[k+1]}
-				v, err := s.shareIn(bin, k == len(bins.edges)-2, series, cmp.Or(series.Expression, panel.Expressions[0]))
-				if err != nil {
-					return err
-				}
-				series.Points = append(series.Points, Point{X: bins.middleOf(bin), Bin: &bin, Values: []verdict.Value{v}})
+				series.Points = append(series.Points, Point{X: bins.middleOf(bin), Bin: &bin, Values: []verdict.Value{share}})
 			}
 		}
 	}
 	return nil
 }
 
-// shareIn returns the fraction of a series' trials or requests that lie in a bin.
-func (s *Source) shareIn(bin [2]float64, isLast bool, series *Series, column string) (verdict.Value, error) {
+// sharesOf returns the fraction of a series' trials or requests that lie in each bin.
+func (s *Source) sharesOf(series *Series, column string, edges []float64) (shares []verdict.Value, err error) {
 	median := series.Quantiles[0.5]
 	if series.Steps != nil {
-		return verdict.Value{X: shareBelow(series.Steps, bin[1]) - shareBelow(series.Steps, bin[0]), N: median.N,
-			Requests: median.Requests, Failed: median.Failed, Warnings: median.Warnings, AllWarnings: median.AllWarnings}, nil
+		for i, upper := range edges[1:] {
+			shares = append(shares, verdict.Value{X: shareBelow(series.Steps, upper) - shareBelow(series.Steps, edges[i]), N: median.N,
+				Requests: median.Requests, Failed: median.Failed, Warnings: median.Warnings, AllWarnings: median.AllWarnings})
+		}
+		return shares, nil
 	}
-	below := "<"
-	if isLast {
-		below = "<="
-	}
-	exactly := func(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }
-	text := fmt.Sprintf("share((%s) >= %s && (%[1]s) %[3]s %s)", column, exactly(bin[0]), below, exactly(bin[1]))
-	m, err := verdict.CompileMeasure(text, s.scope)
+	m, err := s.compile(column)
 	if err != nil {
-		return verdict.Value{}, err
+		return nil, err
 	}
-	v, err := m.Value(s.rows, series.selection, 0)
-	v.Censored = median.Censored // A censored trial also matters for the bins that it is known to miss.
-	return v, err
+	shares, err = m.Shares(s.rows, series.selection, edges)
+	for i := range shares {
+		shares[i].Censored = median.Censored // A censored trial also matters for the bins that it is known to miss.
+	}
+	return shares, err
 }
 
 // shareBelow returns the fraction of requests that are faster than x. It spreads the requests of a stored bucket evenly, because
