@@ -52,8 +52,12 @@ func delayOf(cells []results.Cell) string {
 		}
 		all, most = append(all, own...), max(most, len(own))
 	}
-	slices.SortFunc(all, func(a, b string) int { return cmp.Or(cmp.Compare(figure.Size(a), figure.Size(b)), cmp.Compare(a, b)) })
-	all = slices.Compact(all)
+	all = slices.Compact(slices.Sorted(slices.Values(all)))
+	sizes := map[string]float64{}
+	for _, delay := range all {
+		sizes[delay] = figure.Size(delay)
+	}
+	slices.SortStableFunc(all, func(a, b string) int { return cmp.Compare(sizes[a], sizes[b]) })
 	last, byLink := len(all)-1, ""
 	if most > 1 {
 		byLink = " depending on the link"

@@ -18,11 +18,12 @@ type curve struct {
 // both sides of the later one. Moving the curve instead would show a difference that the data do not have.
 func (p *chart) drawCurves(c draw.Canvas, all []curve) {
 	const firstRim, furtherRim, widest = 3.2, 1, 7
+	const compared = 24 // later curves; nobody can follow one among more, and all pairs would take quadratic time
 	traces, rims := make([]trace, len(all)), make([]vg.Length, len(all))
 	for i := len(all) - 1; i >= 0; i-- {
 		all[i].parts = c.ClipLinesXY(slices.DeleteFunc(all[i].parts, func(line []vg.Point) bool { return len(line) < 2 })...)
 		traces[i] = traceOf(all[i].parts)
-		for j := i + 1; j < len(all); j++ {
+		for j := i + 1; j < min(len(all), i+1+compared); j++ {
 			if width := min(max(firstRim, rims[j]+furtherRim), widest); width > rims[i] && traces[j].hides(traces[i]) {
 				rims[i] = width
 			}
