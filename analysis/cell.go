@@ -189,13 +189,19 @@ func (c *Cell) Trials() int {
 
 // Count returns the number of trials in which at least one row satisfies the function match.
 func (c *Cell) Count(match func(*results.Trial) bool) int {
-	trials := map[int]bool{}
+	var trials []int
 	for _, row := range c.Rows {
 		if match(row) {
-			trials[row.Trial] = true
+			trials = append(trials, row.Trial)
 		}
 	}
-	return len(trials)
+	return Distinct(trials)
+}
+
+// Distinct returns the number of different values. It reorders them.
+func Distinct(trials []int) int {
+	slices.Sort(trials)
+	return len(slices.Compact(trials))
 }
 
 // CountDisturbed applies the rule for disturbed trials to the rows of a live cell. So it also finds the trials that

@@ -1,6 +1,8 @@
 package analysis
 
 import (
+	"slices"
+
 	"raftzab/internal/column/states"
 	"raftzab/internal/results"
 )
@@ -19,7 +21,9 @@ func (c *Cell) Counted() int {
 }
 
 // IsLeftOut reports whether trials ran, and all of them are left out.
-func (c *Cell) IsLeftOut() bool { return len(c.Rows) > 0 && c.Counted() == 0 }
+func (c *Cell) IsLeftOut() bool {
+	return len(c.Rows) > 0 && !slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeftOut() == "" })
+}
 
 // LeftOutOf returns the number of trials that a summary leaves out. An outdated summary has none.
 func LeftOutOf(s *results.Summary) int {

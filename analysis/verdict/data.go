@@ -116,6 +116,7 @@ func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 	if !slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed }) {
 		trials = cell.Select(r.probed)
 	}
+	rows = make([]row, 0, len(trials))
 	for _, t := range trials {
 		if t.LeftOut() == "" {
 			rows = append(rows, t)

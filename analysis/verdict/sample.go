@@ -96,21 +96,22 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	mostRounds, roundCost := results.Number(0), 0.0
 	for _, c := range cells {
 		cell := e.data.trialsOf(c)
-		left.withoutFault += cell.Trials() - len(cell.Select(r.probed))
+		begun := cell.Select(r.probed)
+		left.withoutFault += cell.Trials() - len(begun)
 		left.absent += cell.Failed
-		if analysis.IsChance(e.data.described[c.String()], cell.Select(r.probed), r.columns...) {
+		if analysis.IsChance(e.data.described[c.String()], begun, r.columns...) {
 			return analysis.Sample{}, &analysis.MissingError{Reason: "too few reads: " + analysis.FewReadsReason, Cause: analysis.FewReads}
 		}
 		rows := e.data.rowsOf(c, &r)
 		measured := r.isMeasuredIn(rows)
 		prolong := e.data.prolonger(c, &r, of)
-		counted := map[int]bool{}
-		var trials []int
+		counted, trials := make([]int, 0, len(rows)), make([]int, 0, len(rows))
+		values, prolonged = slices.Grow(values, len(rows)), slices.Grow(prolonged, len(rows))
 		for _, t := range rows {
 			x, trial := of(t), int(t.Value("trial").(results.Number))
 			hasValue := measured && !x.IsAbsent()
 			if hasValue {
-				counted[trial] = true
+				counted = append(counted, trial)
 			}
 			switch selected := r.selects(t); {
 			case selected == analysis.False:
@@ -127,12 +128,13 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 				}
 			}
 		}
-		if len(counted) < e.minTrials {
-			return analysis.Sample{}, e.data.tooFewTrials(c, &r, len(counted), e.minTrials)
+		n := analysis.Distinct(counted)
+		if n < e.minTrials {
+			return analysis.Sample{}, e.data.tooFewTrials(c, &r, n, e.minTrials)
 		}
-		withValue += len(counted)
+		withValue += n
 		if r.byRole() || r.byRegion() {
-			repeats += len(trials) - len(slices.Compact(slices.Sorted(slices.Values(trials))))
+			repeats += len(trials) - analysis.Distinct(slices.Clone(trials))
 		}
 		roundCost = max(roundCost, e.data.roundCosts[c.String()])
 		units = appendUnits(units, cell.UnitsOf(trials), c.Mode)
@@ -203,6 +205,7 @@ func (r *rowSelector) isMeasuredIn(rows []row) bool {
 // appendUnits gives simulated trials even numbers, and all other trials odd numbers. So an interval never pairs a
 // simulated trial with a live trial.
 func appendUnits(all, units []int, mode string) []int {
+	all = slices.Grow(all, len(units))
 	for _, unit := range units {
 		unit *= 2
 		if mode != "sim" {

@@ -24,7 +24,10 @@ func NewPaired(values []float64, units []int) Paired {
 		}
 	}
 	slices.SortFunc(order, func(i, j int) int {
-		return cmp.Or(cmp.Compare(values[i], values[j]), cmp.Compare(units[i], units[j]))
+		if values[i] == values[j] {
+			return units[i] - units[j]
+		}
+		return cmp.Compare(values[i], values[j])
 	})
 	p := Paired{make(Sample, len(order)), make([]int, len(order))}
 	for i, j := range order {

@@ -167,14 +167,16 @@ func (d *Distribution) UnmarshalText(text []byte) error {
 	if shape < 0 {
 		return fmt.Errorf("%q is not a distribution; there are %s", strings.TrimSpace(name), strings.Join(names, ", "))
 	}
-	usage := spelling.TryTimes(rest, strconv.Quote(shapes[shape].name+"("+shapes[shape].arguments+")"), Shape(shape).write)
+	usage := func() string { // slow, and valid texts do not need it
+		return spelling.TryTimes(rest, strconv.Quote(shapes[shape].name+"("+shapes[shape].arguments+")"), Shape(shape).write)
+	}
 	if Shape(shape) == Samples {
 		return fmt.Errorf("%q names a file, which only a scenario can do; use a distribution such as \"uniform(4ms, 6ms)\"", s)
 	}
 	inner, closed := strings.CutSuffix(rest, ")")
 	args := strings.Split(inner, ",")
 	if want := strings.Count(shapes[shape].arguments, ",") + 1; !closed || len(args) != want {
-		return fmt.Errorf("%q needs %d argument(s) in brackets; %s", s, want, usage)
+		return fmt.Errorf("%q needs %d argument(s) in brackets; %s", s, want, usage())
 	}
 	r := Distribution{Shape: Shape(shape)}
 	for i, arg := range args {
@@ -182,14 +184,14 @@ func (d *Distribution) UnmarshalText(text []byte) error {
 		if i == 1 && (r.Shape == Lognormal || r.Shape == Pareto) {
 			x, err := strconv.ParseFloat(arg, 64)
 			if err != nil || math.IsNaN(x) || math.IsInf(x, 0) || x < 0 || r.Shape == Pareto && x == 0 {
-				return fmt.Errorf("%q: %q is not a positive number; %s", s, arg, usage)
+				return fmt.Errorf("%q: %q is not a positive number; %s", s, arg, usage())
 			}
 			r.Sigma = x
 			continue
 		}
 		t, err := time.ParseDuration(arg)
 		if err != nil || t < 0 {
-			return fmt.Errorf("%q: %q is not a duration of 0 or more; %s", s, arg, usage)
+			return fmt.Errorf("%q: %q is not a duration of 0 or more; %s", s, arg, usage())
 		}
 		if i == 0 {
 			r.A = protocols.Time(t)

@@ -59,13 +59,19 @@ var Columns = func() (all []Column) {
 
 // ColumnOf returns the column with a name. It returns the zero Column if there is none.
 func ColumnOf(name string) Column {
-	for i := range Columns {
-		if Columns[i].Name == name {
-			return Columns[i]
-		}
+	if c := columnsByName[name]; c != nil {
+		return *c
 	}
 	return describeCounter(name)
 }
+
+var columnsByName = func() map[string]*Column {
+	byName := map[string]*Column{}
+	for i := range Columns {
+		byName[Columns[i].Name] = &Columns[i]
+	}
+	return byName
+}()
 
 // ColumnsIn returns the names of the columns of a group.
 func ColumnsIn(group string) []string {

@@ -47,7 +47,7 @@ func Describe(dir string) (*Data, error) {
 	}
 	// Readers would take an unreadable setting for zero, and then draw or warn wrongly.
 	for _, c := range d.Manifest.Cells {
-		if _, err := settings.Decode(c.Settings, nil); err != nil {
+		if _, err := settings.Shared(c.Settings); err != nil {
 			cell := strings.TrimSpace(c.System + " " + c.Mode + " " + c.Case)
 			return nil, fmt.Errorf("%s, cell %s: %w. If the file is unchanged, use the version that wrote it (commit %s)",
 				filepath.Join(dir, manifestName), cell, err, cmp.Or(d.Manifest.Commit, "unknown"))

@@ -195,15 +195,17 @@ func value[T any](row *T, indexes map[string]int, swept []Setting, name string) 
 		}
 		return nil
 	}
-	switch x := reflect.ValueOf(row).Elem().Field(i).Interface().(type) {
-	case int:
-		return Number(x)
-	case uint64:
-		return Number(x)
-	case Outcome:
-		return string(x)
+	switch field := reflect.ValueOf(row).Elem().Field(i); {
+	case field.CanFloat():
+		return Number(field.Float())
+	case field.CanInt():
+		return Number(field.Int())
+	case field.CanUint():
+		return Number(field.Uint())
+	case field.Kind() == reflect.String:
+		return field.String()
 	default:
-		return x
+		return field.Interface()
 	}
 }
 

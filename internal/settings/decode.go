@@ -32,15 +32,23 @@ func Decode(text json.RawMessage, read SampleReader) (*Settings, error) {
 // Of is like Decode without a SampleReader. It returns no error, because results.Describe refuses a manifest with an
 // unreadable setting before any other code sees it. Each figure asks again, so callers share the result, and must not change it.
 func Of(text json.RawMessage) *Settings {
-	if s, known := decoded.Load(string(text)); known {
-		return s.(*Settings)
-	}
-	s, _ := Decode(text, nil)
-	decoded.Store(string(text), s)
+	s, _ := Shared(text)
 	return s
 }
 
-var decoded sync.Map // the results of Of
+// Shared is Of with the error.
+func Shared(text json.RawMessage) (*Settings, error) {
+	if s, known := decoded.Load(string(text)); known {
+		return s.(*Settings), nil
+	}
+	s, err := Decode(text, nil)
+	if err == nil {
+		decoded.Store(string(text), s)
+	}
+	return s, err
+}
+
+var decoded sync.Map // the results of Shared
 
 // decode fills v, which stands at the given key. Package json decodes almost all settings in one call. But it cannot read
 // samples, and its errors do not name a key. So after an error, decode tries each part of v by itself.

@@ -120,7 +120,7 @@ func Without(text, column string) string {
 // Find for each value of a million rows, so it builds no List.
 func Find(text, column string) (least float64, reason string) {
 	least = math.NaN()
-	if text == Complete {
+	if text == Complete || !strings.Contains(text, column) {
 		return least, ""
 	}
 	for item := range strings.FieldsSeq(text) {
