@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,6 +24,11 @@ import (
 // DefaultSeed is the seed of a scenario that has no key "seed".
 const DefaultSeed = 1
 
+// wording has the keys of figures and descriptive texts, by their section. Nil stands for the whole section.
+var wording = map[string][]string{
+	"figure": nil, "style": nil, "title": nil, "question": nil, "case": {"label"}, "verdict": {"says", "limit", "number"},
+}
+
 // Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
 // run nor the verdicts.
 func Strip(tree map[string]any) {
@@ -31,20 +37,25 @@ func Strip(tree map[string]any) {
 			addRecordsOverTime(tree, f)
 		}
 	}
-	delete(tree, "figure")
-	delete(tree, "style")
-	delete(tree, "title")
-	delete(tree, "question")
-	cases, _ := tree["case"].([]map[string]any)
-	for _, c := range cases {
-		delete(c, "label")
+	for name, keys := range wording {
+		if keys == nil {
+			delete(tree, name)
+		}
+		for _, section := range tomltree.Elements(tree[name]) {
+			section, _ := section.(map[string]any)
+			maps.DeleteFunc(section, func(key string, _ any) bool { return slices.Contains(keys, key) })
+		}
 	}
-	verdicts, _ := tree["verdict"].([]map[string]any)
-	for _, v := range verdicts {
-		delete(v, "says")
-		delete(v, "limit")
-		delete(v, "number")
-	}
+}
+
+// IsWording reports whether a recorded flag is a --set of something that Strip removes.
+func IsWording(flag string) bool {
+	set, isSet := strings.CutPrefix(flag, "--set ")
+	path, _, _ := strings.Cut(set, "=")
+	section, key, _ := strings.Cut(path, ".")
+	name, _, _ := strings.Cut(section, "[")
+	keys, isListed := wording[strings.TrimSpace(name)]
+	return isSet && isListed && (keys == nil || slices.Contains(keys, strings.TrimSpace(key)))
 }
 
 // addRecordsOverTime notes in a parsed scenario what the run must record for a figure with the mark rate.
@@ -175,14 +186,15 @@ func definitionOf(text []byte) map[string]any {
 	return tree
 }
 
-// Reword replaces the scenario text in d with the given text, and updates the wording of the verdicts. The
-// old and the new text must have the same runs and rules; see Alike.
-func Reword(d *results.Data, text []byte) error {
+// Reword replaces the scenario text and the flags in d, and updates the wording of the verdicts. The old and the new
+// ones must have the same runs and rules; see Alike.
+func Reword(d *results.Data, text []byte, flags []string) error {
 	var before, after struct {
 		Verdicts []struct{ Claim, Says, Holds, Limit, Number string } `toml:"verdict"`
 	}
 	_, errBefore := toml.Decode(d.Manifest.Effective(), &before)
-	_, errAfter := toml.Decode(tomltree.WithSets(string(text), d.Manifest.Sets()), &after)
+	reworded := results.Manifest{Text: string(text), Flags: flags}
+	_, errAfter := toml.Decode(reworded.Effective(), &after)
 	if err := errors.Join(errBefore, errAfter); err != nil {
 		return fmt.Errorf("cannot read the scenario: %w", err)
 	}
@@ -204,7 +216,7 @@ func Reword(d *results.Data, text []byte) error {
 			}
 		}
 	}
-	d.Manifest.Text = string(text)
+	d.Manifest.Text, d.Manifest.Flags = reworded.Text, flags
 	return nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	texts "raftzab"
 	"raftzab/experiments/exit"
@@ -39,7 +40,7 @@ func Main() {
 		}()
 	}
 	runner.TuneGC()
-	code := execute(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	code := execute(exit.WithGrace(ctx, time.Second), os.Args[1:], os.Stdout, os.Stderr)
 	owned.StopWriting()
 	os.Exit(code)
 }

@@ -103,3 +103,21 @@ func TestViolationsAreInTheSummaryAndCanBeReplayed(t *testing.T) {
 		t.Errorf("confirm does not say that the file is missing:\n%s", errs)
 	}
 }
+
+func TestSettingFiguresOrWordsOnlyRedraws(t *testing.T) {
+	writeSmallFile(t, settableScenario)
+	mustRun(t, "run", "small.toml")
+	for _, set := range []string{"figure[0].mark=bar", "style.x_label=my axis", "title=Second", "verdict[0].says=Fast."} {
+		_, _, errs := raftzab("run", "small.toml", "--set", set)
+		if _, err := os.Stat("results/small/earlier"); err == nil || !strings.Contains(errs, "already has the results") {
+			t.Fatalf("--set %s runs the trials again, want only new figures:\n%s", set, errs)
+		}
+		fresh := t.TempDir()
+		mustRun(t, "run", "small.toml", "--set", set, "--out", fresh)
+		for _, name := range []string{"figures/f.svg", "figures/f.txt", "manifest.json"} {
+			if got, want := read(t, "results/small/"+name), read(t, filepath.Join(fresh, "small", name)); string(got) != string(want) {
+				t.Errorf("after --set %s, %s differs from that of a new run:\n%s\nwant\n%s", set, name, got, want)
+			}
+		}
+	}
+}

@@ -2,7 +2,6 @@
 package exit
 
 import (
-	"context"
 	"errors"
 	"fmt"
 
@@ -62,19 +61,4 @@ func Code(err error) int {
 		return Interrupted
 	}
 	return Environment
-}
-
-// UntilInterrupted calls f, but returns run.ErrInterrupted as soon as ctx ends. The function f keeps running then, so the
-// command must end, and f must not need a clean-up.
-func UntilInterrupted(ctx context.Context, f func() error) error {
-	done := make(chan error, 1)
-	if ctx.Err() == nil {
-		go func() { done <- f() }()
-	}
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return run.ErrInterrupted
-	}
 }

@@ -133,7 +133,7 @@ func Read(dir, files string) (*Report, error) {
 		s.Minutes, s.Claims = current.Minutes, current.Claims
 		s.Stale = !outline.Alike([]byte(s.Text), text)
 		if !s.Stale {
-			if err := outline.Reword(s.Data, text); err != nil {
+			if err := outline.Reword(s.Data, text, s.Data.Manifest.Flags); err != nil {
 				return nil, fmt.Errorf("%s: %w", path, err)
 			}
 			s.Title, s.Question, s.Text = current.Title, current.Question, current.Text

@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
 	"raftzab/analysis/warning"
+	"raftzab/bench/run"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
@@ -28,7 +29,9 @@ func (sr *scenarioRun) commit(dest *store.Run) error {
 		return writeFailure(err)
 	}
 	written, drawErr := sr.draw(dest.Staged())
-	if drawErr != nil {
+	if errors.Is(drawErr, run.ErrInterrupted) {
+		fmt.Fprintf(sr.Log, "%s: the finished trials are saved; drawing their figures would take too long now\n", sr.s.Name)
+	} else if drawErr != nil {
 		drawErr = exit.Errorf(exit.Environment,
 			"%s: cannot draw the figures: %w\nthe trials are kept: %s, then run the same command again",
 			sr.s.Name, drawErr, limit.FileRemedy(drawErr))
@@ -69,7 +72,15 @@ func (sr *scenarioRun) draw(dir string) (written []string, err error) {
 		r.Note = func(text string) { fmt.Fprintf(sr.Log, "%s: %s\n", sr.s.Name, text) }
 		r.IsNoted = analysis.IsOneStatistic // The table of the run has these.
 	}
-	return marks.Draw(r)
+	var write func() ([]string, error)
+	err = exit.WithinGrace(sr.ctx, func() (err error) {
+		write, err = marks.Render(r)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return write()
 }
 
 // isMentioned reports whether the log can omit a warning of the figures. A list of built-in scenarios leaves them to the captions.
@@ -88,10 +99,22 @@ func writeFailure(err error) error {
 func (j *job) refreshOutputs(s *scenario.Scenario) error {
 	dir := j.dirOf(s)
 	j.written[s.Name] = dir
+	reword := func(d *results.Data) error {
+		if slices.Equal(wordingFlags(d.Manifest.Flags), wordingFlags(j.flags)) {
+			return outline.Reword(d, s.Text, d.Manifest.Flags)
+		}
+		return outline.Reword(d, s.Text, append(trialFlags(d.Manifest.Flags), wordingFlags(j.flags)...))
+	}
 	if r := drawRequest(s, dir); !r.Drawn() {
-		r.Warn = j.warnAbout(s)
+		r.Warn, r.Reword = j.warnAbout(s), reword
 		r.Mentioned = func(string) bool { return j.Listener != nil } // its table has the numbers of the figures
-		switch _, err := Draw(context.WithoutCancel(j.ctx), r); {    // a library must not leave a drawing running
+		err := exit.WithinGrace(j.ctx, func() error {
+			_, err := Draw(context.WithoutCancel(j.ctx), r)
+			return err
+		})
+		switch {
+		case errors.Is(err, run.ErrInterrupted):
+			return err
 		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // the folder has only a journal
 			return nil
 		case err != nil:
@@ -99,23 +122,24 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 		}
 		fmt.Fprintf(j.Log, "%s: the figures have changed and were redrawn\n", s.Name)
 	}
-	if err := updateTexts(dir, s.Text); err != nil {
+	if err := updateTexts(dir, reword); err != nil {
 		return exit.Errorf(exit.Environment, "%s: the scenario's wording has changed, but cannot be saved: %w", s.Name, err)
 	}
 	return nil
 }
 
-// updateTexts writes the current text of a scenario into the stored results. After kill -9 the folder may
-// have only a journal. The function then does nothing.
-func updateTexts(dir string, text []byte) error {
+// updateTexts stores the current wording of a scenario with its results. After kill -9 the folder may have only a journal. The
+// function then does nothing.
+func updateTexts(dir string, reword func(*results.Data) error) error {
 	d, err := results.Describe(dir)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && d.Manifest.Text == string(text) {
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if err := outline.Reword(d, text); err != nil {
+	was := d.Manifest
+	if err := reword(d); err != nil || d.Manifest.Text == was.Text && slices.Equal(d.Manifest.Flags, was.Flags) {
 		return err
 	}
 	return d.Rewrite(dir)

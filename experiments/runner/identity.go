@@ -35,7 +35,8 @@ type identity struct {
 }
 
 func (j *job) identity(s *scenario.Scenario) identity {
-	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: canonicalScenario(string(s.Text)), Seed: s.Seed, Flags: j.flags, Shard: j.Shard, Tables: s.Tables, Added: j.added[s.Name]}
+	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: canonicalScenario(&results.Manifest{Text: string(s.Text), Flags: j.flags}),
+		Seed: s.Seed, Flags: trialFlags(j.flags), Shard: j.Shard, Tables: s.Tables, Added: j.added[s.Name]}
 	for _, c := range s.Cells {
 		if c.Mode != run.Live {
 			continue
@@ -129,25 +130,38 @@ func (j *job) hasBegun(s *scenario.Scenario, cell *run.Cell) bool {
 }
 
 // canonicalScenario returns the part of a scenario that determines its results. It omits figures, descriptive
-// texts and the key "minutes".
-func canonicalScenario(text string) string { return outline.Canonical(text, "minutes") }
+// texts and the key "minutes". A figure can ask for further records, also through --set.
+func canonicalScenario(m *results.Manifest) string {
+	reworded := results.Manifest{Text: m.Text, Flags: wordingFlags(m.Flags)}
+	return outline.Canonical(reworded.Effective(), "minutes")
+}
+
+// wordingFlags returns the flags that change only figures and descriptive texts, and trialFlags returns the others.
+func wordingFlags(flags []string) []string {
+	return slices.DeleteFunc(slices.Clone(flags), func(flag string) bool { return !outline.IsWording(flag) })
+}
+
+func trialFlags(flags []string) []string {
+	return slices.DeleteFunc(slices.Clone(flags), outline.IsWording)
+}
 
 // matches reports whether stored results have the same program, scenario, seed, flags and shard as id.
 func (id identity) matches(d *results.Data) bool {
 	m := &d.Manifest
-	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == canonicalScenario(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
+	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == canonicalScenario(m) && id.Seed == m.Seed &&
+		maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, trialFlags(m.Flags)) && id.Shard == m.Shard
 }
 
 // hasFullTier reports whether a quick run would replace a full run. That is the case if this run uses the
 // quick tier, and dir holds the same run in the full tier. The full run may be finished or interrupted. It
 // may have taken hours, so it must be kept.
 func (j *job) hasFullTier(s *scenario.Scenario, dir string) bool {
-	tier := slices.Index(j.flags, "--tier "+scenario.Quick)
+	tier := slices.Index(trialFlags(j.flags), "--tier "+scenario.Quick)
 	if tier < 0 {
 		return false
 	}
 	id := j.identity(s)
-	id.Flags = slices.Delete(slices.Clone(j.flags), tier, tier+1)
+	id.Flags = slices.Delete(id.Flags, tier, tier+1)
 	if d, err := results.Describe(dir); err == nil && id.matches(d) && dataIntact(d, dir) {
 		return true
 	}

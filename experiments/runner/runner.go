@@ -206,7 +206,7 @@ func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Sc
 			current = append(current, s)
 		case !j.Force && j.hasFullTier(s, dir):
 			fmt.Fprintf(j.Log, "%s: %s contains full-tier results, which --tier quick does not overwrite; use --force to replace them\n", s.Name, dir)
-			if old := readStored(dir); old != nil && canonicalScenario(old.Manifest.Text) != j.identity(s).Text {
+			if old := readStored(dir); old != nil && canonicalScenario(&old.Manifest) != j.identity(s).Text {
 				continue // only the journal is of this scenario, so the stored results must not get its texts
 			}
 		default:

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"cmp"
-	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/analysis/warning"
 	"raftzab/bench/run"
+	"raftzab/experiments/exit"
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
 	"raftzab/internal/results"
@@ -112,9 +112,6 @@ func (j *job) startScenario(s *scenario.Scenario, dest *store.Run) (*scenarioRun
 	return sr, nil
 }
 
-// manyRows is the number of rows whose summary and figures take about a second.
-const manyRows = 5000
-
 // runAndCommit runs all cells, and then writes the data files, verdicts and figures. Violations come first, both in the log
 // and in the error, so that no later failure hides them.
 func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
@@ -129,10 +126,13 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 		sr.folder.Abandon()
 		return err
 	}
-	if sr.manifest.Interrupted && sr.rowBytes > manyRows*trialBytes {
-		fmt.Fprintln(sr.Log, "stopped; saving the finished trials (press Ctrl-C again to skip this)")
+	var verdicts []results.Verdict
+	analyzed := *sr // an analysis that Ctrl-C abandons keeps running, and must not change this run
+	if exit.WithinGrace(sr.ctx, func() error { verdicts = analyzed.analyze(); return nil }) != nil {
+		sr.manifest.Interrupted = true
+		return sr.commit(dest)
 	}
-	verdicts := sr.analyze()
+	*sr = analyzed
 	for _, v := range verdicts {
 		if v.Repeat == results.Bytes {
 			sr.manifest.Verdicts = append(sr.manifest.Verdicts, v)

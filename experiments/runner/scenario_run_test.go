@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -29,5 +30,38 @@ func TestOnlyALossOfZooKeeperIsCalledKnown(t *testing.T) {
 		if err := sr.reportOutcome(nil); exit.Code(err) != exit.Violated || strings.Contains(err.Error(), "ZOOKEEPER-") != c.known {
 			t.Errorf("%+v: error = %v, want a violation that names a known bug: %t", c, err, c.known)
 		}
+	}
+}
+
+// A slowListener presses Ctrl-C, and then takes as long as the test.
+type slowListener struct {
+	interrupt func()
+	until     <-chan struct{}
+}
+
+func (l slowListener) Measured(*Measurement) {
+	l.interrupt()
+	<-l.until
+}
+
+func (slowListener) Written(string, bool) {}
+
+func TestCtrlCAbandonsALongAnalysisAndKeepsItsTrials(t *testing.T) {
+	s, err := scenario.LoadText("x.toml", []byte(`fault = [{ kind = "crash", target = "leader" }]`), scenario.Options{Trials: 3})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	config := Config{Out: t.TempDir(), Listener: slowListener{interrupt, t.Context().Done()}}
+	dirs, err := Run(exit.WithGrace(ctx, 0), []*scenario.Scenario{s}, config)
+	if exit.Code(err) != exit.Interrupted {
+		t.Fatalf("error = %v, want an interruption", err)
+	}
+	if d, err := results.Load(dirs["x"]); err != nil || len(d.Trials) < 6 || !d.Manifest.Interrupted {
+		t.Fatalf("error %v, want interrupted results with the three trials of both systems", err)
+	}
+	config.Listener = nil
+	if _, err := Run(t.Context(), []*scenario.Scenario{s}, config); err != nil || len(Drawn(s, dirs["x"])) == 0 {
+		t.Errorf("the next run has the error %v, want none, and figures", err)
 	}
 }

@@ -1,12 +1,15 @@
 package marks
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
 	"raftzab/plots/caption"
 	"raftzab/plots/figure"
@@ -77,6 +80,9 @@ func (r *Request) newBuilder(s *figure.Source, f *figure.Figure) (*builder, *war
 
 // buildFigure builds a figure and its CSV file. If there are no data, the result is nil, and a warning says why.
 func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (*builder, error) {
+	if !owned.IsName(f.Name) || strings.ContainsFunc(f.Name, unicode.IsControl) {
+		return nil, errors.New("its name is a path; use letters, digits and hyphens")
+	}
 	b, err := r.buildDrawing(s, f)
 	if b == nil {
 		return nil, err

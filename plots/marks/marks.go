@@ -12,11 +12,12 @@ import (
 	"io/fs"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/BurntSushi/toml"
+	"golang.org/x/sync/errgroup"
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/warning"
@@ -42,6 +43,8 @@ type Request struct {
 	Beside   fs.FS             // folder of the scenario file, which has the CSV files of published values
 	Warn     func(of []string) // optional receiver of warnings about the data, which notes.csv also lists
 
+	Reword func(*results.Data) error // optional; gives the results the wording that the caller is about to store
+
 	Note    func(text string)            // optional receiver of the notes on open ends of intervals
 	IsNoted func(expression string) bool // optional: the expressions that need no such note
 
@@ -61,8 +64,20 @@ type Request struct {
 // The same data give the same bytes. If data files are missing, Draw changes nothing and the error is
 // fs.ErrNotExist. Draw never replaces or removes files of the user.
 func Draw(r Request) (written []string, err error) {
+	write, err := Render(r)
+	if err != nil {
+		return nil, err
+	}
+	return write()
+}
+
+// Render is the slow part of Draw. It changes no file, so a caller can abandon it. The returned function does the rest.
+func Render(r Request) (write func() (written []string, err error), err error) {
 	r.Into = cmp.Or(r.Into, r.Dir)
 	data, err := results.Load(r.Dir)
+	if err == nil && r.Reword != nil {
+		err = r.Reword(data)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -74,15 +89,28 @@ func Draw(r Request) (written []string, err error) {
 		return nil, err
 	}
 	source, figures := r.prepare(data, declared)
-	var files []file
+	// A source serves one figure at a time, but the images are encoded meanwhile.
+	var encoding errgroup.Group
+	encoding.SetLimit(runtime.GOMAXPROCS(0))
+	rendered := make([][]file, len(figures))
 	for i := range figures {
 		f := &figures[i]
-		rendered, err := r.renderFigure(source, f)
+		b, err := r.buildFigure(source, f)
 		if err != nil {
-			return nil, fmt.Errorf("drawing %s: %w", f.Name, err)
+			return nil, errors.Join(fmt.Errorf("drawing %s: %w", f.Name, err), encoding.Wait())
 		}
-		files = append(files, rendered...)
+		if b != nil {
+			encoding.Go(func() (err error) {
+				rendered[i], err = b.files()
+				return err
+			})
+		}
 	}
+	summaries := summary.Of(data)
+	if err := encoding.Wait(); err != nil {
+		return nil, err
+	}
+	files := slices.Concat(rendered...)
 	if r.Warn != nil {
 		r.Warn(r.newWarnings())
 		r.Warn(fontWarnings(files))
@@ -102,7 +130,7 @@ func Draw(r Request) (written []string, err error) {
 	if keep != nil {
 		files = append(files, file{contents.Declared, keep})
 	}
-	return r.writeFiles(figures, files, summary.Of(data))
+	return func() ([]string, error) { return r.writeFiles(figures, files, summaries) }, nil
 }
 
 // prepare returns the source of all numbers, and the declared or else the default figures.
@@ -268,22 +296,16 @@ type file struct {
 	text []byte
 }
 
-// renderFigure returns the files of a figure. It returns nil if there are no data for the figure.
-func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file, err error) {
-	if !owned.IsName(f.Name) || strings.ContainsFunc(f.Name, unicode.IsControl) {
-		return nil, errors.New("its name is a path; use letters, digits and hyphens")
-	}
-	b, err := r.buildFigure(s, f)
-	if b == nil {
-		return nil, err
-	}
+// files returns the files of a built figure.
+func (b *builder) files() (files []file, err error) {
+	f := b.f
 	for _, format := range canvas.Formats {
 		if f.Mark == figure.Table && format != "png" { // A document includes the LaTeX of a table.
 			continue
 		}
 		encoded, err := b.drawing.render(format)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("drawing %s: %w", f.Name, err)
 		}
 		files = append(files, file{contents.Figures + f.Name + "." + format, encoded})
 	}
