@@ -166,7 +166,8 @@ golden: ## rewrite golden files and generated pages, and show what changed
 PROFILE := packaging/simulator.pgo
 BENCH   := $(OPTIMIZED) $(GO) test -run '^$$' -cpu 1
 
-bench: ## benchmark the simulator, and the write throughput of the live systems
+bench: $(BIN) ## benchmark the commands, the simulator, and the write throughput of the live systems
+	@$(SHARED) $(GO) run ./tools/timing
 	@$(OPTIMIZED) $(GO) run ./tools/instructions
 	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare
