@@ -37,7 +37,7 @@ class Page {
   // start begins new runs.
   start(setup) {
     const runs = {};
-    for (const system of setup.systems) runs[system] = new Run(setup.request(system));
+    for (const system in this.worlds) runs[system] = new Run(setup.request(system));
     for (const system in this.runs) raftzab.close(this.runs[system].world);
     Object.assign(this, { setup, runs, t: Math.min(setup.at, longest), seen: 0, goal: 0 });
     if (setup.story && setup.steps.length) this.aim();
@@ -47,7 +47,7 @@ class Page {
   }
 
   build() {
-    const body = document.body, { setup } = this;
+    const body = document.body;
     document.documentElement.lang = ["en", "zh"][language];
     document.title = t("title");
     body.replaceChildren();
@@ -57,7 +57,7 @@ class Page {
     const systems = Object.keys(this.worlds);
     this.choice = make("span", { class: "choice" }, header);
     for (const s of systems.length > 1 ? [...systems, "both"] : []) {
-      button(this.choice, s, () => this.choose(s), s === "both" ? t("both") : s[0].toUpperCase() + s.slice(1)).setAttribute("aria-pressed", setup.system === s);
+      button(this.choice, s, () => this.choose(s), s === "both" ? t("both") : s[0].toUpperCase() + s.slice(1));
     }
     button(header, "setup", () => this.askSetup());
     button(header, "share", () => this.askShare());
@@ -65,10 +65,9 @@ class Page {
     other.lang = ["zh", "en"][language];
     this.notice = make("p", { class: "notice", role: "alert" }, main);
     this.story = make("section", { class: "story", "aria-label": t("stories") }, main);
-    const stages = make("div", { class: `stages of${setup.systems.length}` }, main);
-    this.stages = setup.systems.map((s) => new Stage(stages, this, s));
+    this.host = make("div", { class: "stages" }, main);
+    this.allStages = systems.map((s) => new Stage(this, s)); // this.stages are those that are shown
     drawKey(main);
-    if (narrow.matches && setup.system === "both") this.choose(this.front || systems[0]);
     this.tellStory();
     this.footer = footer;
     button(footer, "restart", () => this.seek(0), "|\u25c0").setAttribute("aria-label", t("restart"));
@@ -88,29 +87,38 @@ class Page {
     this.play(this.playing);
   }
 
-  // choose shows one system or both. Where there is room for one, both run, and this one is seen.
+  // choose shows one system or both. Both keep their runs, so a choice loses nothing.
   choose(system) {
-    if (system === this.setup.system) return;
-    if (!narrow.matches) return this.fresh({ system });
-    this.front = system;
-    if (this.setup.system !== "both") return this.fresh({ system: "both" });
-    this.show([system]);
+    this.setup.system = system;
+    this.show();
+    this.remember();
   }
 
-  // show hides all systems but the given ones, and puts these in the given order.
-  show(systems) {
-    for (const s of this.stages) {
-      s.root.hidden = !systems.includes(s.system);
-      s.root.style.order = systems.indexOf(s.system);
+  // show displays the chosen systems. Where there is no room for both, the picture follows the text of the story.
+  show() {
+    const { setup } = this, step = !setup.closed && setup.story?.steps[Math.max(0, setup.steps.length - 1)];
+    let { systems } = setup;
+    if (narrow.matches && systems.length > 1) {
+      systems = step ? [...Object.keys({ ...step.until, ...step.act }), ...(step.text[0].toLowerCase().match(/raft|zab/g) || [])] : [systems[0]];
     }
-    for (const b of this.choice.children) b.setAttribute("aria-pressed", systems.includes(b.name));
+    for (const b of this.choice.children) b.setAttribute("aria-pressed", narrow.matches ? systems.includes(b.name) : b.name === setup.system);
+    this.stages = this.allStages.filter((s) => systems.includes(s.system));
+    for (const s of this.stages) s.root.style.order = systems.indexOf(s.system);
+    if (this.allStages.some((s) => s.root.isConnected !== this.stages.includes(s))) this.host.replaceChildren(...this.stages.map((s) => s.root)); // it takes the focus away
+    this.host.className = `stages of${this.stages.length}`;
     this.draw();
+  }
+
+  // keep leaves the run in the browser's history, before something of it is discarded.
+  keep() {
+    history.pushState(null, "", this.remember());
   }
 
   // fresh starts anew with a change of the set-up.
   fresh(change) {
     const setup = new Setup(this.worlds);
     Object.assign(setup, { system: this.setup.system, seed: this.setup.seed, knobs: this.setup.knobs }, change);
+    this.keep();
     this.start(setup);
   }
 
@@ -120,7 +128,7 @@ class Page {
     if (!on) this.t = instant(this.t);
     document.body.dataset.runs = !!on;
     this.button.textContent = t(on ? "pauserun" : "run");
-    for (const s of this.stages) s.told.setAttribute("aria-live", on ? "off" : "polite");
+    for (const s of this.allStages) s.told.setAttribute("aria-live", on ? "off" : "polite");
     if (on) this.notice.textContent = "";
     else this.remember();
     this.draw();
@@ -128,7 +136,7 @@ class Page {
 
   // remember returns the address of what is shown, and gives it to the browser. A browser ignores frequent changes: then it tries again.
   remember() {
-    const address = `${location.href.split("#")[0]}#${this.setup.address(this.t)}`;
+    const address = `${location.href.split("#")[0]}#${this.setup.address(instant(this.t))}`;
     history.replaceState(null, "", address);
     if (location.href !== address) this.retry ||= setTimeout(() => { this.retry = 0; this.remember(); }, 1000);
     return address;
@@ -142,7 +150,7 @@ class Page {
   // step goes to the next instant, or the one before, at which there is news.
   step(by) {
     let to = by < 0 ? 0 : this.t + ahead;
-    for (const r of Object.values(this.runs)) {
+    for (const { run: r } of this.stages) {
       r.learn(this.t + 2 * ahead);
       const i = after(r.steps, this.t);
       if (by > 0 && r.steps[i]) to = Math.min(to, r.steps[i].at);
@@ -160,7 +168,7 @@ class Page {
     this.due = 0;
     const passed = Math.min(1000, now - (this.last || now)); // a hidden page gets no frames
     this.last = this.playing ? now : 0;
-    const runs = Object.values(this.runs);
+    const runs = this.stages.map((s) => s.run);
     if (this.playing && now < this.resume) this.draw();
     else if (this.playing) {
       const end = Math.min(this.goal > this.t ? this.goal : longest, longest);
@@ -175,6 +183,7 @@ class Page {
     }
     for (const r of runs) {
       const far = this.t + Math.max(ahead, r.held); // on a slow network, a message needs longer to reach its fate
+      r.learn(this.seen); // a hidden system is not simulated
       r.learn(this.playing || !this.t ? this.t : far); // a paused picture must not depend on the speed of the machine
       r.learn(far, performance.now() + 6); // the rest in the next frames
       if (r.known < far) this.draw();
@@ -191,7 +200,7 @@ class Page {
   // does not depend on the frame rate. A story plays messages more slowly, because its text is about them.
   advance(real, end, now) {
     const near = 50; // ms: a message that arrives within this time is news
-    const news = Object.values(this.runs).some((r) => {
+    const news = this.stages.some(({ run: r }) => {
       r.learn(this.t + near);
       const s = r.steps[after(r.steps, this.t)];
       return (s && s.at - this.t < 4) || [...r.at(this.t).flying.values()].some((m) => !chats(m) && m.end - this.t < near);
@@ -205,7 +214,7 @@ class Page {
 
   // disableButtons disables the buttons of the footer that cannot act at the shown time.
   disableButtons() {
-    const led = this.stages.some((s) => !s.root.hidden && leaderOf(s.run.at(this.t)));
+    const led = this.stages.some((s) => leaderOf(s.run.at(this.t)));
     const begun = this.t > 0, ended = this.t >= longest;
     const usable = { restart: begun, stepback: begun, run: !ended, step: !ended, crashleader: led, writeleader: led };
     for (const b of this.footer.querySelectorAll("button")) b.disabled = !usable[b.name];
@@ -216,7 +225,7 @@ class Page {
     const { story, closed } = this.setup;
     if (this.speed !== byVote && (closed || !story?.votes)) return Infinity;
     const next = ({ votes }) => votes.slice(after(votes, this.t)).find((v) => v.reason[0] !== "ownvote")?.at ?? Infinity;
-    return Math.min(...this.stages.filter((s) => !s.root.hidden).map((s) => next(s.run)));
+    return Math.min(...this.stages.map((s) => next(s.run)));
   }
 
   // act adds actions of the user just after what is shown, by system. What was to come later is forgotten.
@@ -231,10 +240,11 @@ class Page {
     this.change(actions, at);
   }
 
-  // toLeaders does the same to the leader of each system.
+  // toLeaders does the same to the leader of each chosen system. Where both cannot be chosen, it acts on both.
   toLeaders(name) {
     const lists = {};
-    for (const s in this.runs) {
+    for (const s of narrow.matches ? Object.keys(this.runs) : this.setup.systems) {
+      this.runs[s].learn(this.t);
       const leader = leaderOf(this.runs[s].at(this.t));
       if (leader) lists[s] = [[name, leader, name === "write" ? this.setup.unwritten(s)[0] : undefined]];
     }
@@ -259,6 +269,7 @@ class Page {
       return;
     }
     const old = this.setup.actions;
+    if (Object.values(old).flat().some((a) => (a.end || a.at) > at)) this.keep();
     this.setup.actions = actions;
     try {
       for (const s in this.runs) {
@@ -270,7 +281,7 @@ class Page {
       return;
     }
     this.t = this.seen = at;
-    for (const r of Object.values(this.runs)) r.learn(at);
+    for (const s of this.stages) s.run.learn(at);
     if (this.setup.story && this.setup.steps.length) { // the action can prevent the step of a story, or make it possible again
       const missed = this.goal === Infinity;
       this.aim();
@@ -284,6 +295,7 @@ class Page {
 
   tellStory() {
     const { story, closed, steps } = this.setup, host = this.story;
+    this.show();
     host.replaceChildren();
     host.hidden = !told(this.worlds).length;
     const button = (name, onclick, text = t(name)) => make("button", { type: "button", name, onclick }, host, text);
@@ -298,10 +310,12 @@ class Page {
     const title = make("h2", {}, host, story.title[language]);
     make("small", {}, title, t("of", steps.length, story.steps.length));
     const step = story.steps[Math.max(0, steps.length - 1)], text = make("p", { role: "status" }, host, step.text[language]);
-    const about = [...Object.keys({ ...step.until, ...step.act }), ...(step.text[0].toLowerCase().match(/raft|zab/g) || [])];
-    if (narrow.matches && this.stages.length === 2) this.show(about); // the picture follows the text
     if (Object.keys(this.setup.knobs).length) make("small", {}, text, ` ${t("changed")}`);
-    const back = button("back", () => this.back()), next = button("next", () => this.next());
+    const turn = (name) => button(name, () => {
+      if (narrow.matches) this.setup.system = story.system; // there is no button for both
+      this[name]();
+    });
+    const back = turn("back"), next = turn("next");
     back.disabled = steps.length < 2;
     next.disabled = steps.length === story.steps.length || this.goal === Infinity;
     if (this.goal === Infinity) make("strong", { class: "missed" }, text, t("missed", t(back.disabled ? "close" : "back")));
@@ -331,7 +345,7 @@ class Page {
   // aim finds the instant at which the present step has happened. It is Infinity if that is not within 5 s after its beginning or the last action.
   aim() {
     const { story, steps } = this.setup, step = story.steps[steps.length - 1], begin = Math.min(steps.at(-1), longest), from = step.act ? soon(begin) : begin;
-    const acted = Math.min(longest, Math.max(from, ...this.setup.systems.flatMap((s) => this.setup.actions[s].map((a) => a.end || a.at))));
+    const acted = Math.min(longest, Math.max(from, ...Object.values(this.setup.actions).flat().map((a) => a.end || a.at)));
     this.goal = Math.max(...Object.entries(this.runs).map(([s, r]) => {
       r.learn(from);
       if (step.act?.[s]?.(r.at(begin), r).some(([, server]) => !server)) return Infinity; // there is no leader, or no follower
@@ -350,6 +364,7 @@ class Page {
 
   // close ends the story. Its run goes on.
   close() {
+    if (narrow.matches && this.stages.length === 1) this.setup.system = this.stages[0].system;
     Object.assign(this.setup, { closed: true, steps: [] });
     this.goal = 0;
     this.tellStory();
@@ -384,6 +399,7 @@ class Page {
       const seed = +form.elements.seed.value;
       if (seed !== this.worlds[next.systems[0]].seed) next.seed = seed;
       d.close();
+      this.keep();
       try { this.start(next); } catch (error) { this.notice.textContent = t("broken", error.message); }
     };
     d.showModal();

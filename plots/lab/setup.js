@@ -65,7 +65,7 @@ function read(text) {
 // told are the stories that a page can tell: none if it shows a trial of somebody's scenario.
 const told = (worlds) => (Object.keys(worlds).length > 1 && Object.values(worlds).every(({ settings: s }) => s.Cluster.Voters === 5 && !s.Faults?.length && !s.Requests?.length && !s.Workload) ? stories : []);
 
-// A Setup is all that determines the runs of a page: systems, seed, knobs, a story, and the actions in each system.
+// A Setup is all that determines the runs of a page: seed, knobs, a story, and the actions in each system. It also says which systems are shown.
 class Setup {
   constructor(worlds, address = "") {
     this.worlds = worlds;
@@ -107,7 +107,7 @@ class Setup {
     if (this.story) parts.push(`story=${this.story.name}`, this.closed ? "closed=1" : `steps=${this.steps.join("_")}`);
     if (this.seed !== null) parts.push(`seed=${this.seed}`);
     for (const k in this.knobs) parts.push(`${k}=${this.knobs[k]}`);
-    for (const s of this.systems) if (this.actions[s].length) parts.push(`${s}=${this.actions[s].map(write).join(",")}`);
+    for (const s in this.actions) if (this.actions[s].length) parts.push(`${s}=${this.actions[s].map(write).join(",")}`);
     if (this.vote?.at === at) parts.push(`vote=${this.vote.system}_${this.vote.index}`);
     return [...parts, `at=${at}`].join("&");
   }

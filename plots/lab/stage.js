@@ -27,13 +27,13 @@ function set(e, name, value) {
 const many = 90; // messages that are drawn at a time
 
 class Stage {
-  constructor(host, page, system) {
+  constructor(page, system) {
     Object.assign(this, { page, system, run: page.runs[system], selected: 0, side: null });
     this.title = system[0].toUpperCase() + system.slice(1);
     const { voters, observers } = this.run;
     this.count = voters + observers;
     this.r = this.count > 7 ? 18 : 22;
-    this.root = make("section", { class: "stage", "aria-label": this.title }, host);
+    this.root = make("section", { class: "stage", "aria-label": this.title });
     const head = make("div", { class: "head" }, this.root);
     make("h2", {}, head, this.title);
     this.ballots = make("div", { class: "ballots", role: "group", "aria-label": t("ballots") }, head);

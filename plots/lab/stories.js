@@ -301,7 +301,8 @@ const stories = [
   {
     name: "figure-8", system: "raft",
     title: ["Figure 8 of the Raft paper", "Raft 论文的图 8"],
-    settings(s) {
+    settings(s, system) {
+      if (system !== "raft") return;
       Object.assign(s.Raft, { MaxEntries: 1, Window: 1, CandidateTimeout: "100ms-150ms" });
       s.Nodes = [{ ID: [1], Timeout: "150ms-160ms" }, { ID: [5], Timeout: "300ms-310ms" }, { ID: [2, 3, 4], Timeout: "9s-10s" }];
     },
