@@ -28,7 +28,7 @@ class Run {
     this.marks = []; // by slice: what was known before it
     const nodes = [null];
     for (let id = 1; id <= this.voters + this.observers; id++) nodes.push({ id, up: false, paused: false, role: "down", log: [], committed: "0.0", epoch: 0, leader: 0, vote: 0, round: 0, heard: {}, since: 0, until: 0 });
-    this.frames = [{ at: -1, next: 0, nodes, flying: new Map(), lost: [], cut: new Set(), slow: new Set(), requests: [], newest: 0 }];
+    this.frames = [{ at: -1, next: 0, nodes, flying: new Map(), lost: [], cut: new Set(), slow: new Set(), harms: new Map(), requests: [], newest: 0 }];
     this.state = copy(this.frames[0]);
   }
 
@@ -179,11 +179,29 @@ function apply(s, e) {
   if (e.until !== undefined) Object.assign(n, { since: e.at_ms, until: e.until });
   const act = happened[e.kind];
   if (act) act(s, e, n);
+  if (/^(boot|stop|fault)$/.test(e.kind)) s.harms = new Map(harmsIn(s).map((harm) => [harm, s.harms.get(harm) ?? s.at]));
+}
+
+// harmsIn names the stopped and paused servers, and the cut links. A state knows since when each harm has lasted.
+const harmsIn = (s) => [...s.cut, ...s.nodes.slice(1).filter((n) => !n.up || n.paused).map((n) => `${n.up ? "paused" : "down"} ${n.id}`)];
+
+const pairs = (from, to) => from.flatMap((a) => to.filter((b) => b !== a).map((b) => a + "-" + b));
+const apart = (groups, all) => pairs(all, all).filter((p) => !groups.some((g) => p.split("-").every((id) => g.includes(+id))));
+
+// lasts reports whether a fault among the actions is in force in a state. Another fault can end it, also one of a scenario.
+function lasts(action, actions, s) {
+  const { name, first, at, end } = action, groups = first.split("-").map((g) => g.split(".").map(Number)), [a, b = ids(s)] = groups;
+  const unbroken = (harm) => s.harms.get(harm) < at + 0.001; // a fault at 0 takes place a nanosecond later
+  if (at > s.at || end <= s.at) return false;
+  if (name === "crash" || name === "off") return unbroken(`down ${first}`);
+  if (name === "pause") return unbroken(`paused ${first}`);
+  if (name === "partition") return actions.findLast((x) => x.name === name && x.at <= s.at) === action && apart(groups, ids(s)).every(unbroken);
+  return name === "slow" || [...pairs(a, b), ...(name === "mute" ? [] : pairs(b, a))].some(unbroken);
 }
 
 const happened = {
   boot(s, e, n) { Object.assign(n, { up: true, paused: false, role: "follower", active: false, leader: 0, vote: 0, heard: {} }); },
-  stop(s, e, n) { Object.assign(n, { up: false, role: "down", active: false, leader: 0, vote: 0, heard: {}, until: 0 }); },
+  stop(s, e, n) { Object.assign(n, { up: false, paused: false, role: "down", active: false, leader: 0, vote: 0, heard: {}, until: 0 }); },
   state(s, e, n) { Object.assign(n, e.state); if (n.leader) n.vote = 0; },
   message(s, e) { s.flying.set(e.message, e); },
   lost(s, e) {
@@ -208,10 +226,9 @@ const happened = {
   fault(s, e) {
     const lists = (e.text.match(/\[[\d ]+\]/g) || []).map((l) => l.match(/\d+/g).map(Number));
     const all = s.nodes.slice(1).map((x) => x.id);
-    const pairs = (from, to) => from.flatMap((a) => to.filter((b) => b !== a).map((b) => a + "-" + b));
     const [a, b] = lists;
     if (e.type === "pause" || e.type === "resume") for (const id of a) s.nodes[id].paused = e.type === "pause";
-    if (e.type === "partition") s.cut = new Set(pairs(all, all).filter((p) => !lists.some((g) => p.split("-").every((id) => g.includes(+id)))));
+    if (e.type === "partition") s.cut = new Set(apart(lists, all));
     if (e.type === "isolate") s.cut = new Set([...s.cut, ...pairs(a, all), ...pairs(all, a)]);
     if (e.type === "cut") s.cut = new Set([...s.cut, ...pairs(a, b)]);
     if (e.type === "heal") s.cut = new Set(a ? [...s.cut].filter((p) => !pairs(a, b).includes(p)) : []);

@@ -372,16 +372,18 @@ class Stage {
   // drawTools has the faults that last, and what can be done with the selected server.
   drawTools() {
     const now = this.page.t, id = this.selected, actions = this.page.setup.actions[this.system], ended = (a) => a.end <= now;
-    const list = actions.filter((a) => faults[a.name] && !changes[a.name] && a.at <= now);
+    const s = this.run.at(now), list = actions.filter((a) => faults[a.name] && !changes[a.name] && (ended(a) || lasts(a, actions, s)));
     list.length = list.findLastIndex((a) => !ended(a)) + 1; // a fault that has ended keeps its place before others, so that no button moves
-    const up = this.run.at(now).nodes[id || 1].up;
+    const up = s.nodes[id || 1].up;
     const key = [id, up, actions.length, this.side && `side ${[...this.side]}`, ...list.map((a) => write(a) + ended(a))].join(";");
     if (key === this.toolsKey) return;
     this.toolsKey = key;
     const old = document.activeElement, host = [this.faults, this.tools].find((x) => x.contains(old));
     this.faults.replaceChildren();
     this.tools.replaceChildren();
-    const act = (...list) => this.page.act({ [this.system]: list });
+    const act = (action) => { // a fault that is in force twice would have to be ended twice
+      if (!list.some((a) => !ended(a) && a.name === action[0] && a.first === String(action[1]))) this.page.act({ [this.system]: [action] });
+    };
     const button = (name, onclick, text = t(name), parent = this.tools) => make("button", { type: "button", name, onclick }, parent, text);
     this.svg.classList.toggle("drawing", !!this.side);
     const draw = button("draw", () => { if (this.side) this.divide([...this.side]); else { this.side = new Set(); this.page.draw(); } }, t("draw"), this.faults);
