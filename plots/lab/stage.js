@@ -297,6 +297,7 @@ class Stage {
     const key = lines.join();
     if (key === this.toldKey) return;
     this.toldKey = key;
+    this.told.classList.toggle("reason", !!vote);
     this.told.replaceChildren();
     for (const [at, line] of lines) {
       const li = make("li", {}, this.told);
@@ -385,7 +386,7 @@ class Stage {
       if (!list.some((a) => !ended(a) && a.name === action[0] && a.first === String(action[1]))) this.page.act({ [this.system]: [action] });
     };
     const button = (name, onclick, text = t(name), parent = this.tools) => make("button", { type: "button", name, onclick }, parent, text);
-    this.svg.classList.toggle("drawing", !!this.side);
+    for (const e of [this.svg, this.tools]) e.classList.toggle("drawing", !!this.side);
     const draw = button("draw", () => { if (this.side) this.divide([...this.side]); else { this.side = new Set(); this.page.draw(); } }, t("draw"), this.faults);
     draw.setAttribute("aria-pressed", !!this.side);
     draw.disabled = this.count < 2;
