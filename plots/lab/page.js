@@ -15,7 +15,8 @@ class Page {
     this.choices = {};
     this.speed = 0; // automatic
     this.pace = speeds[3];
-    document.addEventListener("keydown", (e) => this.key(e));
+    document.addEventListener("keydown", (e) => this.key(e), true); // before the control that has the focus
+    document.addEventListener("pointerdown", () => { this.pointed = true; });
     for (const m of [dark, narrow]) m.addEventListener("change", () => this.build());
     addEventListener("resize", () => this.draw());
     addEventListener("hashchange", (e) => this.load(e.newURL)); // remember may have replaced it since
@@ -423,11 +424,17 @@ class Page {
     d.showModal();
   }
 
+  // key leaves Space to a control only if the user has reached it with the keyboard. A click also leaves the focus on a control.
   key(e) {
-    if (e.ctrlKey || e.altKey || e.metaKey || /^(INPUT|SELECT|TEXTAREA)$/.test(e.target.tagName) || document.querySelector("dialog")) return;
-    if (e.key === "ArrowRight") this.step(1);
+    if (e.key === "Tab") this.pointed = false;
+    if (e.ctrlKey || e.altKey || e.metaKey || document.querySelector("dialog")) return;
+    if (e.key === " " && (this.pointed || !e.target.matches("button, select, [role=button]"))) {
+      if (this.pointed) e.target.blur(); // or the release of the key could press it
+      e.stopPropagation();
+      this.play(!this.playing);
+    } else if (e.target.matches("input, select")) return;
+    else if (e.key === "ArrowRight") this.step(1);
     else if (e.key === "ArrowLeft") this.step(-1);
-    else if (e.key === " " && e.target.tagName !== "BUTTON") this.play(!this.playing);
     else return;
     e.preventDefault();
   }
