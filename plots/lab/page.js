@@ -35,10 +35,11 @@ class Page {
     if (problem) this.notice.textContent = t("broken", problem);
   }
 
-  // start begins new runs.
-  start(setup) {
+  // start begins new runs. It can keep the old ones in the browser's history.
+  start(setup, keep) {
     const runs = {};
     for (const system in this.worlds) runs[system] = new Run(setup.request(system));
+    if (keep) this.keep();
     for (const system in this.runs) raftzab.close(this.runs[system].world);
     Object.assign(this, { setup, runs, t: Math.min(setup.at, longest), seen: 0, goal: 0 });
     if (setup.story && setup.steps.length) this.aim();
@@ -119,8 +120,7 @@ class Page {
   fresh(change) {
     const setup = new Setup(this.worlds);
     Object.assign(setup, { system: this.setup.system, seed: this.setup.seed, knobs: this.setup.knobs }, change);
-    this.keep();
-    this.start(setup);
+    this.start(setup, true);
   }
 
   play(on) {
@@ -383,25 +383,25 @@ class Page {
   }
 
   askSetup() {
-    const d = this.dialog("setup"), form = make("form", { method: "dialog" }, d), { setup } = this;
-    const field = (name, value, rest) => { const label = make("label", {}, form, t(name)); make("input", { type: "number", name, value, step: "any", ...rest }, label); };
-    for (const k in knobs) field(k, setup.get(k), { min: knobs[k].min, max: knobs[k].max });
-    field("seed", setup.request(setup.systems[0]).seed, { min: 0, step: 1 });
+    const d = this.dialog("setup"), form = make("form", { method: "dialog", novalidate: "" }, d), { setup } = this;
+    const fields = Object.entries(limits).map(([name, { min, max, whole }]) =>
+      make("input", { type: "number", name, value: setup.get(name), min, max, step: whole ? 1 : "any" }, make("label", {}, form, t(name))));
     make("p", {}, form, t("matched"));
+    const alert = make("p", { class: "missed", role: "alert" }, form); // the browser would complain in its own language
     make("button", { value: "again" }, form, t("again"));
-    make("button", { value: "", formnovalidate: "" }, form, t("close"));
+    make("button", { value: "" }, form, t("close"));
     form.onsubmit = (e) => {
       if (!e.submitter.value) return;
       e.preventDefault();
       const next = new Setup(this.worlds);
       next.system = setup.system;
-      Object.assign(next, { story: setup.story, closed: setup.closed, knobs: { ...setup.knobs } });
-      for (const k in knobs) if (+form.elements[k].value !== setup.get(k)) next.set(k, form.elements[k].value);
-      const seed = +form.elements.seed.value;
-      if (seed !== this.worlds[next.systems[0]].seed) next.seed = seed;
-      d.close();
-      this.keep();
-      try { this.start(next); } catch (error) { this.notice.textContent = t("broken", error.message); }
+      Object.assign(next, { story: setup.story, closed: setup.closed, seed: setup.seed, knobs: { ...setup.knobs } });
+      try {
+        for (const f of fields) if (f.value !== f.defaultValue) next.set(f.name, f.value); // a scenario's own value can exceed the limits
+        this.start(next, true);
+      } catch (error) {
+        alert.textContent = error.message;
+      }
     };
     d.showModal();
   }

@@ -6,12 +6,15 @@ function mean(text) {
   return tenth(all.reduce((a, b) => a + b, 0) / all.length);
 }
 
+// decimal removes the rounding error of binary arithmetic, as in 0.07 * 100.
+const decimal = (x) => +x.toPrecision(15);
+
 // Knobs are what the page can change of the settings s. Their names stand in the address.
 const knobs = {
-  servers: { min: 1, max: 9, get: (s) => s.Cluster.Voters, set: (s, v) => (s.Cluster.Voters = v) },
-  observers: { min: 0, max: 4, get: (s) => s.Cluster.Observers || 0, set: (s, v) => (s.Cluster.Observers = v) },
+  servers: { min: 1, max: 9, whole: true, get: (s) => s.Cluster.Voters, set: (s, v) => (s.Cluster.Voters = v) },
+  observers: { min: 0, max: 4, whole: true, get: (s) => s.Cluster.Observers || 0, set: (s, v) => (s.Cluster.Observers = v) },
   delay: { min: 0.1, max: 1000, unit: "ms", get: (s) => mean(s.Network.Delay), set: (s, v) => (s.Network.Delay = `uniform(${tenth(v * 0.8)}ms, ${tenth(v * 1.2)}ms)`) },
-  loss: { min: 0, max: 90, unit: "%", get: (s) => s.Network.Loss * 100, set: (s, v) => (s.Network.Loss = v / 100) },
+  loss: { min: 0, max: 90, unit: "%", get: (s) => decimal(s.Network.Loss * 100), set: (s, v) => (s.Network.Loss = decimal(v / 100)) },
   timeout: {
     min: 10, max: 10000, unit: "ms",
     get: (s) => mean(s.Raft.ElectionTimeout.split("-")[0]),
@@ -21,10 +24,13 @@ const knobs = {
       s.Zab.Tick = `${(1.5 * v) / s.Zab.SyncLimit}ms`; // a follower gives up its leader after SyncLimit ticks
     },
   },
-  wait: { min: 0, max: 2000, unit: "ms", get: (s) => mean(s.Zab.FinalizeWait), set: (s, v) => (s.Zab.FinalizeWait = `${v}ms`) },
-  prevote: { min: 0, max: 1, get: (s) => +!!s.Raft.PreVote, set: (s, v) => (s.Raft.PreVote = !!v) },
-  checkquorum: { min: 0, max: 1, get: (s) => +!!s.Raft.CheckQuorum, set: (s, v) => (s.Raft.CheckQuorum = !!v) },
+  wait: { min: 0, max: 2000, unit: "ms", get: (s) => mean(s.Zab.FinalizeWait), set: (s, v) => (s.Zab.FinalizeWait = `${+v.toFixed(6)}ms`) },
+  prevote: { min: 0, max: 1, whole: true, get: (s) => +!!s.Raft.PreVote, set: (s, v) => (s.Raft.PreVote = !!v) },
+  checkquorum: { min: 0, max: 1, whole: true, get: (s) => +!!s.Raft.CheckQuorum, set: (s, v) => (s.Raft.CheckQuorum = !!v) },
 };
+
+// The limits of each number that a user can set. A seed is a uint64, and this is the largest that JavaScript can hold.
+const limits = { ...knobs, seed: { min: 0, max: 2 ** 64 - 2048, whole: true } };
 
 const node = (id) => "node:" + id;
 const link = (ids) => { const [a, b] = ids.split("-"); return { From: node(a), To: node(b), Both: true }; };
@@ -56,9 +62,10 @@ const requests = {
 
 // An action is written as at_name_first_second, and one that has ended as at-end_name_first_second.
 const write = (a) => `${a.at}${a.end ? "-" + a.end : ""}_${a.name}_${a.first}${a.second === undefined ? "" : "_" + a.second}`;
+const actionForm = /^[\d.]+(-[\d.]+)?_((crash|off|pause|isolate|add|remove)_\d+|partition_\d+([.-]\d+)*|(cut|mute)_\d+-\d+|slow_\d+-\d+_\d+(\.\d+)?|write_\d+_\d+|read_\d+_[a-z]+)$/;
 function read(text) {
   const [when, name, first, second] = text.split("_"), [at, end] = when.split("-").map(Number);
-  if (!(at >= 0) || !(faults[name] || requests[name]) || !/\d/.test(first)) throw new Error(`#${text}`);
+  if (!actionForm.test(text) || !(at <= (end ?? at))) throw new Error(`#${text}`);
   return { at, end, name, first, second };
 }
 
@@ -74,9 +81,10 @@ class Setup {
     const systems = Object.keys(worlds), asked = q.get("system") || this.story?.system;
     this.system = systems.length === 1 ? systems[0] : systems.includes(asked) ? asked : "both";
     this.closed = q.has("closed"); // only the story's set-up is left
-    this.seed = q.has("seed") ? Math.abs(parseInt(q.get("seed"), 10)) || 0 : null;
+    this.seed = null;
     this.knobs = {};
-    for (const k in knobs) if (q.has(k)) this.set(k, q.get(k));
+    for (const k of ["prevote", "checkquorum"]) if (q.get(k) > 0 && q.get(k) < 1) q.set(k, 1); // released pages accepted and wrote such a fraction
+    for (const k in limits) if (q.has(k)) this.set(k, q.get(k));
     this.steps = q.has("steps") ? q.get("steps").split("_").map(Number) : []; // when each step of the story began
     if (!this.steps.every((at) => at >= 0) || this.steps.length > this.story?.steps.length) throw new Error(`#steps=${q.get("steps")}`);
     this.actions = {};
@@ -89,12 +97,16 @@ class Setup {
 
   get systems() { return this.system === "both" ? Object.keys(this.worlds) : [this.system]; }
 
-  set(name, value) {
-    const k = knobs[name];
-    if (Number.isFinite(+value)) this.knobs[name] = Math.min(k.max, Math.max(k.min, +value));
+  set(name, text) {
+    const { min, max, whole } = limits[name], valid = text.trim() && +text >= min && +text <= max && (!whole || Number.isInteger(+text));
+    if (!valid) throw new Error(t(whole ? "needwhole" : "neednumber", t(name), min, max));
+    (name === "seed" ? this : this.knobs)[name] = +text;
   }
 
-  get(name) { return knobs[name].get(this.request(this.systems[0]).settings); }
+  get(name) {
+    const { seed, settings } = this.request(this.systems[0]);
+    return name === "seed" ? seed : this.knobs[name] ?? knobs[name].get(settings); // the settings have a rounded value
+  }
 
   // unwritten are some values that no client has written. Each is written once, so that a read tells which write it saw.
   unwritten(system) {

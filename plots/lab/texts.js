@@ -136,7 +136,9 @@ const texts = {
   keys: ["Keys: space runs and pauses, ← and → step.", "按键：空格键运行和暂停，← 和 → 单步。"],
   limit: ["The page records two minutes of simulated time. Go back, or start a new run.", "本页面记录两分钟的模拟时间。请回到过去，或重新运行。"],
   broken: ["This address or setting does not work: $1", "这个地址或设置无效：$1"],
-  fewer: ["this story or scenario needs at least $1 servers.", "这个故事或场景至少需要 $1 台服务器。"],
+  needwhole: ['"$1" must be a whole number from $2 to $3.', "“$1”必须是 $2 到 $3 之间的整数。"],
+  neednumber: ['"$1" must be a number from $2 to $3.', "“$1”必须是 $2 到 $3 之间的数。"],
+  fewer: ["This story or scenario needs at least $1 servers.", "这个故事或场景至少需要 $1 台服务器。"],
   loading: ["Loading the simulation …", "正在加载模拟程序……"],
 };
 
