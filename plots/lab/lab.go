@@ -88,7 +88,7 @@ var skeleton = template.Must(template.New("").Parse(`<!doctype html>
 <style>{{.Style}}</style>
 </head>
 <body>
-<main><h1>Raft and Zab, step by step</h1><p id="loading" role="alert">Loading the simulation …</p><noscript>This page needs JavaScript.</noscript></main>
+<main><h1>Raft and Zab, step by step</h1><p id="loading" role="alert">Loading the simulation …</p><noscript>This page needs JavaScript. 本页面需要 JavaScript。</noscript></main>
 <script>
 (function () {
   var loading = document.getElementById("loading");

@@ -460,6 +460,7 @@ function unpack(text) {
 
 async function main() {
   if (navigator.language.startsWith("zh")) language = 1;
+  document.getElementById("loading").textContent = t("loading");
   if (!window.structuredClone || ![].findLast) throw new Error("this browser is too old"); // later errors would leave a blank page
   const data = JSON.parse(document.getElementById("data").textContent), go = new Go();
   const { instance } = await WebAssembly.instantiateStreaming(unpack(data.wasm), go.importObject);

@@ -417,7 +417,7 @@ class Stage {
     };
     const value = select("value", this.page.setup.unwritten(this.system).map((v) => [v, nameOf(v)]));
     button("write", () => act(["write", id, value.value]));
-    const mode = select("mode", (this.run.protocol === "raft" ? ["local", "leader", "readindex"] : ["local", "sync"]).map((m) => [m, m]));
+    const mode = select("mode", (this.run.protocol === "raft" ? ["local", "leader", "readindex"] : ["local", "sync"]).map((m) => [m, t(`read${m}`)]));
     button("read", () => act(["read", id, mode.value]));
     const to = select("linkto", this.all().filter((x) => x !== id).map((x) => [x, `${id} \u2013 ${x}`]));
     button("cut", () => act(["cut", `${id}-${to.value}`]));

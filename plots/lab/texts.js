@@ -63,6 +63,10 @@ const texts = {
   read: ["Read", "读取"],
   value: ["Value", "值"],
   mode: ["Kind of read", "读取方式"],
+  readlocal: ["local", "本地读"],
+  readleader: ["leader", "领导者读"],
+  readreadindex: ["readindex", "ReadIndex 读"],
+  readsync: ["sync", "sync 后读"],
   linkto: ["Link to", "到此服务器的链路"],
   cut: ["Cut", "切断"],
   mute: ["Cut one way", "单向切断"],
@@ -198,21 +202,49 @@ const sayings = [
   [/^is now the elected leader.*$/, ["is elected, and cannot commit yet", "当选，但还不能提交"]],
   [/^is now an? (?:candidate|follower|observer) in \w+ (\d+), without a leader$/, ["", ""]],
   [/^is now an? (follower|observer) in \w+ (\d+), led by (\d+)(.*)$/, ["follows server $3", "跟随服务器 $3"]],
-  [/^fault: partition \[\[(.*)\] \[(.*)\]\]$/, ["the network splits: $1 | $2", "网络分成两部分：$1 | $2"]],
+  [/^fault: partition \[\[(.*)\]\]$/, ["the network splits: $1", "网络分区：$1"]],
+  [/^fault: crash \[(.*)\].*$/, ["server $1 crashes", "服务器 $1 崩溃"]],
+  [/^fault: power-off \[(.*)\].*$/, ["server $1 loses power", "服务器 $1 断电"]],
   [/^fault: restart \[(.*)\]$/, ["server $1 is restarted", "服务器 $1 被重启"]],
+  [/^fault: restart \[(.*)\], disk emptied$/, ["server $1 is restarted with an empty disk", "服务器 $1 被重启，磁盘已清空"]],
+  [/^fault: pause \[(.*)\]$/, ["server $1 is paused", "服务器 $1 被暂停"]],
+  [/^fault: resume \[(.*)\]$/, ["server $1 resumes", "服务器 $1 继续运行"]],
+  [/^fault: isolate \[(.*)\]$/, ["server $1 is isolated", "服务器 $1 被隔离"]],
+  [/^fault: cut \[(.*)\]->\[(.*)\]$/, ["the link $1 → $2 is cut", "链路 $1 → $2 被切断"]],
   [/^fault: heal.*$/, ["the links work again", "链路恢复"]],
-  [/^fault: (.*)$/, ["fault: $1", "故障：$1"]],
+  [/^fault: reset \[(.*)\]<->\[(.*)\]$/, ["the connection between $1 and $2 is reset", "$1 与 $2 之间的连接被重置"]],
+  [/^fault: link \[(.*)\]->\[(.*)\] back$/, ["the link $1 → $2 is back to normal", "链路 $1 → $2 恢复正常"]],
+  [/^fault: link \[(.*)\]->\[(.*)\] (.*)$/, ["the link $1 → $2 now has $3", "链路 $1 → $2 变为：$3"]],
+  [/^fault: disk \[(.*)\] fails$/, ["the next fsync of server $1 will fail", "服务器 $1 的下一次 fsync 将失败"]],
+  [/^fault: disk \[(.*)\] (.*)$/, ["the disk of server $1 now has $2", "服务器 $1 的磁盘变为：$2"]],
+  [/^fault: clock \[(.*)\] back$/, ["the clock of server $1 no longer drifts", "服务器 $1 的时钟不再漂移"]],
+  [/^fault: clock \[(.*)\] (.*)$/, ["the clock of server $1 now has $2", "服务器 $1 的时钟变为：$2"]],
+  [/^fault: transfer to \[(.*)\]$/, ["leadership is transferred to server $1", "领导权转交给服务器 $1"]],
+  [/^fault: add \[(.*)\]$/, ["a request to add server $1", "请求加入服务器 $1"]],
+  [/^fault: remove \[(.*)\]$/, ["a request to remove server $1", "请求移除服务器 $1"]],
+  [/^asks for pre-votes for round (\d+)$/, ["asks for pre-votes for term $1", "为任期 $1 请求预投票"]],
+  [/^has timed out while .*$/, ["$&", "在仍然拒绝候选人时超时"]],
+  [/^turns (\d+) down, having .*$/, ["$&", "拒绝 $1：最近收到过领导者的消息"]],
+  [/^turns (\d+) down, whose .*$/, ["$&", "拒绝 $1：对方的日志落后"]],
+  [/^Restored (\S+)$/, ["loads the snapshot of $1", "加载 $1 的快照"]],
+  [/^the image of (\S+) is durable$/, ["has stored the snapshot of $1", "已保存 $1 的快照"]],
+  [/^an fsync fails$/, ["$&", "fsync 失败"]],
   [/^uses the voters \[([\d ]+)\].*$/, ["uses the voters $1", "使用投票成员 $1"]],
   [/^boots from .*$/, ["starts", "启动"]],
   [/^dies; .*$/, ["stops", "停止"]],
   [/^stream with (\d+) broke$/, ["its connection to $1 breaks", "与 $1 的连接中断"]],
   [/^sends to ([\d, ]+): (\w+).*$/, ["sends $2 to $1", "向 $1 发送 $2"]],
   [/^receives from (\d+): (\w+).*$/, ["receives $2 from $1", "收到 $1 的 $2"]],
+  [/^receives from client \d+: #\d+ change to voters \[([\d ]+)\].*$/, ["receives a request for the voters $1", "收到请求：把投票成员改为 $1"]],
   [/^receives from client \d+: (.*)$/, ["receives from a client: $1", "收到客户端的请求：$1"]],
   [/^its answer reaches client \d+: .*$/, ["its answer reaches the client", "它的回答到达客户端"]],
 ];
 
+// Chinese for the words that a sentence takes over from a scenario: properties of links, disks and clocks, and distributions.
+const terms = { delay: "延迟", loss: "丢包率", duplicate: "重复率", reorder: "乱序率", bandwidth: "带宽", skew: "跳变", drift: "漂移", constant: "固定", uniform: "均匀分布", normal: "正态分布", lognormal: "对数正态分布", exponential: "指数分布", pareto: "帕累托分布", samples: "样本" };
+
 function say(line, protocol) {
-  for (const [form, words] of sayings) if (form.test(line)) return line.replace(form, (words[protocol] || words)[language]);
-  return line;
+  const [form, words] = sayings.find(([form]) => form.test(line)) || [];
+  const said = form ? line.replace(form, (words[protocol] || words)[language]).replaceAll("] [", " | ") : line; // between the sides of a partition
+  return language ? said.replace(/\b[a-z]+\b/g, (word) => terms[word] || word) : said;
 }
