@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/testenv/browser"
 	"raftzab/internal/testenv/need"
 )
 
@@ -102,6 +103,26 @@ func TestAPhoneShowsTheSystemsOfTheText(t *testing.T) {
 		openAddress(b, "story=finalize-wait&at=200&steps="+steps)
 		if got := strings.Join(strings.Fields(shownText(b, ".stage:not([hidden]) h2")), " "); got != want {
 			t.Errorf("after the steps %s, the page shows %q and not %q", steps, got, want)
+		}
+	}
+}
+
+func theReasonForAVoteIsShownInFull(t *testing.T, b *browser.Page) {
+	for _, width := range []int64{320, 390, 901} {
+		resize(b, width, 768)
+		for _, address := range []string{"story=split-vote&steps=0&at=200", "story=finalize-wait&steps=0_5&at=10"} {
+			openAddress(b, address)
+			cut := evaluate[[]string](b, `const buttons = [...document.querySelectorAll(".ballots button")].filter((e) => e.offsetWidth);
+				return !buttons.length ? ["no votes"] : buttons.flatMap((button) => {
+					const told = button.closest(".stage").querySelector(".told");
+					button.click();
+					driver.frame(0);
+					const line = told.firstChild, isWhole = line.offsetHeight && line.scrollHeight <= Math.min(line.clientHeight, told.clientHeight);
+					return isWhole ? [] : [line.textContent];
+				})`)
+			if len(cut) > 0 {
+				t.Errorf("at %d px, %s hides or cuts off %q", width, address, cut[0])
+			}
 		}
 	}
 }
