@@ -27,13 +27,13 @@ function set(e, name, value) {
 const many = 90; // messages that are drawn at a time
 
 class Stage {
-  constructor(host, page, system) {
+  constructor(page, system) {
     Object.assign(this, { page, system, run: page.runs[system], selected: 0, side: null });
     this.title = system[0].toUpperCase() + system.slice(1);
     const { voters, observers } = this.run;
     this.count = voters + observers;
     this.r = this.count > 7 ? 18 : 22;
-    this.root = make("section", { class: "stage", "aria-label": this.title }, host);
+    this.root = make("section", { class: "stage", "aria-label": this.title });
     const head = make("div", { class: "head" }, this.root);
     make("h2", {}, head, this.title);
     this.ballots = make("div", { class: "ballots", role: "group", "aria-label": t("ballots") }, head);
@@ -297,6 +297,7 @@ class Stage {
     const key = lines.join();
     if (key === this.toldKey) return;
     this.toldKey = key;
+    this.told.classList.toggle("reason", !!vote);
     this.told.replaceChildren();
     for (const [at, line] of lines) {
       const li = make("li", {}, this.told);
@@ -372,18 +373,20 @@ class Stage {
   // drawTools has the faults that last, and what can be done with the selected server.
   drawTools() {
     const now = this.page.t, id = this.selected, actions = this.page.setup.actions[this.system], ended = (a) => a.end <= now;
-    const list = actions.filter((a) => faults[a.name] && !changes[a.name] && a.at <= now);
+    const s = this.run.at(now), list = actions.filter((a) => faults[a.name] && !changes[a.name] && (ended(a) || lasts(a, actions, s)));
     list.length = list.findLastIndex((a) => !ended(a)) + 1; // a fault that has ended keeps its place before others, so that no button moves
-    const up = this.run.at(now).nodes[id || 1].up;
+    const up = s.nodes[id || 1].up;
     const key = [id, up, actions.length, this.side && `side ${[...this.side]}`, ...list.map((a) => write(a) + ended(a))].join(";");
     if (key === this.toolsKey) return;
     this.toolsKey = key;
     const old = document.activeElement, host = [this.faults, this.tools].find((x) => x.contains(old));
     this.faults.replaceChildren();
     this.tools.replaceChildren();
-    const act = (...list) => this.page.act({ [this.system]: list });
+    const act = (action) => { // a fault that is in force twice would have to be ended twice
+      if (!list.some((a) => !ended(a) && a.name === action[0] && a.first === String(action[1]))) this.page.act({ [this.system]: [action] });
+    };
     const button = (name, onclick, text = t(name), parent = this.tools) => make("button", { type: "button", name, onclick }, parent, text);
-    this.svg.classList.toggle("drawing", !!this.side);
+    for (const e of [this.svg, this.tools]) e.classList.toggle("drawing", !!this.side);
     const draw = button("draw", () => { if (this.side) this.divide([...this.side]); else { this.side = new Set(); this.page.draw(); } }, t("draw"), this.faults);
     draw.setAttribute("aria-pressed", !!this.side);
     draw.disabled = this.count < 2;
@@ -414,7 +417,7 @@ class Stage {
     };
     const value = select("value", this.page.setup.unwritten(this.system).map((v) => [v, nameOf(v)]));
     button("write", () => act(["write", id, value.value]));
-    const mode = select("mode", (this.run.protocol === "raft" ? ["local", "leader", "readindex"] : ["local", "sync"]).map((m) => [m, m]));
+    const mode = select("mode", (this.run.protocol === "raft" ? ["local", "leader", "readindex"] : ["local", "sync"]).map((m) => [m, t(`read${m}`)]));
     button("read", () => act(["read", id, mode.value]));
     const to = select("linkto", this.all().filter((x) => x !== id).map((x) => [x, `${id} \u2013 ${x}`]));
     button("cut", () => act(["cut", `${id}-${to.value}`]));
