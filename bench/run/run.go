@@ -102,7 +102,7 @@ type Version struct{ Of, Is string }
 var ErrInterrupted = errors.New("interrupted")
 
 // Run runs the trials of a cell and returns their summary. It stops with an error if a simulated trial has
-// too much work, or if the memory runs out. See docs/reference/limits.md.
+// too much work, or if the memory runs out. See docs/limits.md.
 func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	system, err := SystemOf(cell)
 	if err != nil {

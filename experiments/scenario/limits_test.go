@@ -18,7 +18,7 @@ import (
 
 func TestTheReferenceHasAllLimits(t *testing.T) {
 	var b strings.Builder
-	table := func(title, text string) { fmt.Fprintf(&b, "## %s\n\n%s| what | limit |\n|---|---|\n", title, text) }
+	table := func(title, text string) { fmt.Fprintf(&b, "### %s\n\n%s| what | limit |\n|---|---|\n", title, text) }
 	row := func(what, format string, args ...any) {
 		for i, x := range args {
 			if n, ok := x.(int); ok {
@@ -29,19 +29,19 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	}
 	table("Files", "The limits on brackets, keys and values also hold for `--set`.\n\n")
 	row("size of a scenario file", "%v MiB", maxFileSize>>20)
-	row("a [file with measurements](files.md)", "%v MiB and %v lines; in a table, %v MiB, %v columns and %v bytes per line",
+	row("a [file with measurements](reference/files.md)", "%v MiB and %v lines; in a table, %v MiB, %v columns and %v bytes per line",
 		measured.MaxSize>>20, measured.MaxLines, measured.MaxTableSize>>20, measured.MaxColumns, measured.MaxLineSize)
-	row("a file with [published values](files.md#published-values)", "as for a table of measurements, and %v values",
+	row("a file with [published values](reference/files.md#published-values)", "as for a table of measurements, and %v values",
 		measured.MaxPoints)
 	row("nested brackets", "%v", maxNesting)
 	row("name of a key, with its section", "%v parts and %v bytes", maxKeyParts, maxKeyLength)
 	row("one text or number", "%v bytes", maxValueLength)
 	row("cells of one `[[run]]` with a sweep, and values of one swept key", "%v", maxCells)
-	row("voters in a sweep over [all partitions](faults.md#all-partitions)", "%v to %v, and no observers", partition.MinVoters, partition.MaxVoters)
+	row("voters in a sweep over [all partitions](reference/faults.md#all-partitions)", "%v to %v, and no observers", partition.MinVoters, partition.MaxVoters)
 	row("`[[system]]` sections of one scenario", "%v", maxPrograms)
 	b.WriteString("\n")
 
-	table("Values", "[Scenario keys](keys.md) has the limits of whole numbers. "+
+	table("Values", "[Scenario keys](reference/keys.md) has the limits of whole numbers. "+
 		"A system can have narrower limits, which `check` reports.\n\n")
 	row("every duration", "at most %v hours", maxDuration.Hours())
 	row("`workload.rate`", "at most %v per second", int(maxRate))
@@ -86,7 +86,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	b.WriteString("\n")
 
 	table("Work of a live trial", "")
-	row("writes and linearizable reads that are [checked](invariants.md#live-trials); a larger trial runs with a warning", "%v", safety.MaxOps)
+	row("writes and linearizable reads that are [checked](reference/invariants.md#live-trials); a larger trial runs with a warning", "%v", safety.MaxOps)
 	b.WriteString("\n")
 
 	table("Other commands", "")
@@ -97,7 +97,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 		constantIn(t, file, "maxNodes"), constantIn(t, file, "maxRequests"),
 		constantIn(t, file, "maxKeys"), constantIn(t, file, "maxPayload"), constantIn(t, file, "maxDuration"))
 	b.WriteString("\n")
-	checkGenerated(t, "docs/reference/limits.md", "limits", "the constants", b.String())
+	checkGenerated(t, "docs/limits.md", "limits", "the constants", b.String())
 }
 
 // constantIn reads the value of an unexported constant from a source file. The value is a number or a shift.

@@ -1,5 +1,5 @@
 // Package limit stops simulated trials that would never end, or that would use up the memory.
-// docs/reference/limits.md describes the limits.
+// docs/limits.md describes the limits.
 package limit
 
 import (
