@@ -30,6 +30,9 @@ func (c Cluster) HiddenWrite(heartbeat float64, isIsolated bool) (p float64) {
 //
 // With window requests in flight, a message waits for a response. It then leaves just before that response advances the commit
 // index, and so cannot announce it. Erlang's loss formula gives the fraction of such messages.
+//
+// By default, idle is 1.5 times CommitTimeout, and window is 2. For a dead leader, the write rate λ and the commit time R, the
+// result is then 1 - (1 - b) (exp(-λ idle) + (1 - exp(-2λR)) / 2), where b = (λR)² / (2 + 2λR + (λR)²).
 func (c Cluster) HashicorpHiddenWrite(idle float64, window int, isIsolated bool) float64 {
 	rate, lost := c.Writes/1000, c.lostTime(isIsolated)
 	load, waits := rate*c.commitTime(), 1.0
