@@ -34,18 +34,18 @@ fault = [{ at = "2s", kind = "crash", target = "leader" }]
 func TestTheExamplesForPandasAndRGiveTheMedianOfEachCell(t *testing.T) {
 	need.Slow(t)
 	blocks := regexp.MustCompile("(?ms)^```(python|r)\n(.*?)^```").FindAllStringSubmatch(string(read(t, filepath.Join(clitest.Root, "docs", "data.md"))), -1)
-	if len(blocks) != 4 {
-		t.Fatalf("docs/data.md has %d examples, want 4", len(blocks))
+	if len(blocks) != 3 {
+		t.Fatalf("docs/data.md has %d examples, want 3", len(blocks))
 	}
 	t.Chdir(t.TempDir())
-	t.Run("plot", func(t *testing.T) { checkPlotExample(t, blocks[3][2]) })
+	t.Run("plot", func(t *testing.T) { checkPlotExample(t, blocks[2][2]) })
 	clitest.WriteFile(t, "election-latency.toml", twoKeysScenario)
 	clitest.MustRun(t, "run", "election-latency.toml")
 	medians := summaryMedians(t, "results/election-latency/summary.csv.gz")
 	if len(medians) != 6 {
 		t.Fatalf("the summary has the medians %v", medians)
 	}
-	for _, block := range blocks[:3] {
+	for _, block := range blocks[:2] {
 		t.Run(block[1], func(t *testing.T) { runExample(t, block[1], block[2], medians) })
 	}
 }

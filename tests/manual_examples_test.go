@@ -80,7 +80,7 @@ func TestTheExamplesHaveNoWarningAboutTheirSettings(t *testing.T) {
 		}
 		for _, c := range all[0].Cells {
 			if delay := c.Settings.Network.Delay.String(); strings.HasPrefix(delay, "constant") {
-				t.Errorf("%s teaches the delay %s, which hides split votes", file, delay)
+				t.Errorf("%s teaches the delay %s, which hides split votes among five or more servers", file, delay)
 			}
 		}
 		for _, p := range slices.Concat(all[0].Warnings(), all[0].Advice()) {
