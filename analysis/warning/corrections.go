@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/settings"
 )
 
-// A correction is an error in the results of earlier versions. Each row of the changelog's tables of wrong results has one.
+// A correction is an error in the results of earlier versions. docs/upgrade.md lists them.
 type correction struct {
 	// number is the first results.Format without the error. So a new correction increments that constant, and no number ever changes.
 	number int

@@ -18,7 +18,6 @@ import (
 var heldPolicy = &kind{
 	name:    "held-policy",
 	when:    "A variant's timeouts ended while PreVote, CheckQuorum or leases made voters refuse candidates.",
-	cause:   "A variant with its own timeout policy.",
 	columns: failover.and(stability),
 	class:   where(func(c *cell) bool { return c.hasRow(hasHeldTimeouts) }),
 	count:   trialsWith(hasHeldTimeouts),
@@ -145,7 +144,6 @@ func (c *cell) settingForLeader() string {
 var shortTrial = &kind{
 	name:   "short-trial",
 	when:   "Trials end before the faults take full effect, or the latency is so high that throughput is off by 5% or more.",
-	cause:  "`observe`, `limit` or `await_recovery = false`, or a latency of over 2% of the measured period.",
 	parts:  []*kind{earlyEnd, unobservedWait, shortObserve},
 	join:   after("The trials are too short"),
 	remedy: "Use a longer observe or limit, or leave them out",

@@ -10,7 +10,6 @@ import (
 var connectedClients = &kind{
 	name:    "connected-clients",
 	when:    "Stock clients meet a fault of links, such as `isolate`, which leaves their own connections intact.",
-	cause:   "`clients.library = \"stock\"`.",
 	columns: outage.and(resume, named("down_ms", "up", "sessions_expired")),
 	key:     "clients.library",
 	class:   where(func(c *cell) bool { return c.Clients.IsStock() && settings.HasLinkFault(c.Settings) }),

@@ -33,7 +33,6 @@ import (
 type kind struct {
 	name   string // scripts read it; parts and notes have none
 	when   string // the condition, for the manual
-	cause  string // the key that a user must write, for the manual; "" if the trials alone decide
 	remedy string
 
 	// A warning with parts applies wherever one of them does, and has none of the fields below. The function join

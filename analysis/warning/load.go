@@ -27,7 +27,6 @@ const (
 var shortTimeout = &kind{
 	name:    ShortRequestTimeout,
 	when:    "A round trip from a client to its server takes at least `workload.timeout`.",
-	cause:   "`workload.timeout`, or a client delay of at least 0.5 s.",
 	columns: speed.and(named("writes_failed", "reads_failed")),
 	key:     "workload.timeout",
 	class: where(func(c *cell) bool {

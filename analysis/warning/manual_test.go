@@ -3,13 +3,12 @@ package warning
 import (
 	"flag"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/reference/warnings.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/warnings.md, and the corrections in docs/upgrade.md")
 
 func TestThePageIsUpToDate(t *testing.T) {
 	const path = "../../docs/reference/warnings.md"
@@ -27,6 +26,9 @@ func TestEachWarningIsComplete(t *testing.T) {
 	for i, k := range list {
 		if slices.IndexFunc(list, func(o *kind) bool { return o.name == k.name }) != i {
 			t.Errorf("the name %s occurs twice", k.name)
+		}
+		if k.when == "" && !strings.HasPrefix(k.name, "corrected-") {
+			t.Errorf("the warning %s has no meaning for the manual", k.name)
 		}
 		if k.name == "" || k.remedy == "" || (k.parts == nil) != (k.join == nil) {
 			t.Errorf("warning %d, %q, lacks its name, remedy or function join", i, k.name)
@@ -51,24 +53,19 @@ func TestTheListStaysShort(t *testing.T) {
 	}
 }
 
-func TestEachWrongResultOfTheChangelogHasACorrection(t *testing.T) {
-	text, err := os.ReadFile("../../CHANGELOG.md")
-	if err != nil {
-		t.Fatal(err)
+func TestTheUpgradeGuideExplainsEachCorrection(t *testing.T) {
+	const path = "../../docs/upgrade.md"
+	const marker = "<!-- corrections: make golden writes the rest of this page from analysis/warning. -->\n"
+	text, err := os.ReadFile(path)
+	guide, listed, found := strings.Cut(string(text), marker)
+	if !found {
+		t.Fatalf("%s lacks the line %s(error: %v)", path, marker, err)
 	}
-	lacking := map[string]int{}
-	for _, table := range regexp.MustCompile(`\| scenario[a-z ]* \| error in (\S+) \|\n.*\n((?:\|.*\n)+)`).FindAllStringSubmatch(string(text), -1) {
-		lacking[table[1]] += strings.Count(table[2], "\n")
-	}
-	if len(lacking) == 0 {
-		t.Fatal("the changelog has no table of results to run again")
-	}
-	for _, x := range corrections {
-		lacking[x.lastVersion()]--
-	}
-	for version, n := range lacking {
-		if n > 0 {
-			t.Errorf("corrections.go lacks %d errors of version %s", n, version)
+	if *update {
+		if err := os.WriteFile(path, []byte(guide+marker+CorrectionsList()), 0o666); err != nil {
+			t.Fatal(err)
 		}
+	} else if listed != CorrectionsList() {
+		t.Errorf("%s is outdated; run make golden", path)
 	}
 }

@@ -15,8 +15,6 @@ var unvalidated = &kind{
 	name: "unvalidated",
 	when: "A simulated cell is outside the [validated range](../validation.md): servers near saturation, an incomplete CPU model, " +
 		"values that span several packets, snapshots under load, the time to recover from a partition, or reads at a paused ZooKeeper.",
-	cause: "`workload.rate`, `workload.value_size`, `[cpu]` or `cluster.snapshot_entries`; the column `follow_ms` or `recover_ms` " +
-		"with a partition; or a pause of `zookeeper` with readers.",
 	parts:  []*kind{overload, requestCost, messageCost, valueCosts, hugeValues, freeSnapshots, slowStart, delayedAcks, pausedReads},
 	join:   after("The simulation is outside its validated range"),
 	remedy: "Confirm the result on real servers",

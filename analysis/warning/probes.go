@@ -22,7 +22,6 @@ const (
 var probesDecide = &kind{
 	name:    "probes-change-comparison",
 	when:    "The probes' writes reverse a lead of over 5% in mean election latency, or change the ratio by a factor above 1.5.",
-	cause:   "`probe.interval` without `observe`.",
 	columns: named("elect_ms", "detect_ms", "vote_ms").and(outage),
 	class: func(c *cell) string {
 		if !c.trials.RanTwice() {

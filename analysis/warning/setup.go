@@ -10,7 +10,6 @@ import (
 var closedLoop = &kind{
 	name:    "coordinated-omission",
 	when:    "Closed-loop clients are stalled by a fault or packet loss, or the trials show rare stalls, such as long fsyncs, that the 99th percentile hides.",
-	cause:   "`workload.clients` without `workload.rate`.",
 	columns: writeLatency.and(readLatency),
 	key:     "workload.rate",
 	class: where(func(c *cell) bool {

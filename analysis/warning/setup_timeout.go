@@ -15,7 +15,6 @@ import (
 var tightTimeout = &kind{
 	name:    "short-election-timeout",
 	when:    "A round trip to a majority, or a late or lost heartbeat, takes longer than the servers' timeout.",
-	cause:   "A timeout or a heartbeat, or `timeouts`.",
 	columns: allColumns,
 	keyFor:  func(c *cell) string { return settings.TimeoutKey(c.Settings, c.Protocol()) },
 	class:   (*cell).whyTimeoutIsTight,
@@ -62,7 +61,6 @@ func delaySpread(delay *random.Distribution) time.Duration {
 var roundedTimeout = &kind{
 	name:    "rounded-timeout",
 	when:    "etcd counts time in heartbeats, and their interval does not divide the minimum election timeout.",
-	cause:   "`raft.heartbeat`.",
 	columns: allColumns,
 	key:     "raft.election_timeout",
 	class: func(c *cell) string {

@@ -32,7 +32,6 @@ func endsBehind(t *results.Trial) bool {
 var brokenLease = &kind{
 	name:    "broken-lease",
 	when:    "Lease reads were stale, and a clock jumps or drifts by more than `raft.clock_drift`.",
-	cause:   "`workload.read_mode = \"lease\"` and a clock error.",
 	columns: staleness.and(throughput, named("reads_failed")), // it answers reads that would otherwise fail
 	class: where(func(c *cell) bool {
 		isStale := func(t *results.Trial) bool { return t.Stale > 0 }

@@ -126,7 +126,6 @@ func hasIdleFault(t *results.Trial) bool { return t.IdleFaults != "" && t.LeftOu
 var differingRuns = &kind{
 	name:    "probes-change-outcome",
 	when:    "A trial ran with and without probes, and the leader survived in only one of the two runs.",
-	cause:   "`probe.interval` without `observe`.",
 	columns: failover,
 	class:   where(func(c *cell) bool { return len(c.trials.Disagreeing()) > 0 }),
 	sentence: func(g groups) string {
@@ -172,7 +171,6 @@ var betweenModes = &kind{
 var withoutFailures = &kind{
 	name:      WithoutFailures,
 	when:      "Requests failed, and a mean leaves them out.",
-	cause:     "A mean of `write_latency_ms` or `read_latency_ms`.",
 	columns:   named("write_latency_ms", "read_latency_ms"),
 	statistic: analysis.WithoutFailures,
 	sentence:  says("Mean latencies exclude failed requests"),
@@ -182,7 +180,6 @@ var withoutFailures = &kind{
 var sparseWindows = &kind{
 	name:      "sparse-windows",
 	when:      "A time window has fewer than ten requests above its percentile.",
-	cause:     "`workload.window`.",
 	columns:   named("write_latency_ms", "read_latency_ms"),
 	statistic: analysis.SparseWindow,
 	sentence:  says("In some windows, the percentile depends on very few requests"),

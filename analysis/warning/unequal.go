@@ -18,7 +18,6 @@ var systemsDiffer = &kind{
 	name: "systems-differ",
 	when: "Compared systems differ in a setting that affects the column: their timeouts by 20% or more, where clients write, " +
 		"the first leader among unlike servers, monotonic reads, the cap on TCP's back-off, or a key that only one `[[run]]` sets.",
-	cause: "The keys that it names, or `conditions = \"given\"`. Results before 2.0 can have it without them.",
 	parts: []*kind{timeouts, writers, firstLeader, sessions, retransmission, keysOfRuns},
 	join: func(keys []string) string {
 		return "The systems differ in " + prose.List(Union(nil, strings.Split(strings.Join(keys, keySeparator), keySeparator)))
@@ -244,7 +243,6 @@ const light, productInGo = "light", "Go"
 var lightServers = &kind{
 	name:    "light-servers",
 	when:    "raftzab's own live servers are compared with a production system, which does more work per request.",
-	cause:   "Live runs of both in `systems`.",
 	columns: speed,
 	key:     "run",
 	remedy:  "Compare each system only with itself",

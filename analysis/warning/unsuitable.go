@@ -11,9 +11,8 @@ import (
 
 var unsuitableColumn = &kind{
 	name: "unsuitable-column",
-	when: "A column does not measure what its name suggests in this scenario.",
-	cause: "The column: `stale_time_ms` without reads at followers, `own_write_missed` with two sessions, `bytes` across systems, " +
-		"or `detect_ms` or `vote_ms` after an earlier partition.",
+	when: "A column does not measure what its name suggests: `stale_time_ms` without reads at followers, `own_write_missed` with " +
+		"two sessions, `bytes` across systems, or `detect_ms` or `vote_ms` after an earlier partition.",
 	parts:  []*kind{briefFollowerReads, noStaleTime, separateSessions, messageSizes, earlyCandidate},
 	join:   after("A column does not suit this scenario"),
 	remedy: "Use another column",

@@ -26,7 +26,7 @@ func main() {
 		lab.Open, guest.Main,
 
 		// make golden generates pages of the manual with these.
-		warning.Page, scenario.Reference, scenario.IndexByTopic, internal.Dictionary,
+		warning.Page, warning.CorrectionsList, scenario.Reference, scenario.IndexByTopic, internal.Dictionary,
 
 		// The tests of several packages read reports.
 		report.Unpacked,
