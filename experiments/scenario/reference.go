@@ -75,11 +75,11 @@ func valueType(f field) string {
 	case reflect.TypeFor[settings.Duration]():
 		return "duration"
 	case reflect.TypeFor[settings.Range]():
-		return "range of durations"
+		return "duration range"
 	case reflect.TypeFor[random.Distribution]():
 		return "distribution"
 	case reflect.TypeFor[fault.Kind]():
-		return "one of " + strings.Join(validValues(t), ", ")
+		return strings.Join(validValues(t), ", ")
 	case reflect.TypeFor[fault.Target]():
 		return "target"
 	case reflect.TypeFor[[]protocols.NodeID]():
@@ -95,28 +95,30 @@ func valueType(f field) string {
 	}
 	switch {
 	case acceptsOneNumber(t) && t.Elem().Kind() == reflect.Int:
-		return "whole number, or a list of them"
+		return "integer, or a list"
 	case acceptsOneNumber(t):
-		return "number, or a list of them"
+		return "number, or a list"
 	case t.Kind() == reflect.Interface:
-		return "whole number from 0, `\"" + strings.Join(f.oneof, "\"` or `\"") + "\"`"
+		return "integer from 0, " + quotedList(f.oneof)
 	case f.oneof != nil:
-		return "`\"" + strings.Join(f.oneof, "\"` or `\"") + "\"`"
+		return quotedList(f.oneof)
 	case f.unit == "probability":
-		return "number from 0 to 1"
+		return "number, 0-1"
 	case t.Kind() == reflect.Float64:
 		return "number"
 	case t.Kind() == reflect.Bool:
-		return "`true` or `false`"
+		return "boolean"
 	case t.Kind() == reflect.String:
 		return "text"
 	case f.maximum != "":
-		return "whole number from " + f.minimum + " to " + f.maximum
+		return "integer, " + f.minimum + "-" + f.maximum
 	case f.minimum != "":
-		return "whole number from " + f.minimum
+		return "integer from " + f.minimum
 	}
-	return "whole number from 0"
+	return "integer from 0"
 }
+
+func quotedList(values []string) string { return "`\"" + strings.Join(values, "\"`, `\"") + "\"`" }
 
 // defaultAtEnd matches the end of a doc tag that describes the default in words.
 var defaultAtEnd = regexp.MustCompile(`[;.] [dD]efault: (.*?)\.?$`)

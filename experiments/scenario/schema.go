@@ -21,13 +21,13 @@ import (
 type document struct {
 	Title    string             `toml:"title" example:"\"Split votes\"" doc:"title of the experiment, and of figures that have none; default: the name of the file, which captions omit"`
 	Question string             `toml:"question" example:"\"How often do votes split?\"" doc:"question that the experiment answers; default: none"`
-	Claims   []string           `toml:"claims" example:"[\"R3\"]" doc:"[claims](../verdicts.md#your-own-claims) that the experiment tests: names of your own, such as H1, or the built-in R1-R11, D1-D5, E1-E6"`
-	Minutes  float64            `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
+	Claims   []string           `toml:"claims" example:"[\"R3\"]" doc:"[claims](../verdicts.md#your-own-claims) that the experiment tests: your own, such as H1, or the built-in R1-R11, D1-D5, E1-E6"`
+	Minutes  float64            `toml:"minutes" doc:"approximate duration on two cores; for information only"`
 	Seed     uint64             `toml:"seed" default:"1" doc:"random seed for all trials"`
 	Runs     []runSpec          `toml:"run" doc:"systems to run. Without this section, raft and zab run in the simulator"`
-	Programs []declared.Program `toml:"system" doc:"a server program that live runs can name in systems. Only raftzab run --allow-commands starts it. See [Declared programs](programs.md)"`
+	Programs []declared.Program `toml:"system" doc:"a [server program](programs.md) that live runs can name in systems. It starts only with --allow-commands"`
 	variableKeys
-	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
+	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". A case runs with the systems that use one of its keys, or with all if it has none"`
 	Figures  []figure.Figure `toml:"figure" doc:"a [figure](../figures.md) to draw; changing it reruns no trials, unless it needs data that the run did not record. It also takes all keys of [style]. Without this section, raftzab chooses the figures"`
 	Style    figure.Style    `toml:"style" doc:"the [look of all figures](../figures.md#style). A key in a [[figure]] overrides the same key here"`
 	Verdicts []verdictSpec   `toml:"verdict" doc:"a [rule](../verdicts.md) that tests a part of a claim. Each claim of the scenario needs at least one rule"`
@@ -39,21 +39,21 @@ type document struct {
 // section for each product.
 type variableKeys struct {
 	// Conditions is not one of the settings, because it only stands for some of them.
-	Conditions string `toml:"conditions" default:"equal" oneof:"given,equal" doc:"\"equal\": the systems get [equal timeouts, clients and placement](../scenarios.md#defaults), wherever no key says otherwise. \"given\": each system has its own defaults."`
+	Conditions string `toml:"conditions" default:"equal" oneof:"given,equal" doc:"\"equal\": the systems get [equal timeouts, clients and placement](../scenarios.md#defaults), unless a key says otherwise. \"given\": each system has its own defaults."`
 	settings.Settings
 }
 
 // A runSpec is one [[run]] section.
 type runSpec struct {
 	Mode        string   `toml:"mode" default:"sim" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": built-in scripts of messages and timeouts; other sections do not affect them."`
-	Systems     []string `toml:"systems" example:"[\"raft\", \"zab\"]" doc:"systems to run; mixed is a ZooKeeper ensemble in which some servers run our Zab"`
-	Trials      int      `toml:"trials" example:"1000" least:"1" doc:"number of trials per cell (a combination of mode, system, case and swept values); 1 for conversations. Default: 500 in the simulator, 100 with probes, 20 with observe or a workload, and 10 for a closed loop or a live run"`
-	Quick       *int     `toml:"quick" least:"0" doc:"number of trials per cell in the quick tier (raftzab run --tier quick); 0: run only in the full tier; default: same as trials"`
+	Systems     []string `toml:"systems" example:"[\"raft\", \"zab\"]" doc:"[systems](systems.md) to run"`
+	Trials      int      `toml:"trials" example:"1000" least:"1" doc:"trials per cell (a combination of mode, system, case and swept values); 1 for conversations. Default: 500 in the simulator, 100 with probes, 20 with observe or a workload, and 10 for a closed loop or a live run"`
+	Quick       *int     `toml:"quick" least:"0" doc:"trials per cell with --tier quick; 0: run only in the full tier; default: same as trials"`
 	Cases       []string `toml:"cases" example:"[\"crash\"]" doc:"names of the cases to run; for conversations, names of the files without .txt; default: all"`
 	Unsupported string   `toml:"unsupported" oneof:"skip" doc:"\"skip\": skip cells with a setting that the system does not support, and list them in the manifest; default: this is an error, except for a swept workload.read_mode"`
-	Turns       bool     `toml:"turns" doc:"live: run the first trial of each cell, then the second of each, and so on. Machine noise then affects all cells equally. All servers run at once, and cells that differ only in their operations share servers. Default: cells alternate after each cluster start."`
-	Boots       *int     `toml:"boots" least:"1" doc:"live: least number of cluster starts per cell, at most one per trial. A trial gets a new cluster anyway if [the previous one could affect it](../live.md#independent-trials). Trials that share a start are correlated, so confidence intervals are based on starts. By default, raft, zab and hashicorp get a fresh cluster for each trial, unless workload.warmup is set. Other cells get one start per 10 trials, and at least 6. With turns = true or a closed loop, every system gets 6 starts instead. A cell with too few trials for 6 starts gets one. Default: depends on the cell."`
-	Loopback    bool     `toml:"loopback" doc:"live: all processes use the loopback interface, without the switch or the relay. Network settings then have no effect, and link faults are unavailable."`
+	Turns       bool     `toml:"turns" doc:"live: the cells take turns after each trial, so machine noise affects them equally. All servers run at once, and cells that differ only in their operations share servers. Default: cells alternate after each cluster start."`
+	Boots       *int     `toml:"boots" least:"1" doc:"live: least number of cluster starts per cell, at most one per trial. A trial gets a new cluster anyway if [the previous one could affect it](../live.md#independent-trials). Confidence intervals count starts, not trials. Default: 6 with turns or a closed loop; otherwise one per trial for raft, zab and hashicorp without workload.warmup, and else one per 10 trials, but at least 6. With too few trials for 6 starts: 1."`
+	Loopback    bool     `toml:"loopback" doc:"live: servers use the loopback interface directly, so network settings have no effect and link faults are unavailable."`
 	Sweep       *node    `toml:"sweep" doc:"values of [sweep] that this run keeps, such as { \"cluster.voters\" = [3] }. With an empty list, the run does not use that key, and its cells have the value none. Default: all"`
 	QuickSweep  *node    `toml:"quick_sweep" doc:"swept values that this run keeps in the quick tier; default: all"`
 	Set         *node    `toml:"set" doc:"settings for this run only, such as { warmup = \"5s\" }. The data files do not show them, so use a case for what figures should compare. Default: none"`
@@ -67,8 +67,8 @@ type verdictSpec struct {
 	Claim   string   `toml:"claim" required:"true" example:"\"E4\"" doc:"the claim to test, as listed in claims"`
 	Main    bool     `toml:"main" doc:"this rule decides a part of the claim, and rules without main only support it. The claim gets the worst verdict among its main rules. Default: without any main rule, all rules decide"`
 	Says    string   `toml:"says" required:"true" example:"\"One round of Zab always elects a leader.\"" doc:"the part of the claim that is tested, as a sentence"`
-	Number  string   `toml:"number" example:"\"fraction of elections with one round\"" doc:"description, for the report, of the quantity in the first comparison in holds"`
-	N       int      `toml:"n" required:"true" example:"1000" least:"1" doc:"minimum number of trials in each cell that the rule uses; with fewer, the result is \"not measured\""`
+	Number  string   `toml:"number" example:"\"fraction of elections with one round\"" doc:"the report's name for the first quantity that holds compares"`
+	N       int      `toml:"n" required:"true" example:"1000" least:"1" doc:"trials that each cell of the rule needs; with fewer, the result is \"not measured\""`
 	Each    []string `toml:"each" example:"[\"cluster.voters\"]" doc:"mode, case or swept keys: the rule must be true for each combination of their values; default: it is evaluated once"`
 	Holds   string   `toml:"holds" required:"true" example:"\"share(zab.rounds == 1) == 1\"" doc:"expression; if it is true, the claim holds"`
 	Limited string   `toml:"limited" example:"\"share(where(zab.rounds == 1, network.loss == 0)) == 1\"" doc:"expression for the case that the claim describes; if holds is false and this is true, the claim holds with a limit. If both are false, the claim is refuted."`
@@ -118,7 +118,7 @@ func fieldsOf(t reflect.Type) []field {
 		case t == figureType && x.doc == "":
 			x.doc = figure.Docs[name]
 		case t == runSpecType && name == "systems":
-			x.doc += ". The systems are " + systemsAndModes() + ". Default: raft and zab."
+			x.doc += ": " + strings.Join(systemNames(), ", ") + ". Default: raft and zab."
 		case name == "columns":
 			x.oneof, x.unlisted = results.ColumnsIn("columns"), automaticColumns()
 		}

@@ -30,15 +30,6 @@ func systemNames() (names []string) {
 	return names
 }
 
-// systemsAndModes lists the systems with their modes, for the reference manual.
-func systemsAndModes() string {
-	var all []string
-	for _, s := range run.Systems {
-		all = append(all, s.Name+" ("+strings.ReplaceAll(strings.Trim(fmt.Sprint(s.Modes), "[]"), " ", ", ")+")")
-	}
-	return strings.Join(all, ", ")
-}
-
 // productSections returns the sections that belong to one system. Those of products override [raft] or [zab].
 func productSections() (all []field) {
 	types := map[string]reflect.Type{"raft": reflect.TypeFor[settings.Raft](), "zab": reflect.TypeFor[settings.Zab]()}

@@ -23,7 +23,7 @@ type Reads struct {
 	Unanswered   int       `csv:"unanswered" doc:"reads that timed out"`
 	P50          Number    `csv:"read_p50_ms" unit:"ms" doc:"median latency, as in the trials file"`
 	P99          Number    `csv:"read_p99_ms" unit:"ms" doc:"99th percentile; empty below 1000 reads"`
-	Stale        int       `csv:"stale" doc:"number of stale reads: a newer version had been acknowledged to its client before the read began"`
+	Stale        int       `csv:"stale" doc:"number of stale reads: a newer version had been acknowledged before the read began"`
 	VersionsP99  Number    `csv:"k_p99" family:"staleness" doc:"99th percentile of the number of versions behind, to 1%; empty below 1000 reads"`
 	VersionsMost Number    `csv:"k_max" doc:"maximum number of versions behind"`
 	TimeP99      Number    `csv:"t_p99_ms" unit:"ms" doc:"99th percentile of staleness, as in the trials file, with 1% precision"`
@@ -74,7 +74,7 @@ type Latencies struct {
 	Seed      uint64    `csv:"seed"`
 	Operation string    `csv:"operation" doc:"read or write"`
 	Failed    int       `csv:"failed" doc:"requests that were refused or timed out"`
-	Histogram string    `csv:"histogram" unit:"ms" doc:"the answered requests, as in 1.25:40 2.5:3. Each pair has the mean and the number of requests whose latencies differ by less than 0.8%"`
+	Histogram string    `csv:"histogram" unit:"ms" doc:"latencies in ms of the answered requests, as in 1.25:40 2.5:3. Each pair has the mean and the number of requests whose latencies differ by less than 0.8%"`
 }
 
 // A Window is one row of a windows file. It counts the operations that ended in one time window of a trial.
@@ -92,7 +92,7 @@ type Window struct {
 	Failed   int       `csv:"failed" doc:"operations that were refused or timed out"`
 	Faults   string    `csv:"faults" doc:"kinds of the faults that began or ended in the window, separated by spaces"`
 
-	ReadLatencies  string `csv:"read_latencies" unit:"ms" asked:"figure" doc:"the answered reads that were due in the window, like histogram in the latencies file; the latencies in a pair differ by less than 3.2%"`
+	ReadLatencies  string `csv:"read_latencies" unit:"ms" asked:"figure" doc:"latencies in ms of the answered reads that were due in the window, like histogram in the latencies file; the latencies in a pair differ by less than 3.2%"`
 	ReadsFailed    Number `csv:"due_reads_failed" asked:"figure" doc:"reads that were due in the window, and were refused or timed out"`
 	WriteLatencies string `csv:"write_latencies" unit:"ms" asked:"figure" doc:"as read_latencies, for writes"`
 	WritesFailed   Number `csv:"due_writes_failed" asked:"figure" doc:"as due_reads_failed, for writes"`
@@ -145,7 +145,7 @@ type Visibility struct {
 	Seed      uint64    `csv:"seed"`
 	Batch     int       `csv:"batch" doc:"a group of consecutive trials, from 0; workload.visibility_batches is their number. Resample whole batches for intervals, because measurements of one trial are not independent"`
 	Role      string    `csv:"role" doc:"role of the servers: for read when they answered, for applied when the write was acknowledged; only roles that answered reads"`
-	Source    string    `csv:"source" doc:"read: each read checks whether the newest acknowledged version is visible. applied: each acknowledged write and server is one wait until the server applies it (simulated raft, zab and etcd)"`
+	Source    string    `csv:"source" doc:"read: each read checks whether the newest acknowledged version is visible. applied: each acknowledged write and server is one wait until the server applies it (simulated, except hashicorp)"`
 	From      Number    `csv:"from_ms" unit:"ms" doc:"time from the acknowledgement to the read, or until the write is applied: longer than this (to 1%)"`
 	To        Number    `csv:"to_ms" unit:"ms" doc:"and up to this; 0 if from_ms is 0: at once, or earlier"`
 	Visible   int       `csv:"visible" doc:"read: reads that returned this version or a later one. applied: writes that were applied after this time"`

@@ -386,6 +386,12 @@ func joinSharedColumns(dictionary string) string {
 	})
 }
 
+// unitCell matches the first cell of a row, and the unit after it.
+var unitCell = regexp.MustCompile(`(?m)^(\|[^|\n]*\|)[^|\n]*\|`)
+
+// withoutUnits drops the units from the tables, because most columns have none, and the others show it in their name or meaning.
+func withoutUnits(dictionary string) string { return unitCell.ReplaceAllString(dictionary, "$1") }
+
 func TestEveryColumnIsInTheDictionary(t *testing.T) {
 	const begin, end = "<!-- dictionary: written by go test ./results -update -->\n", "<!-- end of dictionary -->"
 	text, err := os.ReadFile("../../docs/reference/columns.md")
@@ -397,7 +403,7 @@ func TestEveryColumnIsInTheDictionary(t *testing.T) {
 	if !found || !ended {
 		t.Fatal("docs/reference/columns.md has no place for the dictionary")
 	}
-	want := joinSharedColumns(Dictionary())
+	want := withoutUnits(joinSharedColumns(Dictionary()))
 	if *update {
 		if err := os.WriteFile("../../docs/reference/columns.md", []byte(before+begin+want+end+after), 0o666); err != nil {
 			t.Fatal(err)

@@ -88,13 +88,13 @@ func headerOf[T any](swept []string, requested ...string) []string {
 // Dictionary returns Markdown tables that describe the columns of all data files and of summaries.
 func Dictionary() string {
 	window := columnNames(func(c Column) bool {
-		return c.Window && c.Group != "observe" && c.Group != "workload" && c.Group != "live"
+		return c.Window && c.Group != "observe" && c.Group != "workload" && c.Group != "live" && c.Group != "hosts"
 	})
 	return dictionary[Trial]() +
 		"| **Only with a registered system that declares counters:** | | |\n" +
 		"| `count_NAME` |  | sum of the counter NAME over all servers, in the whole simulated trial |\n" +
-		"\nSome columns cover the whole trial, so their values depend on `limit` and `observe`. " +
-		"This applies to the `observe`, `[workload]` and live-run columns, and to `" + strings.Join(window, "`, `") + "`.\n" +
+		"\nThese columns cover the whole trial, so they depend on `limit` and `observe`: " +
+		"those of `observe`, `[workload]` and live runs, and `" + strings.Join(window, "`, `") + "`.\n" +
 		"\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() +
 		"\nColumns of `regions-…` files:\n\n" + dictionary[Region]() +
 		"\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
@@ -108,12 +108,11 @@ func Dictionary() string {
 // describeNeeds lists the states of the columns that a cell cannot measure. It writes no table, because readers of
 // the dictionary take each row of a table for a column.
 func describeNeeds() string {
-	text := "\nIf a scenario names a column that a system or the settings cannot measure, its state says why. " +
-		"It is `needs_other_system`, `needs_insight` for a declared program, or one of these:\n\n"
+	text := "\nIf a cell cannot measure a requested column, its state is `needs_other_system`, " +
+		"`needs_insight` for a declared program, or one of these:\n\n"
 	for _, n := range column.Needs {
-		names := columnNames(func(c Column) bool { return c.Group == "columns" && c.Has(n.Name) && !c.Requires(n.Name) })
-		if names != nil {
-			text += fmt.Sprintf("- `%s`: %s (`%s`)\n", n.Reason(), n.Problem, strings.Join(names, "`, `"))
+		if slices.ContainsFunc(Columns, func(c Column) bool { return c.Group == "columns" && c.Has(n.Name) && !c.Requires(n.Name) }) {
+			text += fmt.Sprintf("- `%s`: %s\n", n.Reason(), strings.TrimPrefix(n.Problem, "needs "))
 		}
 	}
 	return text
@@ -130,6 +129,7 @@ var optionalGroups = []struct{ group, when string }{
 	{"changes", "Only with a fault of kind add or remove"},
 	{"workload", "Only with `[workload]`"},
 	{"live", "Only in live runs"},
+	{"hosts", "Only with `--hosts`"},
 	{"declared", "Only in scenarios with a declared program"},
 	{"figure", "Only if a figure with the mark `rate` needs them"},
 }

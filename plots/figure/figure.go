@@ -62,9 +62,9 @@ type Figure struct {
 // Docs describes the keys of a figure, for the key reference.
 var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
-	"title":   "short description of the figure; its caption begins with it; default: the title of the scenario",
+	"title":   "the beginning of its caption; default: the title of the scenario",
 	"caption": "a few sentences after the title; n and the main conditions are added automatically",
-	"mark":    "type of the figure; see [Figures](../figures.md#marks)",
+	"mark":    "the [plot type](../figures.md#marks)",
 	"x": "line: the swept key on the horizontal axis, or a measurement such as mean(throughput_ops_s). Other marks: what the " +
 		`rows or columns show, for example "case", a swept key or "leader". Default: the first swept key, or else the case.`,
 	"y": "expression as in [[verdict]]; a column without a system means the system of the series. line, dots, bar, " +
@@ -78,24 +78,23 @@ var Docs = map[string]string{
 		"the series that share a panel, or \"server\" for [a curve per server](../figures.md#by-server). " +
 		"cdf, histogram, line, rate: \"measure\" puts measures with the same unit into one panel. " +
 		"Default: everything that varies and is not shown elsewhere",
-	"panel": "one panel for each value of this: system, mode, case or a swept key; default: one panel",
-	"where": "condition on system, mode, case and swept keys; only cells that meet it are drawn; default: all cells",
+	"panel": "system, mode, case or a swept key whose values each get a panel; default: one panel",
+	"where": "condition on system, mode, case and swept keys that selects the cells; default: all cells",
 	"x_scale": "line, dots, cdf, histogram, visibility: scale of the horizontal axis; default: logarithmic if the values span " +
 		"more than a factor of 30",
 	"y_scale": "scale of the axis with the numbers, or of the colours of a heatmap. visibility: \"log\" shows " +
 		"the reads that miss the write. Default: as for x_scale, but bars are linear, and so are fractions if they reach 25%",
-	"expected": "line: expression for the theoretical value; it is drawn as a line. " +
+	"expected": "line: expression for a theoretical curve. " +
 		"The [formulas](../formulas.md#plotting-the-formulas) are election_latency(), outage_time(), second_round(), " +
 		"stale_time(), split_votes(), hidden_write(), hidden_time() and refused_reads().",
-	"published": "line, dots, cdf: a CSV file in the scenario's directory with published values, drawn as crosses. Its " +
-		"columns: the value that tells the series apart, x (dots: the case or swept value of the row), and y, in the units " +
-		"of the figure's CSV file. With several measures, the values belong to the first",
-	"names": "names of the servers, in the order of their numbers, if x or by is leader, or by is server",
+	"published": "line, dots, cdf: a [table of published values](files.md#published-values), drawn as crosses. Its columns are " +
+		"the series, x (dots: the row) and y, in the units of the figure's CSV file. They belong to the first measure",
+	"names": "names of the servers in ID order, if x or by is leader, or by is server",
 	"bins": "histogram: the number of equal bins, up to 200, or a list of their edges. They span the values, or x_min to x_max. " +
 		"Default: a round width that suits the number of values",
 	"tail":   "cdf: true shows the fraction of larger values, on a logarithmic axis",
 	"pool":   "swept keys, or case, whose trials are pooled on purpose, so that different timeouts or loads need no warning",
-	"across": "table: one column for each value of this: system, mode, case or a swept key; default: one column for each measure",
+	"across": "table: system, mode, case or a swept key whose values each get a column; default: one column for each measure",
 
 	"trial": "[timeline](../figures.md#timelines): the trial to show, by its number or by its rank in the longest write stall " +
 		"of each cell; default: `0`",

@@ -20,7 +20,7 @@ type Style struct {
 	Width    string   `toml:"width,omitempty" example:"\"column\"" doc:"\"column\" (3.33 in), \"page\" (7 in), or a length in mm, cm, in, pt or bp, as in LaTeX; default: a column for one or two panels, else the page"`
 	Height   string   `toml:"height,omitempty" example:"\"50mm\"" doc:"a length, with legend and footer; default: what the panels need"`
 	FontSize *float64 `toml:"font_size" example:"9" doc:"size of all text in points. Symbols and lines grow with it. Default: 8 for titles and axis labels, else 7"`
-	XLabel   string   `toml:"x_label,omitempty" example:"\"Election timeout (ms)\"" doc:"label of the horizontal axis. An axis of times uses the unit that ends its label: (µs), (ms), (s) or (min), also in square brackets. An axis of fractions shows percentages if its label has (%)"`
+	XLabel   string   `toml:"x_label,omitempty" example:"\"Election timeout (ms)\"" doc:"label of the horizontal axis. A final (µs), (ms), (s) or (min), also in square brackets, sets the unit of times, and (%) shows fractions as percentages"`
 	YLabel   string   `toml:"y_label,omitempty" example:"\"Failover time (ms)\"" doc:"the same for the vertical axis"`
 	XMin     *float64 `toml:"x_min" example:"0" doc:"left end of the horizontal axis, in the unit of the expression: ms for times, and 0 to 1 for fractions; timeline, rate: in s. A warning and the caption count the values beyond an end. Default: fits the data"`
 	XMax     *float64 `toml:"x_max" example:"1000" doc:"its right end; default: fits the data"`
@@ -39,7 +39,7 @@ type Style struct {
 	Band   []float64 `toml:"band,omitempty" example:"[5, 95]" marks:"line,dots,box" doc:"two percentiles. line, dots: the range of the trials between them is shaded. box: the ends of the whiskers; default: [5, 95]"`
 	Shade  []float64 `toml:"shade,omitempty" example:"[200, 250]" marks:"line,dots,cdf,histogram" doc:"line, dots, cdf, histogram: a range of the horizontal axis that gets a grey background"`
 
-	Digits    wholeNumbers `toml:"digits,omitempty" example:"[1, 0]" marks:"table" doc:"table: digits after the decimal point, as one number or as one for each measure. The CSV file keeps its digits. Default: what the values of each measure need"`
+	Digits    wholeNumbers `toml:"digits,omitempty" example:"[1, 0]" marks:"table" doc:"table: decimal places, for all measures or for each. The CSV file keeps its digits. Default: what the values of each measure need"`
 	Intervals *bool        `toml:"intervals" marks:"table,line,dots,bar" doc:"table, line, dots, bar: false omits the confidence intervals; the CSV file keeps them; default: true"`
 }
 

@@ -56,11 +56,19 @@ func Columns() (columns []Entry) {
 					columns = append(columns, Entry{Name: m[1], Group: file})
 				}
 			case i > 0 && !strings.Contains(row[0], " "):
-				columns = appendRow(columns, Entry{row[0], file, row[2], []Field{{"unit", row[1]}, {"file", file}, {"present", when}}})
+				columns = appendRow(columns, Entry{row[0], file, row[1], []Field{{"unit", unitOf(row[0])}, {"file", file}, {"present", when}}})
 			}
 		}
 	}
 	return columns
+}
+
+// unitOf returns the unit that ends the name of a time. The meaning of any other column gives its unit.
+func unitOf(column string) string {
+	if strings.HasSuffix(column, "_ms") {
+		return "ms"
+	}
+	return ""
 }
 
 // codeSpan matches a name in backquotes.
