@@ -179,8 +179,8 @@ func TestTheSchemaDescribesKeys(t *testing.T) {
 		"seed":             `"default":1`,
 		"zab.tick":         `matched to Raft's timeout`,
 		"clients.deadline": `"examples"`,
-		"figure.mark":      `Figures (raftzab manual figures)`,
-		"system":           `Declared programs (raftzab manual programs)`,
+		"figure.mark":      `plot type (raftzab manual figures)`,
+		"system":           `server program (raftzab manual programs)`,
 	} {
 		if got := string(schema.Definitions[key]); !strings.Contains(got, want) {
 			t.Errorf("definition of %s = %s, want one with %s", key, got, want)
