@@ -13,8 +13,21 @@ import (
 
 // Results is the content of published.json.
 type Results struct {
-	Verdicts map[string]string `json:"verdicts"` // by the ID of the claim
-	Points   map[string]Point  `json:"points"`   // by Place.String
+	Claims map[string]Claim `json:"claims"` // by ID
+	Points map[string]Point `json:"points"` // by Place.String
+}
+
+// A Claim is the outcome of a built-in claim.
+type Claim struct {
+	Verdict   string     `json:"verdict"`
+	Caveats   []string   `json:"caveats"`   // a sentence for each part that does not simply hold
+	Scenarios []Scenario `json:"scenarios"` // those with a main rule on the claim, the shortest first
+}
+
+// A Scenario is a built-in scenario, with the time that all its trials take.
+type Scenario struct {
+	Name    string  `json:"name"`
+	Minutes float64 `json:"minutes"`
 }
 
 // A Place identifies a point in the first figure of a main scenario.
@@ -51,8 +64,11 @@ var all = sync.OnceValue(func() (r Results) {
 	return r
 })
 
+// ClaimOf returns the published outcome of a claim. It is empty if the claim is not built in.
+func ClaimOf(id string) Claim { return all().Claims[id] }
+
 // Verdict returns the published verdict on a claim, or "" if the claim is not built in.
-func Verdict(claim string) string { return all().Verdicts[claim] }
+func Verdict(claim string) string { return ClaimOf(claim).Verdict }
 
 // At returns the published point at a place. The file has only the settings at which real servers were measured.
 func At(place Place) (p Point, ok bool) {

@@ -1,6 +1,7 @@
 package published_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"os"
@@ -47,8 +48,20 @@ func addPoints(t *testing.T, points map[string]published.Point, scenario string)
 	}
 }
 
+func outcomeOf(c *report.Claim) published.Claim {
+	_, caveats := report.Overall(c.Parts)
+	outcome := published.Claim{Verdict: c.Verdict, Caveats: append([]string{}, caveats...)}
+	for _, s := range c.By {
+		if slices.ContainsFunc(c.Parts, func(p report.Part) bool { return p.Main && p.Scenario == s.Name }) {
+			outcome.Scenarios = append(outcome.Scenarios, published.Scenario{Name: s.Name, Minutes: s.Minutes})
+		}
+	}
+	slices.SortStableFunc(outcome.Scenarios, func(a, b published.Scenario) int { return cmp.Compare(a.Minutes, b.Minutes) })
+	return outcome
+}
+
 func TestThePublishedResultsAreThoseOfTheReference(t *testing.T) {
-	want := published.Results{Verdicts: map[string]string{}, Points: map[string]published.Point{}}
+	want := published.Results{Claims: map[string]published.Claim{}, Points: map[string]published.Point{}}
 	for _, scenario := range slices.Concat(headline.Scenarios, headline.OnLoopback) {
 		addPoints(t, want.Points, scenario)
 	}
@@ -57,7 +70,7 @@ func TestThePublishedResultsAreThoseOfTheReference(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range r.Claims {
-		want.Verdicts[c.ID] = c.Verdict
+		want.Claims[c.ID] = outcomeOf(c)
 	}
 	text, err := json.MarshalIndent(want, "", "  ")
 	if err != nil {

@@ -76,13 +76,13 @@ func rootCommand() *cobra.Command {
 		Short: "Measure how Raft and Zab differ",
 		Example: `  raftzab experiments                  # answer the three main questions
   raftzab lab                          # watch Raft and Zab in the browser
+  raftzab claims                       # list common claims, with their verdicts
   raftzab list                         # list the scenarios to start with
   raftzab init my.toml                 # write a small scenario
   raftzab run my.toml                  # run it, and draw results/my/figures
   raftzab keys network.delay           # read about one of its keys
   raftzab report                       # write all results into one web page
   raftzab tune --for etcd --rtt 20ms   # recommend an election timeout
-  raftzab doctor                       # check which systems run on this machine
   raftzab manual tutorial              # read the manual`,
 		Long: `raftzab is a deterministic simulator and fault-injection harness that measures election latency, split votes and read
 staleness. It compares its own Raft and Zab with etcd/raft, hashicorp/raft, etcd, Consul and ZooKeeper. A scenario is a
@@ -100,7 +100,8 @@ Exit codes:
 		SilenceErrors: true,
 	}
 	root.SetVersionTemplate("{{raftzabVersion}}")
-	addGroup(root, "First steps", initCommand(), runCommand(), experimentsCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
+	addGroup(root, "First steps", initCommand(), runCommand(), experimentsCommand(), claimsCommand(),
+		stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
 	const reference = "Help"
 	addGroup(root, reference, manualCommand(), keysCommand(), columnLookup.newCommand(), faultLookup.newCommand())
 	addGroup(root, "Scenarios and trials", checkCommand(), replayCommand(), swarmCommand())
