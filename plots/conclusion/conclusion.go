@@ -44,7 +44,7 @@ func Of(scenarios []Scenario, claims []Claim) *Conclusion {
 	}
 	c.Facts = slices.Concat([]Fact{describeTrials(c.Answers)}, describeMissing(c.Answers), describeStopped(scenarios),
 		[]Fact{describeAgreement(c.Answers), describeClaims(claims), describeSafety(scenarios)})
-	c.Details = slices.Concat([]string{agreementRule, uncheckedRule, ListClaims(claims)}, describeGaps(scenarios))
+	c.Details = slices.Concat([]string{agreementRule, ListClaims(claims)}, describeGaps(scenarios))
 	return c
 }
 

@@ -248,3 +248,24 @@ func TestEachViolationIsNamed(t *testing.T) {
 		scenario("c", SafetyOf(d))})
 	wantParts(t, fact.Text, "SAFETY WAS VIOLATED in 2 trials of a and 1 trial of c.", "write in 1 trial of b")
 }
+
+func TestUncheckedTrialsHaveTheirReason(t *testing.T) {
+	unanswered := only("failover", func(d *results.Data) { d.Trials[0].Safety = results.Unanswered })
+	wantParts(t, screenOf(t, conclude(t, 60, unanswered)), "more had no clients", "the check of 1 more was incomplete.")
+}
+
+func TestEqualCountsHaveOneIntervalOrAReason(t *testing.T) {
+	withStarts := func(zab, zookeeper int) *Answer {
+		return conclude(t, 30, func(d *results.Data) {
+			for i, row := range d.Trials {
+				if starts := map[string]int{"zab": zab, "zookeeper": zookeeper}[row.System]; starts > 0 {
+					d.Trials[i].Boot = results.Number(row.Trial % starts)
+				}
+			}
+		}).Answers[1]
+	}
+	if a := withStarts(5, 5); a.Notes() != nil || a.Measurements[0].Cells[2].Interval != a.Measurements[0].Cells[3].Interval {
+		t.Errorf("equal counts from equal starts have the notes %q, or different intervals", a.Notes())
+	}
+	wantParts(t, strings.Join(withStarts(30, 5).Notes(), " "), "the fewer starts, the wider the interval")
+}

@@ -137,8 +137,18 @@ func cellsOf(answers ...*Answer) (all []Cell) {
 	return all
 }
 
-// Notes explains the signs in the answer's cells.
-func (a *Answer) Notes() []string { return explainSigns(cellsOf(a)) }
+// Notes explains the signs in the answer's cells, and why equal counts have different intervals.
+func (a *Answer) Notes() []string {
+	cells := cellsOf(a)
+	notes := explainSigns(cells)
+	for _, same := range groupBy(cells, func(c Cell) string { return fmt.Sprint(c.Mean, " ", c.Trials) }) {
+		if same[0].Estimate.Unit == number.Percent && len(groupBy(same, func(c Cell) string { return c.Interval })) > 1 {
+			return append(notes, "Equal counts have different intervals here, because trials that share a cluster start are "+
+				"not independent: the fewer starts, the wider the interval.")
+		}
+	}
+	return notes
+}
 
 func explainSigns(cells []Cell) (notes []string) {
 	if slices.ContainsFunc(cells, func(c Cell) bool { return c.isDisturbed }) {

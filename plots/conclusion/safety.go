@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/column/loss"
 	"raftzab/internal/machine/zkinstall"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
 )
@@ -17,7 +18,8 @@ import (
 // Safety counts the trials of a scenario.
 type Safety struct {
 	simulated, passed int // simulated and live trials without a violation
-	unchecked         int // live trials without a complete check
+	idle              int // live trials without clients, and so without a history to check
+	incomplete        int // other live trials without a complete check
 	lost              int // live trials with a lost write, in a scenario that measures lost writes
 	violated          int
 
@@ -27,7 +29,7 @@ type Safety struct {
 
 // SafetyOf counts the trials of results with their rows.
 func SafetyOf(d *results.Data) (n Safety) {
-	for _, c := range analysis.Cells(d) {
+	for i, c := range analysis.Cells(d) {
 		if c.Mode != live {
 			violated := c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
 			n.violated += violated
@@ -38,7 +40,12 @@ func SafetyOf(d *results.Data) (n Safety) {
 		n.violated += with[analysis.Violated]
 		n.passed += with[results.Passed]
 		n.lost += with[results.Lost]
-		n.unchecked += max(0, c.Trials()-with[analysis.Violated]-with[results.Passed]-with[results.Lost])
+		unchecked := max(0, c.Trials()-with[analysis.Violated]-with[results.Passed]-with[results.Lost])
+		if s := settings.Of(d.Manifest.Cells[i].Settings); s.Probe.Interval == 0 && s.Workload.Clients == 0 {
+			n.idle += unchecked
+		} else {
+			n.incomplete += unchecked
+		}
 	}
 	n.violated = max(n.violated, d.Run.Violated) // the rows can be missing
 	for i := range d.Run.Cells {
@@ -83,7 +90,8 @@ func describeSafety(scenarios []Scenario) Fact {
 		n, of := s.Safety, " of "+s.Data.Manifest.Scenario
 		sum.simulated += n.simulated
 		sum.passed += n.passed
-		sum.unchecked += n.unchecked
+		sum.idle += n.idle
+		sum.incomplete += n.incomplete
 		if n.violated > 0 {
 			violated = append(violated, counted(n.violated, "trial")+of)
 			sum.knownBugs = cmp.Or(sum.knownBugs, n.knownBugs)
@@ -104,13 +112,14 @@ func describeSafety(scenarios []Scenario) Fact {
 		held = "Otherwise safety held"
 	}
 	text += fmt.Sprintf("%s in %s simulated and %s", held, number.Count(sum.simulated), counted(sum.passed, "real trial"))
-	if sum.unchecked > 0 {
-		text += fmt.Sprintf("; %s more unchecked", number.Count(sum.unchecked))
+	if sum.idle > 0 {
+		text += fmt.Sprintf("; %s more had no clients, and so no history to check", number.Count(sum.idle))
+	}
+	if sum.incomplete > 0 {
+		text += fmt.Sprintf("; the check of %s more was incomplete", number.Count(sum.incomplete))
 	}
 	return Fact{Label: SafetyLabel, Text: text + ".", IsAlarm: violated != nil}
 }
-
-const uncheckedRule = "A real trial counts as unchecked if it had no clients, or if its safety check was incomplete."
 
 // SafetyLabel is the label of the fact on safety.
 const SafetyLabel = "Safety"
