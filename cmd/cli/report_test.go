@@ -148,9 +148,8 @@ figure = [{name = "few", mark = "dots", y = "mean(elect_ms)"}, {name = "table", 
 	}
 	mustRun(t, "run", "x.toml", "--tier", "quick", "--report")
 	wantInFile(t, "results/x", "figures/few.csv", "Raft")
-	wantInReport(`(?s)alt="Figure enough.*id="claims"`, `figure.x.enough"><figure>`, `class="withheld"><p><b>Who is faster\?`,
-		`figure.x.few">[^<]*needs more trials`, `figure.x.table">[^<]*needs more trials`,
-		`<code>raftzab run x.toml --report</code>`)
+	wantInReport(`(?s)alt="Figure enough.*id="claims"`, `figure.x.enough"><figure>`,
+		`figure.x.few">.*figure.x.table">.*2 figures need more trials.*>raftzab run x.toml --report</code></p>`)
 	mustRun(t, "run", "x.toml", "--report")
 	wantInReport(`figure.x.few"><figure>`, `figure.x.table"><figure>`)
 }
@@ -175,7 +174,7 @@ figure = [{name = "both", mark = "dots", y = "mean(elect_ms)"},
 		t.Errorf("a figure without gaps has the caption %q", caption)
 	}
 	page, err := report.Unpacked(read(t, "results/report.html"))
-	const want = "To complete the figures: <code>raftzab run x.toml --report</code>"
+	const want = `To run all trials: <code class="command">raftzab run x.toml --report</code>`
 	if err != nil || !strings.Contains(string(page), want) {
 		t.Errorf("the report lacks %q (%v)", want, err)
 	}

@@ -1,14 +1,10 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
-	"sync"
 
-	"raftzab"
 	"raftzab/analysis/outline"
 	"raftzab/internal/results"
 )
@@ -21,7 +17,8 @@ type Claim struct {
 	Parts   []Part      // verdicts of the rules: main rules first, then in scenario order
 	By      []*Scenario // scenarios that test the claim, with or without results
 
-	illustrated *Scenario // the scenario whose results have the claim's figure, or nil
+	illustrator *Scenario // the scenario that draws the claim's figure, or nil
+	hasFigure   bool      // the page shows that figure
 }
 
 // A Part is the verdict of one rule on a claim. The rule belongs to the named scenario.
@@ -96,7 +93,6 @@ func collectClaims(scenarios []*Scenario) (all []*Claim) {
 	for _, c := range outline.Claims {
 		all = append(all, judgeClaim(c, scenarios))
 	}
-	linkFigures(all, scenarios)
 	return all
 }
 
@@ -138,7 +134,7 @@ func (c *Claim) addMainRulesNotRun() {
 	if !slices.ContainsFunc(c.Parts, func(p Part) bool { return p.Main }) {
 		return
 	}
-	for _, s := range slices.Concat(c.By, c.unlistedScenarios()) {
+	for _, s := range c.By {
 		for _, p := range s.partsNotRun(c.ID) {
 			if s.Data == nil && p.Main {
 				c.Parts = append(c.Parts, p)
@@ -146,31 +142,6 @@ func (c *Claim) addMainRulesNotRun() {
 		}
 	}
 }
-
-// unlistedScenarios returns the built-in scenarios that the report does not have, if a built-in scenario tests the claim. Outside
-// a clone, the report has only the scenarios that ran, but the claim needs the main rules of the others too.
-func (c *Claim) unlistedScenarios() (all []*Scenario) {
-	if !slices.ContainsFunc(c.By, func(s *Scenario) bool { return s.Data != nil && s.isBuiltIn() }) {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(builtInScenarios()), func(s *Scenario) bool { return hasScenario(c, s.Name) })
-}
-
-func hasScenario(c *Claim, name string) bool {
-	return slices.ContainsFunc(c.By, func(s *Scenario) bool { return s.Name == name })
-}
-
-var builtInScenarios = sync.OnceValue(func() (all []*Scenario) {
-	for _, name := range raftzab.ScenarioNames() {
-		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
-		s := &Scenario{Name: name, Text: string(text)}
-		if err := cmp.Or(err, s.parseHeader(name)); err != nil {
-			panic(err) // tests load all built-in scenarios
-		}
-		all = append(all, s)
-	}
-	return all
-})
 
 // partsNotRun returns the scenario's rules on a claim, as parts that were not measured.
 func (s *Scenario) partsNotRun(claim string) (parts []Part) {

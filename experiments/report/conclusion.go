@@ -40,16 +40,21 @@ func alarmsOf(c *conclusion.Conclusion) (texts []string) {
 	return texts
 }
 
-// completion returns the command that runs all trials of a scenario, or "" if neither the tier nor --mode has omitted any.
+// completion returns the command that runs all trials of a scenario and updates the report.
 func completion(s *Scenario) string {
-	if !slices.Contains(s.Data.Manifest.Flags, "--tier quick") && s.Data.Run.Omitted == nil {
-		return ""
+	if s.Data == nil {
+		return s.Command() + " --report"
 	}
 	whole := *s.Data
 	whole.Manifest.Flags = slices.DeleteFunc(slices.Clone(whole.Manifest.Flags), func(flag string) bool {
 		return strings.HasPrefix(flag, "--tier ") || strings.HasPrefix(flag, "--mode ")
 	})
-	return store.Command(&whole)
+	return store.Command(&whole) + " --report"
+}
+
+// omitsTrials reports whether the tier or --mode has omitted trials of a scenario.
+func omitsTrials(s *Scenario) bool {
+	return slices.Contains(s.Data.Manifest.Flags, "--tier quick") || s.Data.Run.Omitted != nil
 }
 
 // fullTime returns words such as "about 3 min" for all trials of a scenario, or "" if its file does not say.

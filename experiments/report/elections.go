@@ -41,7 +41,7 @@ func (r *Report) Replay(files string) error {
 	path := filepath.Join(files, "election-latency.toml")
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		path = "election-latency"
-		if !slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == path }) {
+		if !slices.ContainsFunc(r.Ran(), func(s *Scenario) bool { return s.Name == path }) {
 			return nil
 		}
 	}

@@ -21,24 +21,25 @@ type feature struct {
 	Figure        *Figure
 }
 
-// featureOf returns nil unless the built-in scenario has run. It also does so if the page already opens with that scenario.
+// featureOf returns nil unless the built-in scenario has the trials for its figure. It also does so if the page already opens
+// with that scenario.
 func featureOf(r *Report, name, title, design string) *feature {
 	s, f := r.figureOf(name)
-	if f == nil || f.SVG == nil || !s.isBuiltIn() || slices.Contains(r.Answers(), s) {
+	if f == nil || f.SVG == nil || f.lacksTrials || !s.isBuiltIn() || slices.Contains(r.Answers(), s) {
 		return nil
 	}
 	return &feature{Title: title, Design: design, Scenario: s, Figure: f}
 }
 
-// explanationOf returns the card that says how much of the gaps in the three answers is the protocol, or nil.
+// explanationOf returns the card that says how much of the gap in failover time is the protocol, or nil.
 func explanationOf(r *Report) *feature {
-	x := featureOf(r, headline.Explanation, "How much of each gap is the protocol?",
+	x := featureOf(r, headline.Explanation, "How much of the failover gap is the protocol?",
 		"Each step keeps the earlier changes. After a crash, the mean gap is failure detection, and vanishes once Raft reacts "+
 			"to closed connections. What remains is a tail, because Raft's votes can split, and a split vote costs a whole timeout.")
 	if x == nil {
 		return nil
 	}
-	isSimple := func(f Figure) bool { return f.Name == headline.ExplanationFigure && f.SVG != nil }
+	isSimple := func(f Figure) bool { return f.Name == headline.ExplanationFigure && f.SVG != nil && !f.lacksTrials }
 	if i := slices.IndexFunc(x.Scenario.Figures, isSimple); i >= 0 { // earlier results have only the full ladder
 		x.Figure = &x.Scenario.Figures[i]
 	}

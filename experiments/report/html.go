@@ -55,8 +55,9 @@ var pageFuncs = template.FuncMap{
 	"claimAnchor":     claimAnchor,
 	"inSample":        inSample,
 	"completion":      completion,
+	"omitsTrials":     omitsTrials,
 	"explainStatuses": explainStatuses,
-	"hasScenario":     hasScenario,
+	"illustrator":     illustratorOf,
 	"fullTime":        fullTime,
 	"labFile":         func() string { return LabFile },
 

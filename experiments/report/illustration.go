@@ -1,7 +1,5 @@
 package report
 
-import "slices"
-
 // An illustration names the figure that shows a built-in claim best, and its story in the lab, if it has one.
 type illustration struct{ scenario, figure, story string }
 
@@ -34,21 +32,20 @@ var illustrations = map[string]illustration{
 // if there is no story.
 func (c *Claim) Story() string { return illustrations[c.ID].story }
 
-// linkFigures gives each built-in claim its figure, if the results have that figure.
-func linkFigures(claims []*Claim, scenarios []*Scenario) {
-	for _, c := range claims {
+// linkFigures gives each built-in claim the scenario of its figure.
+func (r *Report) linkFigures() {
+	for _, c := range r.Claims {
 		wanted := illustrations[c.ID]
-		i := slices.IndexFunc(scenarios, func(s *Scenario) bool { return s.Name == wanted.scenario })
-		if i >= 0 && slices.ContainsFunc(scenarios[i].Figures, func(f Figure) bool { return f.Name == wanted.figure }) {
-			c.illustrated = scenarios[i]
-		}
+		c.illustrator, c.hasFigure = r.scenario(wanted.scenario), r.shows(wanted.scenario, wanted.figure)
 	}
 }
 
-// figureAnchor returns the anchor of the claim's figure in report.html, or "" if the results lack the figure.
+// figureAnchor returns the anchor of the claim's figure in report.html, or "" if the page does not show the figure.
 func figureAnchor(c *Claim) string {
-	if c.illustrated == nil {
+	if !c.hasFigure {
 		return ""
 	}
-	return "figure." + c.illustrated.Name + "." + illustrations[c.ID].figure
+	return "figure." + c.illustrator.Name + "." + illustrations[c.ID].figure
 }
+
+func illustratorOf(c *Claim) *Scenario { return c.illustrator }

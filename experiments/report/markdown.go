@@ -27,7 +27,9 @@ func (r *Report) markdownFor(out string) []byte {
 	claims := r.allClaims()
 	for _, c := range claims {
 		for _, s := range c.By {
-			w.links[s.Name] = linkTo(out, r.sourceOf(s))
+			if source := r.sourceOf(s); source != "" {
+				w.links[s.Name] = linkTo(out, source)
+			}
 		}
 	}
 	own := ownGroups(r)
@@ -109,20 +111,19 @@ func (r *Report) verdictsPage(out string) string {
 }
 
 // sourceOf returns the path of a scenario's file. If the file is not found, it returns the manifest, which
-// contains the text of the file.
+// contains the text of the file, or "" if the scenario has not run.
 func (r *Report) sourceOf(s *Scenario) string {
-	inFolder := filepath.Join(r.files, s.Name+".toml")
-	if s.Data == nil {
-		return inFolder
-	}
-	paths := []string{store.ScenarioFile(s.Data), inFolder}
-	if s.Data.Run.File == "" && slices.Contains(raftzab.ScenarioNames(), s.Name) {
-		paths = paths[1:]
+	paths := []string{filepath.Join(r.files, s.Name+".toml")}
+	if s.Data != nil && (s.Data.Run.File != "" || !slices.Contains(raftzab.ScenarioNames(), s.Name)) {
+		paths = slices.Insert(paths, 0, store.ScenarioFile(s.Data))
 	}
 	for _, path := range paths {
 		if _, err := os.Stat(path); err == nil {
 			return path
 		}
+	}
+	if s.Data == nil {
+		return ""
 	}
 	return filepath.Join(s.dir, contents.Manifest)
 }
@@ -172,8 +173,8 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 		lines = append(lines, escape.Markdown(caveat))
 	}
 	claim := []string{"**" + escape.Markdown(c.ID) + "** " + escape.Markdown(c.Says)}
-	if c.illustrated != nil {
-		picture := filepath.Join(c.illustrated.dir, "figures", illustrations[c.ID].figure+".png")
+	if c.hasFigure {
+		picture := filepath.Join(c.illustrator.dir, "figures", illustrations[c.ID].figure+".png")
 		claim = append(claim, "[Figure]("+linkTo(w.out, picture)+")")
 	}
 	if c.Story() != "" { // A clone has no page of the lab to which a link could lead.

@@ -19,8 +19,8 @@ type question struct {
 	Scenario *Scenario
 	Figure   *Figure
 
-	Explanation *feature // nil if the results lack it
-	Story       string   // of one simulated trial, or ""
+	Explanation string // anchor of the figure that explains the gap, or "" if the page lacks it
+	Story       string // of one simulated trial, or ""
 
 	// These are empty if the results do not use the built-in settings.
 	Measured *conclusion.Answer
@@ -56,11 +56,18 @@ func questionsOf(r *Report) (all []question) {
 	return all
 }
 
-// explainedQuestions is like questionsOf, but links the questions to their explanation.
+// explainedQuestions is like questionsOf, but links the questions to their explanation. Its card covers only failover, so the
+// other questions link to the figure that has a panel for each of them.
 func explainedQuestions(r *Report) []question {
-	all, explanation := questionsOf(r), explanationOf(r)
-	for i := range all {
-		all[i].Explanation = explanation
+	all := questionsOf(r)
+	if explanationOf(r) == nil {
+		return all
+	}
+	for i, q := range all {
+		all[i].Explanation = "figure." + headline.Explanation + "." + headline.Explanation
+		if q.Scenario.Name == "failover" {
+			all[i].Explanation = "answer." + headline.Explanation
+		}
 	}
 	return all
 }

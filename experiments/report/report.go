@@ -12,7 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
+	"sync"
 
 	"github.com/BurntSushi/toml"
 
@@ -115,18 +115,17 @@ func Read(dir, files string) (*Report, error) {
 			return nil, fmt.Errorf("reading scenarios: %w", err)
 		}
 		current := &Scenario{Name: strings.TrimSuffix(filepath.Base(path), ".toml"), Text: string(text)}
-		i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == current.Name })
-		if i >= 0 {
-			current.Data = r.Scenarios[i].Data // its flags also apply to the current file
+		s := r.scenario(current.Name)
+		if s != nil {
+			current.Data = s.Data // its flags also apply to the current file
 		}
 		if err := current.parseHeader(path); err != nil {
 			return nil, err
 		}
-		if i < 0 {
+		if s == nil {
 			r.Scenarios = append(r.Scenarios, current)
 			continue
 		}
-		s := r.Scenarios[i]
 		if s.Data.Run.File == "" && !slices.Contains(raftzab.ScenarioNames(), s.Name) { // A run need not record its path.
 			s.Data.Run.File = store.BuiltInFile(s.Name)
 		}
@@ -139,9 +138,45 @@ func Read(dir, files string) (*Report, error) {
 			s.Title, s.Question, s.Text = current.Title, current.Question, current.Text
 		}
 	}
+	r.addBuiltIn()
 	slices.SortFunc(r.Scenarios, func(a, b *Scenario) int { return strings.Compare(a.Name, b.Name) })
 	r.Claims = collectClaims(r.Scenarios)
+	r.linkFigures()
 	return r, nil
+}
+
+// addBuiltIn adds the built-in scenarios that the report lacks, if one of them has run. Outside a clone no directory has their
+// files, but the claims need their main rules, and the reader needs their commands.
+func (r *Report) addBuiltIn() {
+	if !slices.ContainsFunc(r.Ran(), (*Scenario).isBuiltIn) {
+		return
+	}
+	for _, s := range builtInScenarios() {
+		if r.scenario(s.Name) == nil {
+			r.Scenarios = append(r.Scenarios, s)
+		}
+	}
+}
+
+var builtInScenarios = sync.OnceValue(func() (all []*Scenario) {
+	for _, name := range raftzab.ScenarioNames() {
+		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
+		s := &Scenario{Name: name, Text: string(text)}
+		if err := cmp.Or(err, s.parseHeader(name)); err != nil {
+			panic(err) // tests load all built-in scenarios
+		}
+		all = append(all, s)
+	}
+	return all
+})
+
+// scenario returns the scenario with a name, or nil.
+func (r *Report) scenario(name string) *Scenario {
+	i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == name })
+	if i < 0 {
+		return nil
+	}
+	return r.Scenarios[i]
 }
 
 func isScenarioManifest(manifest string) bool {
@@ -279,10 +314,9 @@ func (s *Scenario) Command() string {
 	return store.Command(s.Data)
 }
 
-// Took returns the duration of the run as text. If the run is missing or was interrupted, Took returns the
-// estimate from the scenario file.
+// Took returns the duration of the run as text. If the run was interrupted, Took returns the estimate from the scenario file.
 func (s *Scenario) Took() string {
-	if s.Data != nil && !s.Data.Run.Ended.IsZero() && s.Data.Run.Resumed == nil {
+	if !s.Data.Run.Ended.IsZero() && s.Data.Run.Resumed == nil {
 		seconds := 0.0 // The sum includes live trials that were reused from an earlier run.
 		for _, c := range s.Data.Run.Cells {
 			seconds += c.Seconds
@@ -294,7 +328,7 @@ func (s *Scenario) Took() string {
 
 func minutes(m float64) string {
 	if m < 1 {
-		return (time.Duration(m*60) * time.Second).String()
+		return fmt.Sprintf("%.0f s", max(1, m*60))
 	}
 	return fmt.Sprintf("%.0f min", m)
 }

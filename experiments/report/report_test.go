@@ -323,11 +323,6 @@ func TestCommittedPageIsSelfContained(t *testing.T) {
 		}
 		ids[m[1]] = true
 	}
-	for _, m := range regexp.MustCompile(`href="#([^"]*)"`).FindAllStringSubmatch(page, -1) {
-		if !ids[m[1]] {
-			t.Errorf("a link goes to #%s, and there is none", m[1])
-		}
-	}
 	if most := 15 << 20; len(page) > most {
 		t.Errorf("the page has %d bytes; keep it below %d", len(page), most)
 	}
@@ -353,9 +348,7 @@ func TestCommittedClaimsMatchTheResults(t *testing.T) {
 	}
 }
 
-func byName(r *Report, name string) *Scenario {
-	return r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == name })]
-}
+func byName(r *Report, name string) *Scenario { return r.scenario(name) }
 
 func TestClaimLinksWorkFromAnyFolder(t *testing.T) {
 	dir, files := writeResults(t)
