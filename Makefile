@@ -81,7 +81,7 @@ bin/raftzab-%-server: FORCE
 # Nothing is compiled meanwhile, because that would disturb them. Only an interruption or a wrong flag skips the last stage.
 EXPERIMENTS = $(BIN) experiments --out $(call quote,$(OUT)) --tier=$(TIER)
 
-experiments: ## answer the three main questions, and run the other scenarios; writes into results/; TIER=quick or full has no time budget
+experiments: ## answer the three main questions, and test the claims; writes into results/; TIER=quick or full runs all scenarios
 	@LAB=later $(MAKE) --no-print-directory -j2 setup-zookeeper download-and-build
 	@$(EXPERIMENTS) --stages 1
 	@$(EXPERIMENTS) --stages 2; real=$$?; ((real != 2 && real < 128)) || exit $$real; \

@@ -27,22 +27,24 @@ func experimentsCommand() *cobra.Command {
 	var verbose bool
 	cmd := &cobra.Command{
 		Use:   "experiments",
-		Short: "Answer the three main questions, and run the other scenarios",
+		Short: "Answer the three main questions, and test the built-in claims",
 		Example: `  raftzab experiments
   raftzab experiments --stages 1                 # only the simulated answers
   raftzab experiments --tier full --out full     # all trials; takes hours`,
-		Long: `Run the built-in scenarios with a few trials each, in three stages. OUT/report.html is valid after each stage.
+		Long: `Run the built-in scenarios that the report needs, with a few trials each, in three stages.
+OUT/report.html is valid after each stage.
 
   1. The simulator answers the three main questions.
   2. Real servers answer them in about eight minutes: 12 to 60 elections per
      cell, and 6 to 20 trials of read staleness.
-  3. The other scenarios are simulated, and their live trials are deferred.
+  3. The simulator runs the scenarios that decide the claims or explain the
+     answers. The report gives the command for each of the others.
 
 The last screen answers the three questions, and compares the values and claims with the reference results. The report
 and --verbose add intervals and list the claims.
 
-If stage 2 runs out of time or you press Ctrl-C, the same command continues it. With --tier, all trials of that tier
-run, including the deferred ones, without a time budget.
+If stage 2 runs out of time or you press Ctrl-C, the same command continues it. With --tier, all scenarios run with
+all trials of that tier, including the live ones, without a time budget.
 
 Real servers need no privileges. Where the packet switch is unavailable they run over a TCP relay, and the cells that
 need packet-level faults are skipped.`,
@@ -55,7 +57,7 @@ need packet-level faults are skipped.`,
 				return exit.Errorf(exit.Usage, "--stages: the stages are 1, 2 and 3; try --stages 2,3")
 			}
 			flags.options.Tier = cmp.Or(tier, scenario.Quick)
-			scenarios, err := flags.load(cmd, texts.ScenarioNames())
+			scenarios, err := flags.load(cmd, scenarioNames(numbers, tier))
 			if err != nil {
 				return err
 			}
@@ -70,7 +72,7 @@ need packet-level faults are skipped.`,
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", runner.OwnResults, "`directory` for the results")
-	cmd.Flags().StringVar(&tier, "tier", "", "`tier`: run every trial in the quick or full tier; full takes hours")
+	cmd.Flags().StringVar(&tier, "tier", "", "`tier`: run every scenario in the quick or full tier; full takes hours")
 	cmd.Flags().IntSliceVar(&numbers, "stages", []int{1, 2, 3}, "`numbers` of the stages to run")
 	cmd.Flags().BoolVar(&verbose, "verbose", false, "print tables with intervals, and a short answer for each other scenario")
 	flags.bindNetwork(cmd)
@@ -89,6 +91,17 @@ type stage struct {
 
 const lastStage = 3
 
+// scenarioNames returns the scenarios that some stages may run. Without a tier, they are those on which the report rests.
+func scenarioNames(stages []int, tier string) []string {
+	switch {
+	case !slices.Contains(stages, lastStage):
+		return headline.Scenarios
+	case tier == "":
+		return report.Foundations()
+	}
+	return texts.ScenarioNames()
+}
+
 // planStages returns the stages. Stage 1 gets no time for live trials, so it only simulates. The caller sets the other budgets.
 func planStages(all []*scenario.Scenario) [lastStage]stage {
 	var main, others []*scenario.Scenario
@@ -105,7 +118,7 @@ func planStages(all []*scenario.Scenario) [lastStage]stage {
 	return [lastStage]stage{
 		{number: 1, title: "the three main questions, simulated", scenarios: main, budget: &noLiveTrials, parts: onlySimulated},
 		{number: 2, title: "the three main questions, with real servers", scenarios: main, parts: onlyReal},
-		{number: lastStage, title: "the other scenarios", scenarios: others},
+		{number: lastStage, title: "the claims and further scenarios", scenarios: others},
 	}
 }
 
@@ -144,7 +157,7 @@ func runStages(ctx context.Context, out io.Writer, stages []stage, config runner
 		switch {
 		case s.number < lastStage:
 		case s.budget != nil:
-			fmt.Fprintln(out, "To add the deferred trials on real servers, use --tier quick (with make: TIER=quick).")
+			fmt.Fprintln(out, "To add the other scenarios and their real servers, use --tier quick (with make: TIER=quick).")
 		case verbose:
 			printLiveGaps(out, dirs, false)
 		}

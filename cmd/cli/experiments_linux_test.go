@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"html"
 	"io"
 	"maps"
@@ -14,6 +15,7 @@ import (
 
 	texts "raftzab"
 	"raftzab/analysis/headline"
+	"raftzab/analysis/outline"
 	"raftzab/bench/run"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/report"
@@ -21,11 +23,12 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/testenv/need"
+	"raftzab/plots/figure"
 )
 
-func TestTheStagesHaveAllScenarios(t *testing.T) {
+func TestTheStagesOfATierHaveAllScenarios(t *testing.T) {
 	need.Slow(t)
-	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick})
+	all, err := scenario.Load(scenarioNames([]int{3}, scenario.Quick), scenario.Options{Tier: scenario.Quick})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +38,7 @@ func TestTheStagesHaveAllScenarios(t *testing.T) {
 		t.Errorf("the first two stages do not have %v", headline.Scenarios)
 	}
 	others := stages[2].scenarios
-	if len(others) != len(all)-len(headline.Scenarios)-len(headline.OnLoopback) {
+	if len(others) != len(texts.ScenarioNames())-len(headline.Scenarios)-len(headline.OnLoopback) {
 		t.Errorf("the last stage has %d of %d scenarios", len(others), len(all))
 	}
 }
@@ -50,7 +53,7 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 		"failover/silent":         {20, 20, 20, 12},
 		"election-rounds/":        {60, 60, 30, 30},
 		"stale-reads/at-leader":   {20, 6, 20, 6},
-		"stale-reads/at-follower": {0, 0, 6, 6},
+		"stale-reads/at-follower": {},
 	}
 	for _, s := range all {
 		for _, c := range s.Cells {
@@ -75,8 +78,9 @@ func TestEveryAnswerGetsSixTrialsBeforeAnyCellGetsMore(t *testing.T) {
 		all = append(all, loaded...)
 	}
 	// At first there is only overtime, which is for the trials that an interval needs.
-	s := stage{scenarios: all, budget: &runner.Budget{Time: 1, Overtime: time.Hour, Quota: func(*run.Cell) int { return 7 }}}
-	for _, want := range []map[string]int{{"at-leader": 6}, {"at-leader": 7, "at-follower": 7}} {
+	quota := func(c *run.Cell) int { return map[string]int{"at-leader": 7}[c.Case] }
+	s := stage{scenarios: all, budget: &runner.Budget{Time: 1, Overtime: time.Hour, Quota: quota}}
+	for _, want := range []map[string]int{{"at-leader": 6}, {"at-leader": 7}} {
 		if _, err := s.run(t.Context(), io.Discard, runner.Config{Out: "results"}); err != nil {
 			t.Fatal(err)
 		}
@@ -116,7 +120,7 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 
 	out := run(stages[:], false)
 	want := regexp.MustCompile(`(?s)STAGE 1[^[]*\n3\. [^[]*report\.html\n\nSTAGE 2.*\n3\. .*report\.html\n\nSTAGE 3[^\n]*\n` +
-		`To add the deferred trials[^\n]*\n\n` +
+		`To add the other scenarios[^\n]*\n\n` +
 		`SUMMARY.*not run +too few +not run\n.*Too few trials ran.*Claims .*Held in \d+ simulated and \d real trials.*Report +\S+html\n$`)
 	if !want.MatchString(out) {
 		t.Errorf("the output does not match %s:\n%s", want, out)
@@ -131,11 +135,15 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	if !regexp.MustCompile(`raftzab run [^<]*late\.toml`).Match(page) {
 		t.Error("the report lacks the command for the deferred scenario")
 	}
-	entries := map[string]string{"live-power-off": "needs real servers", "failover": "<figure>", "wan-commits": "more trials"}
+	checkCommandsOf(t, page)
+	entries := map[string]string{"live-power-off": "or real servers", "failover": "<figure>", "wan-commits": "more trials"}
 	for figure, want := range entries {
 		if !regexp.MustCompile(`id="figure\.` + figure + `\.` + figure + `">\s*.*` + want).Match(page) {
 			t.Errorf("the report's entry for the figure %s lacks %q", figure, want)
 		}
+	}
+	if !regexp.MustCompile(`<li id="observers">.*\?.*raftzab run experiments/observers.toml --report</code></li>`).Match(page) {
+		t.Error("outside a clone, a scenario that has not run lacks its line")
 	}
 	claims := oneLine(strings.TrimPrefix(regexp.MustCompile(`\nClaims .*`).FindString(out), "\nClaims"))
 	beginning, _, _ := strings.Cut(html.UnescapeString(string(page)), `id="lab"`)
@@ -150,19 +158,62 @@ func TestTheStagesEndWithTheConclusionOfTheReport(t *testing.T) {
 	}
 }
 
+// checkCommandsOf validates the commands of a report. Of those that differ only in their scenario, it takes the first.
+func checkCommandsOf(t *testing.T, page []byte) {
+	t.Helper()
+	checked, name := map[string]bool{}, regexp.MustCompile(`experiments/\S+`)
+	for _, m := range regexp.MustCompile(`<code[^>]*>(raftzab [^<]*)`).FindAllSubmatch(page, -1) {
+		line := html.UnescapeString(string(m[1]))
+		if form := name.ReplaceAllString(line, ""); !checked[form] {
+			checked[form] = true
+			checkCommandLine(t, "report.html", line, ".")
+		}
+	}
+}
+
+// firstRun returns the scenarios that raftzab experiments simulates without flags.
+func firstRun(t *testing.T) []*scenario.Scenario {
+	t.Helper()
+	all, err := scenario.Load(scenarioNames([]int{1, 2, 3}, ""), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(all, func(s *scenario.Scenario) bool { return len(s.Cells) == 0 })
+}
+
+func TestTheFirstRunSimulatesATestOfEachClaim(t *testing.T) {
+	need.Slow(t)
+	untested := outline.ClaimIDs()
+	for _, s := range firstRun(t) {
+		untested = slices.DeleteFunc(untested, func(id string) bool { return slices.Contains(s.Claims, id) })
+	}
+	if len(untested) > 0 {
+		t.Errorf("the first run has no trials on %v", untested)
+	}
+}
+
+// A quick run has wider intervals than the full one, for which the end of an axis would be chosen. A fraction cannot exceed 1.
+func TestNoIntervalOfTheFirstRunCanLeaveItsAxis(t *testing.T) {
+	need.Slow(t)
+	for _, s := range firstRun(t) {
+		for _, f := range s.Figures() {
+			end := cmp.Or(f.YMax, f.XMax)
+			if slices.Contains([]string{figure.Line, figure.Dots, figure.Bar}, f.Mark) && end != nil && *end != 1 {
+				t.Errorf("the figure %s of %s ends its axis at %g", f.Name, s.Name, *end)
+			}
+		}
+	}
+}
+
 // The simulated events determine most of the time of the first run, and do not depend on the machine.
 //
 // A trial of hashicorp/raft has a different number of events in each run, so our Raft runs its cells here. These cells have
 // their own sum, because hashicorp/raft needs much more time for them.
 func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
 	need.Slow(t)
-	recorded := map[string]float64{"reproducible": 255, "hashicorp": 5.9} // millions of events
-	all, err := scenario.Load(texts.ScenarioNames(), scenario.Options{Tier: scenario.Quick, Mode: string(run.Sim)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	recorded := map[string]float64{"reproducible": 156, "hashicorp": 3.1} // millions of events
 	total := map[string]float64{}
-	for _, s := range all {
+	for _, s := range firstRun(t) {
 		groups := map[string][]run.Cell{}
 		for _, cell := range s.Cells {
 			group := "reproducible"

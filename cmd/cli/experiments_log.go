@@ -34,7 +34,7 @@ func belowQuota(m *runner.Measurement, budget *runner.Budget) (n int) {
 		return 0
 	}
 	for _, c := range m.Cells {
-		if c.Spec.Mode == run.Live && isInSummary(c.Spec) {
+		if c.Spec.Mode == run.Live {
 			n += max(0, budget.Quota(c.Spec)-len(c.Rows))
 		}
 	}
