@@ -149,7 +149,7 @@ figure = [{name = "few", mark = "dots", y = "mean(elect_ms)"}, {name = "table", 
 	mustRun(t, "run", "x.toml", "--tier", "quick", "--report")
 	wantInFile(t, "results/x", "figures/few.csv", "Raft")
 	wantInReport(`(?s)alt="Figure enough.*id="claims"`, `figure.x.enough"><figure>`,
-		`figure.x.few">.*figure.x.table">.*2 figures need more trials.*>raftzab run x.toml --report</code></p>`)
+		`figure.x.few">.*figure.x.table">.*2 figures need more trials.*\n.*>raftzab run x.toml --report</code></p>`)
 	mustRun(t, "run", "x.toml", "--report")
 	wantInReport(`figure.x.few"><figure>`, `figure.x.table"><figure>`)
 }
