@@ -77,7 +77,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	}
 	mustRun(t, "run", "small.toml", "--out", "warned", "--set", tooShort[0], "--set", tooShort[1])
 	documents := map[string]map[string]any{}
-	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml", "--set", "disk.fsync=samples(fsync.csv)"}, {"list"}, {"doctor"}, {"compare", "warned/small", "warned/small"}, {"explain"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}, {"swarm", "-n", "2"}} {
+	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml", "--set", "disk.fsync=samples(fsync.csv)"}, {"list"}, {"claims"}, {"doctor"}, {"compare", "warned/small", "warned/small"}, {"explain"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}, {"swarm", "-n", "2"}} {
 		var document map[string]any
 		runJSON(t, &document, args...)
 		documents[args[0]] = document

@@ -43,7 +43,8 @@ deletes them, and never overwrites a file that it did not write. If the old resu
 An interrupted run never reduces the number of stored trials; see raftzab manual results for the rules.
 
 Ctrl-C stops a run and keeps the finished trials, and even kill -9 or a power failure loses only the last second. Repeat
-the command to resume: the result files will be the same as for an uninterrupted run.
+the command to resume: the result files will be the same as for an uninterrupted run. A large interrupted run has no
+figures until then; raftzab plot draws them.
 
 --live-time sets a time budget for live trials. Every cell gets one trial before any gets a second, and running trials
 are allowed to finish, so the run can exceed the budget. Repeating the command, with or without --live-time, adds the

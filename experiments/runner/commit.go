@@ -30,7 +30,7 @@ func (sr *scenarioRun) commit(dest *store.Run) error {
 	}
 	written, drawErr := sr.draw(dest.Staged())
 	if errors.Is(drawErr, run.ErrInterrupted) {
-		fmt.Fprintf(sr.Log, "%s: the finished trials are saved; drawing their figures would take too long now\n", sr.s.Name)
+		fmt.Fprintf(sr.Log, "%s: the finished trials are kept without figures, which raftzab plot can draw\n", sr.s.Name)
 	} else if drawErr != nil {
 		drawErr = exit.Errorf(exit.Environment,
 			"%s: cannot draw the figures: %w\nthe trials are kept: %s, then run the same command again",
