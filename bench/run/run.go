@@ -240,9 +240,9 @@ func (r *runner) measurePass(w worker, trial int, probed bool) (pass TrialResult
 	if err != nil || r.ctx.Err() != nil {
 		return pass, violation, err
 	}
-	pass = w.clientRows(&row)
-	pass.Rows = append(pass.Rows, row)
-	pass.Checksum = checksum
+	rows := []results.Trial{row} // the only copy on the heap, because a row has a kilobyte
+	pass = w.clientRows(&rows[0])
+	pass.Rows, pass.Checksum = rows, checksum
 	return pass, violation, nil
 }
 

@@ -22,6 +22,7 @@ import (
 	"raftzab/experiments/store"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/machine/parallel"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/textfile"
@@ -101,13 +102,16 @@ func Read(dir, files string) (*Report, error) {
 	if len(manifests) == 0 {
 		return nil, fmt.Errorf("there are no results in %s (*/manifest.json); run a scenario first", dir)
 	}
-	r := &Report{dir: dir, files: files}
-	for _, m := range manifests {
-		s, err := readScenario(filepath.Dir(m))
-		if err != nil {
-			return nil, err
-		}
-		r.Scenarios = append(r.Scenarios, s)
+	r := &Report{dir: dir, files: files, Scenarios: make([]*Scenario, len(manifests))}
+	var reading parallel.Group
+	for i, m := range manifests {
+		reading.Go(func() (err error) {
+			r.Scenarios[i], err = readScenario(filepath.Dir(m))
+			return err
+		})
+	}
+	if err := reading.Wait(); err != nil {
+		return nil, err
 	}
 	for _, path := range glob.In(files, "*.toml") {
 		text, err := textfile.Read(path)

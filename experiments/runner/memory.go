@@ -149,7 +149,15 @@ func TuneGC() {
 // caller calls the returned function. Otherwise the compacted logs would fill most of the heap. Each
 // collection is fast, because logs contain no pointers.
 func limitGarbage(cell *run.Cell) (stop func()) {
-	if !tunedGC || cell.Mode != run.Sim || cell.Settings.Cluster.SnapshotEntries == 0 || usesLibrary(cell) {
+	if cell.Mode != run.Sim || cell.Settings.Cluster.SnapshotEntries == 0 || usesLibrary(cell) {
+		return func() {}
+	}
+	return collectOften()
+}
+
+// collectOften lets the heap only double between collections, until the caller calls the returned function.
+func collectOften() (stop func()) {
+	if !tunedGC {
 		return func() {}
 	}
 	before := debug.SetGCPercent(100)

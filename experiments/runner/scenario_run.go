@@ -126,6 +126,7 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 		sr.folder.Abandon()
 		return err
 	}
+	defer collectOften()() // the rows are large, and the figures load them again
 	var verdicts []results.Verdict
 	analyzed := *sr // an analysis that Ctrl-C abandons keeps running, and must not change this run
 	if exit.WithinGrace(sr.ctx, func() error { verdicts = analyzed.analyze(); return nil }) != nil {

@@ -12,16 +12,15 @@ import (
 	"io/fs"
 	"path/filepath"
 	"reflect"
-	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/BurntSushi/toml"
-	"golang.org/x/sync/errgroup"
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/warning"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/machine/parallel"
 	tables "raftzab/internal/measured"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
@@ -90,8 +89,7 @@ func Render(r Request) (write func() (written []string, err error), err error) {
 	}
 	source, figures := r.prepare(data, declared)
 	// A source serves one figure at a time, but the images are encoded meanwhile.
-	var encoding errgroup.Group
-	encoding.SetLimit(runtime.GOMAXPROCS(0))
+	var encoding parallel.Group
 	rendered := make([][]file, len(figures))
 	for i := range figures {
 		f := &figures[i]
