@@ -4,9 +4,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
-// An Entry describes one key, section, column, fault or target.
+// An Entry describes one key, section, column, fault or target. A look-up needs each list of entries several times,
+// so Keys, Columns and Faults parse their page once, and callers must not modify the result.
 type Entry struct {
 	Name    string
 	Group   string // the entry's section, file or table
@@ -22,7 +24,7 @@ const topLevel = "at the top"
 
 // Keys returns the sections and keys of a scenario. The name of a section has brackets, and precedes its keys.
 // The name of a key includes its section, as in network.loss.
-func Keys() (keys []Entry) {
+var Keys = sync.OnceValue(func() (keys []Entry) {
 	group, prefix := topLevel, ""
 	for _, b := range blocksOf("keys") {
 		switch {
@@ -38,10 +40,10 @@ func Keys() (keys []Entry) {
 		}
 	}
 	return keys
-}
+})
 
 // Columns returns the columns of all result files. A column that several files have occurs once for each file.
-func Columns() (columns []Entry) {
+var Columns = sync.OnceValue(func() (columns []Entry) {
 	file, when := "", ""
 	for _, b := range blocksOf("columns") {
 		if rest, ok := strings.CutPrefix(b.Text, "Columns of "); ok {
@@ -61,7 +63,7 @@ func Columns() (columns []Entry) {
 		}
 	}
 	return columns
-}
+})
 
 // codeSpan matches a name in backquotes.
 var codeSpan = regexp.MustCompile("`([^`]+)`")
@@ -81,7 +83,7 @@ func appendRow(entries []Entry, e Entry) []Entry {
 }
 
 // Faults returns the targets and kinds of faults.
-func Faults() (faults []Entry) {
+var Faults = sync.OnceValue(func() (faults []Entry) {
 	endings, keys := rowsByName("faults", "fault", "is ended by"), Keys()
 	for _, kind := range rowsByName("faults", "kind", "what happens") {
 		kind.Group = "kinds"
@@ -98,7 +100,7 @@ func Faults() (faults []Entry) {
 		faults = append(faults, target)
 	}
 	return faults
-}
+})
 
 // listedName matches a name or value in a cell that lists several.
 var listedName = regexp.MustCompile(`\[.*?\]|[^, ]+`)
@@ -174,10 +176,10 @@ func FindColumns(name string) []Entry {
 			name = prefix + "by_type"
 		}
 	}
-	return slices.DeleteFunc(Columns(), func(e Entry) bool { return e.Name != name || e.Meaning == "" })
+	return slices.DeleteFunc(slices.Clone(Columns()), func(e Entry) bool { return e.Name != name || e.Meaning == "" })
 }
 
 // FindFaults returns the entry for a kind or target.
 func FindFaults(name string) []Entry {
-	return slices.DeleteFunc(Faults(), func(e Entry) bool { return e.Name != name })
+	return slices.DeleteFunc(slices.Clone(Faults()), func(e Entry) bool { return e.Name != name })
 }

@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	texts "raftzab"
 	"raftzab/docs"
@@ -21,8 +22,8 @@ type Page struct {
 // inRoot begins the path of a page that lies outside docs.
 const inRoot = "../"
 
-// Pages returns all pages, sorted by folder and name.
-func Pages() (pages []Page) {
+// Pages returns all pages, sorted by folder and name. Callers share the list, because every link looks up its page in it.
+var Pages = sync.OnceValue(func() (pages []Page) {
 	for _, file := range markdownFiles(docs.Pages) {
 		name := strings.TrimSuffix(path.Base(file), ".md")
 		if file == indexFile {
@@ -35,7 +36,7 @@ func Pages() (pages []Page) {
 		pages = append(pages, Page{Name: strings.ToLower(name), File: inRoot + file})
 	}
 	return pages
-}
+})
 
 func markdownFiles(root fs.FS) []string {
 	top, _ := fs.Glob(root, "*.md") // the patterns are valid

@@ -34,6 +34,13 @@ func (p phrase) hasAll(words phrase) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return p.index(phrase{w}) < 0 })
 }
 
+// mayBeIn reports whether a text contains the stem of each word. It is much faster than splitting the text into words.
+func (p phrase) mayBeIn(text string) bool {
+	const endings = "iesy" // the letters in which isPlural lets two words differ
+	text = strings.ToLower(text)
+	return !slices.ContainsFunc(p, func(w string) bool { return !strings.Contains(text, strings.TrimRight(w, endings)) })
+}
+
 func sameWord(a, b string) bool { return a == b || isPlural(a, b) || isPlural(b, a) }
 
 // isPlural reports whether a word is the regular plural of another one.

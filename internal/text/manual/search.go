@@ -3,6 +3,7 @@ package manual
 import (
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -30,13 +31,19 @@ func Search(query string) (found Found) {
 		return found
 	}
 	found.Terms = findTerms(blocksOf(Glossary), words)
+	var pages []ListedPage
 	for _, part := range Index() {
-		for _, p := range part.Pages {
-			if p.Name != Glossary || found.Terms == nil {
-				found.Hits = append(found.Hits, findSections(p.Name, p.Blocks(), words)...)
-			}
+		pages = append(pages, part.Pages...)
+	}
+	hits := make([][]Hit, len(pages))
+	var wg sync.WaitGroup // parsing the Markdown takes most of the time
+	for i, p := range pages {
+		if p.Name != Glossary || found.Terms == nil {
+			wg.Go(func() { hits[i] = findSections(p.Name, p.Blocks(), words) })
 		}
 	}
+	wg.Wait()
+	found.Hits = slices.Concat(hits...)
 	slices.SortStableFunc(found.Hits, func(a, b Hit) int { return b.score - a.score })
 	return found
 }
@@ -136,6 +143,9 @@ func findSections(page string, blocks []Block, query phrase) (hits []Hit) {
 		var best string
 		var bestScore, withPhrase int
 		for _, p := range s.passages {
+			if !query.mayBeIn(s.heading + p.text) {
+				continue
+			}
 			score := p.score(heading, query)
 			if score > bestScore {
 				best, bestScore = p.text, score
