@@ -72,8 +72,10 @@ type schemaBuilder struct{ definitions map[string]*shape }
 // define stores a shape under a name, and returns a reference to the shape.
 func (b *schemaBuilder) define(name string, s *shape) *shape {
 	b.definitions[name] = s
-	return &shape{Ref: "#/definitions/" + name}
+	return referenceTo(name)
 }
+
+func referenceTo(name string) *shape { return &shape{Ref: "#/definitions/" + name} }
 
 // closedTable returns the shape of a table that rejects unknown keys.
 func closedTable() *shape {
@@ -95,6 +97,9 @@ func (b *schemaBuilder) section(t reflect.Type, name string) *shape {
 
 // key returns a reference to the shape of a key, with its description, default and example.
 func (b *schemaBuilder) key(f field, name string) *shape {
+	if b.definitions[name] != nil { // cases, runs and sweeps repeat each setting
+		return referenceTo(name)
+	}
 	s := b.value(f, f.typ, name)
 	s.Description = describeKey(f)
 	if s.Items != nil && isList(f.typ) {
