@@ -41,6 +41,7 @@ raftzab manual systems shows what each system is, and what it supports.`,
 			case err != nil:
 				return err
 			case *asJSON:
+				all.Systems = listSystems()
 				return printJSON(cmd.OutOrStdout(), all)
 			}
 			return all.print(cmd.OutOrStdout(), complete || !escape.IsTerminal(cmd.OutOrStdout()))
@@ -80,8 +81,8 @@ type listedScenario struct {
 	Question string `json:"question"`
 }
 
-func loadInventory() (*inventory, error) {
-	all := &inventory{Scenarios: []listedScenario{}}
+// listSystems is slow, because only starting Java shows whether ZooKeeper runs here.
+func listSystems() (all []listedSystem) {
 	for _, s := range run.Systems {
 		x := listedSystem{System: s.Name, Settings: settingSections(s), Modes: s.Modes, Missing: []unavailableMode{}}
 		for _, w := range s.Worlds() {
@@ -89,8 +90,14 @@ func loadInventory() (*inventory, error) {
 				x.Missing = append(x.Missing, unavailableMode{w.Mode, w.Loopback, why})
 			}
 		}
-		all.Systems = append(all.Systems, x)
+		all = append(all, x)
 	}
+	return all
+}
+
+// loadInventory returns an inventory without the systems.
+func loadInventory() (*inventory, error) {
+	all := &inventory{Scenarios: []listedScenario{}}
 	names := texts.ScenarioNames()
 	for _, file := range glob.In("experiments", "*.toml") {
 		if i := slices.Index(names, strings.TrimSuffix(filepath.Base(file), ".toml")); i >= 0 {
@@ -127,7 +134,7 @@ func (c *inventory) print(out io.Writer, complete bool) error {
 	c.printScenarios(out, complete)
 	if !complete {
 		fmt.Fprintf(out, "SYSTEMS\n%s\n", wrapProse(strings.Join(systemNames(), ", ")))
-	} else if err := c.printSystems(out); err != nil {
+	} else if err := printSystems(out); err != nil {
 		return err
 	}
 	fmt.Fprintln(out, "\nto run one in seconds:   raftzab run failover --mode sim --tier quick")
@@ -158,10 +165,10 @@ func (c *inventory) printScenarios(out io.Writer, complete bool) {
 	}
 }
 
-func (c *inventory) printSystems(out io.Writer) error {
+func printSystems(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "SYSTEM\tSETTINGS IN\tMODES\tRUNS HERE")
-	for _, s := range c.Systems {
+	for _, s := range listSystems() {
 		here := "yes"
 		for _, m := range s.Missing {
 			why, _, _ := strings.Cut(m.Reason, "\n") // omit the remedy; the doctor command prints it

@@ -1,11 +1,14 @@
 package scenario
 
 import (
+	"bytes"
+	"cmp"
 	"os"
 	"slices"
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab"
 	"raftzab/analysis/outline"
 )
 
@@ -25,17 +28,19 @@ func IsInFile(s *Scenario, path string) bool {
 func LoadTitles(paths []string) ([]*Scenario, error) {
 	var files, own []*source
 	for _, path := range paths {
-		f := open(path)
-		files = append(files, f)
-		if !outline.IsBuiltIn(f.name, string(f.text)) {
-			own = append(own, f)
+		text, _ := readText(path) // open reports the error
+		if !outline.IsBuiltIn(nameOf(path), string(text)) {
+			f := open(path)
+			files, own = append(files, f), append(own, f)
 			continue
 		}
 		var head struct{ Title, Question string }
-		if err := toml.Unmarshal(f.text, &head); err != nil {
+		beforeSections, _, _ := bytes.Cut(text, []byte("\n["))
+		if err := toml.Unmarshal(beforeSections, &head); err != nil {
 			return nil, err
 		}
-		f.scenario = &Scenario{Name: f.name, Path: f.path, Title: head.Title, Question: head.Question}
+		s := &Scenario{Name: nameOf(path), Path: cmp.Or(raftzab.BuiltIn(path), path), Title: head.Title, Question: head.Question}
+		files = append(files, &source{scenario: s})
 	}
 	if _, err := loadAll(own, Options{}); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
@@ -120,18 +121,9 @@ func nameOf(path string) string {
 
 // open reads a scenario file and parses it into a tree.
 func open(path string) *source {
-	f := &source{path: path, name: nameOf(path), r: &report{}}
+	f := &source{path: cmp.Or(raftzab.BuiltIn(path), path), name: nameOf(path), r: &report{}}
 	wholeFile := origin{file: path}
-	if name := raftzab.BuiltIn(path); name != "" {
-		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
-		if err != nil {
-			panic(err) // the file is embedded in the program
-		}
-		f.path = name
-		f.parseTree(text)
-		return f
-	}
-	text, err := readLimited(path)
+	text, err := readText(path)
 	var notText *textfile.Error
 	switch {
 	case errors.As(err, &notText):
@@ -148,6 +140,14 @@ func open(path string) *source {
 		f.parseTree(text)
 	}
 	return f
+}
+
+// readText returns the text of a built-in scenario or a file.
+func readText(path string) ([]byte, error) {
+	if name := raftzab.BuiltIn(path); name != "" {
+		return fs.ReadFile(raftzab.Scenarios, name+".toml")
+	}
+	return readLimited(path)
 }
 
 // parseTree parses text into f.root. After a syntax error, f.root stays nil.
