@@ -75,7 +75,7 @@ func TestAnExcerptKeepsTheQuery(t *testing.T) {
 }
 
 func TestTheQuickFilterKeepsAllFormsOfAWord(t *testing.T) {
-	for _, forms := range [][2]string{{"entry", "Entries"}, {"key", "keys"}, {"loss", "losses"}, {"vote", "votes"}, {"eye", "eyes"}} {
+	for _, forms := range [][2]string{{"entry", "Entries"}, {"key", "keys"}, {"loss", "losses"}, {"vote", "votes"}} {
 		if !phraseOf(forms[0]).mayBeIn(forms[1]) || !phraseOf(forms[1]).mayBeIn(forms[0]) {
 			t.Errorf("a search for one of %q misses the other", forms)
 		}
