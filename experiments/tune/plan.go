@@ -48,6 +48,10 @@ const (
 // negligible is a number of elections per day that needs no simulation: one in 27 years.
 const negligible = 1e-4
 
+// observable is the least number of elections that the calculated limit must allow in a candidate's idle trials. Below it,
+// these trials would almost surely have no election, and the estimate would be that limit anyway.
+const observable = 0.05
+
 func newPlan(c *conditions) *plan {
 	p := &plan{conditions: c, placements: []placement{{c.regions, 1}}}
 	if c.product.isZab() && c.regions != nil {
@@ -65,7 +69,10 @@ func newPlan(c *conditions) *plan {
 	for _, i := range uncertain {
 		k := &p.candidates[i]
 		heartbeats := idleHeartbeats * c.effortFor(k.setting) / float64(idleTrials*max(4, len(uncertain)))
-		k.idle = min(time.Duration(heartbeats)*k.heartbeat, 12*time.Hour)
+		idle := min(time.Duration(heartbeats)*k.heartbeat, 12*time.Hour)
+		if c.networkBound(k.setting, c.usual())*idleTrials*idle.Hours()/24 >= observable {
+			k.idle = idle
+		}
 	}
 	return p
 }
@@ -167,9 +174,17 @@ func probeKey(s setting) string {
 // noProbes keeps a cluster idle during its faults. Writes would act as further heartbeats.
 const noProbes = "\"probe.interval\" = \"0s\"\n"
 
-// pauseKeys completes the case of a pause. Its trials only show whether a new leader follows.
-func pauseKeys(length time.Duration) string {
-	return fmt.Sprintf("\"fault[0].for\" = \"%v\"\nawait_recovery = false\n", length) + noProbes
+// pauseKeys returns the keys of a case with a pause of the leader. Its trials only show whether a new leader follows.
+//
+// An idle Raft cluster needs no fixed warm-up, whose heartbeats would only cost time. Without that key, the pause waits
+// until all servers follow a leader, and the simulator draws the phase of the heartbeats. That is not enough for Zab,
+// whose leader checks its followers at every second heartbeat.
+func (c *conditions) pauseKeys(s setting, length time.Duration) string {
+	start := fmt.Sprintf("limit = \"%v\"\n\"fault[0].kind\" = \"pause\"\n\"fault[0].at\" = \"1s\"\n", c.patience(s))
+	if c.product.isZab() {
+		start = c.faultKeys(s, "pause", c.warmup(s))
+	}
+	return fmt.Sprintf("%s\"fault[0].for\" = \"%v\"\nawait_recovery = false\n%s", start, length, noProbes)
 }
 
 // tomlValue returns a value in the syntax of TOML.
@@ -254,15 +269,14 @@ func (p *plan) faultsScenario() []byte {
 	d.head.WriteString(leaderFault)
 	for i := range p.candidates {
 		k := &p.candidates[i]
-		warmup := p.warmup(k.setting)
 		for _, kind := range p.failures() {
 			for j, at := range p.placements {
-				d.addCase(k.caseName(kind, j), k, at, p.faultKeys(k.setting, kind, warmup)+probeKey(k.setting))
+				d.addCase(k.caseName(kind, j), k, at, p.faultKeys(k.setting, kind, p.warmup(k.setting))+probeKey(k.setting))
 			}
 		}
 		d.addRun(max(20, k.trials*failureTrials/pauseTrials/len(p.placements)))
 		for j, length := range k.pauses {
-			d.addCase(k.caseName("pause", j), k, p.placements[0], p.faultKeys(k.setting, "pause", warmup)+pauseKeys(length))
+			d.addCase(k.caseName("pause", j), k, p.placements[0], p.pauseKeys(k.setting, length))
 		}
 		d.addRun(k.trials)
 	}
