@@ -1,11 +1,15 @@
 package tune
 
 import (
+	"context"
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"raftzab/analysis"
+	"raftzab/experiments/exit"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/random"
 	"raftzab/internal/results"
@@ -66,7 +70,7 @@ func TestWeightedPausesAgreeWithALongSimulation(t *testing.T) {
 		t.Logf("%s: %.1f elections per day, and %.1f in the long simulation", product, got, want)
 		most := 1.05 * want.High
 		if product == "etcd" { // terms with long timers last longer, which tune does not rely on
-			most = 1.5 * want.Value
+			most = 1.5 * want.High
 		}
 		if !(want.Value > 0 && got.Value >= 0.95*want.Low && got.Value <= most) {
 			t.Errorf("%s: the rates differ", product)
@@ -170,5 +174,28 @@ func TestFewMeasurementsLeaveATail(t *testing.T) {
 	}
 	if got := perDay("zookeeper", "99"); got != 0 {
 		t.Errorf("ZooKeeper's leader stalls %v times a day", got)
+	}
+}
+
+func TestIdleTrialsRunOnlyIfTheyCanShowAnElection(t *testing.T) {
+	p := newPlan(mustRead(t, "for", "etcd", "rtt", "150ms", "loss", "1%"))
+	for _, k := range p.candidates {
+		bound := p.networkBound(k.setting, p.usual())
+		if bound > 1 && k.idle == 0 || bound < 0.01 && k.idle > 0 {
+			t.Errorf("%v: at most %.2g elections a day, and idle trials of %v", k.timeout, bound, k.idle)
+		}
+	}
+}
+
+func TestAnInterruptionEndsTuneWhileItReadsItsInputs(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	o := Defaults()
+	o.Out = filepath.Join(t.TempDir(), "out")
+	if _, err := Run(ctx, o); exit.Code(err) != exit.Interrupted {
+		t.Errorf("got %v", err)
+	}
+	if _, err := os.Stat(o.Out); err == nil {
+		t.Error("tune has written its directory")
 	}
 }

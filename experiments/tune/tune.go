@@ -60,9 +60,9 @@ func Defaults() Options {
 // Run simulates the candidate settings and recommends one. If only the live trials fail, Run returns both
 // the report and the error.
 func Run(ctx context.Context, o Options) (*Report, error) {
-	c, err := readInputs(o)
+	c, err := compute(ctx, func() (*conditions, error) { return readInputs(o) })
 	if err != nil {
-		return nil, exit.Errorf(exit.Usage, "%w", err)
+		return nil, err
 	}
 	if o.Live {
 		if err := c.checkLive(); err != nil {
@@ -96,9 +96,9 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := p.report(cells)
+	r, err := compute(ctx, func() (*Report, error) { return p.report(cells) })
 	if err != nil {
-		return nil, exit.Errorf(exit.Usage, "%w", err)
+		return nil, err
 	}
 	r.Scenarios, r.Figure = []string{folder.Path(faults), folder.Path(calm)}, folder.Path(figureName+".png")
 	r.Details = folder.Path(details)
@@ -116,6 +116,21 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	var text bytes.Buffer
 	o.PrintDetails(&text, r)
 	return r, errors.Join(err, folder.Write(map[string][]byte{details: text.Bytes()}))
+}
+
+// compute runs a step that writes nothing, and abandons it at Ctrl-C. Such a step fails only because of the user's inputs.
+func compute[T any](ctx context.Context, step func() (T, error)) (none T, err error) {
+	var result T
+	err = exit.UntilInterrupted(ctx, func() (err error) {
+		if result, err = step(); err != nil {
+			return exit.Errorf(exit.Usage, "%w", err)
+		}
+		return nil
+	})
+	if err != nil {
+		return none, err
+	}
+	return result, nil
 }
 
 // report returns the advice that follows from the simulated cells.
@@ -152,7 +167,7 @@ func (c *conditions) run(ctx context.Context, dir string, names ...string) (map[
 	for _, name := range names {
 		paths = append(paths, filepath.Join(dir, name))
 	}
-	scenarios, err := scenario.Load(paths, scenario.Options{})
+	scenarios, err := compute(ctx, func() ([]*scenario.Scenario, error) { return scenario.Load(paths, scenario.Options{}) })
 	if err != nil {
 		return nil, err
 	}
