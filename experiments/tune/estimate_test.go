@@ -1,11 +1,15 @@
 package tune
 
 import (
+	"context"
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"raftzab/analysis"
+	"raftzab/experiments/exit"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/random"
 	"raftzab/internal/results"
@@ -170,5 +174,18 @@ func TestFewMeasurementsLeaveATail(t *testing.T) {
 	}
 	if got := perDay("zookeeper", "99"); got != 0 {
 		t.Errorf("ZooKeeper's leader stalls %v times a day", got)
+	}
+}
+
+func TestAnInterruptionEndsTuneWhileItReadsItsInputs(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	o := Defaults()
+	o.Out = filepath.Join(t.TempDir(), "out")
+	if _, err := Run(ctx, o); exit.Code(err) != exit.Interrupted {
+		t.Errorf("got %v", err)
+	}
+	if _, err := os.Stat(o.Out); err == nil {
+		t.Error("tune has written its directory")
 	}
 }
