@@ -50,6 +50,11 @@
 //
 // In most swarm runs, faults follow each other so quickly that these checks seldom apply. So one run in eight is an
 // overload run. Its faults leave a majority connected, and its disks or links are only just fast enough.
+//
+// # Old records
+//
+// To save memory, the checker discards old entries and requests. This never changes a result: if a discarded record
+// turns out to be needed, the trial is rerun with a longer history. The swarm and traced trials keep all records.
 package check
 
 import (

@@ -83,7 +83,8 @@
 //     except one.
 //   - Start (adjustTicks): A process that reaches two peers skips all but two ticks of the minimum timeout.
 //   - Log (raftNode.start): During an fsync, a server sends nothing and passes on no committed entry. So a leader
-//     cannot use its followers' disks to answer sooner.
+//     cannot use its followers' disks to answer sooner. A batch of writes takes one fsync, as do the term and vote of an
+//     election. Rejoining under a new leader takes at most one more, for the term.
 //   - Backend (backend.run): etcd commits the applied entries to its database 100 ms after the last commit. A commit
 //     has two fsyncs. Meanwhile the server answers no write and no read, not even a local one. The blocked reads
 //     then return the state from before the commit (store.Read).

@@ -30,4 +30,14 @@
 // replies defined here.
 //
 // A Witness sees what the state machines apply and which snapshots they load, but not the logs and votes.
+//
+// # Fsyncs
+//
+// A server waits for the same sequential fsyncs as hashicorp/raft 1.8.0 with raft-wal 0.4.1:
+//
+//   - Appending a batch of writes takes one.
+//   - An election takes six on each server: two each for the term, the vote's term and the candidate.
+//   - A restart takes two, to rewrite the term.
+//   - Rejoining under a new leader takes two for the term, and four if the log is truncated, besides the appends.
+//   - A snapshot takes four, and two to compact the log.
 package hashicorp

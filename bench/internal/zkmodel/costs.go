@@ -12,6 +12,15 @@
 // With shared cores and more than three voters, the model multiplies the costs of processes by (voters - 1) / 2. It was
 // tested only against three and five voters that shared two cores. The test compares elect_ms - detect_ms, the time
 // until a write succeeds, and the share of trials in which the leader stayed.
+//
+// # Fsyncs
+//
+// A batch of writes takes one fsync, as does a snapshot from the leader, and a restart takes none. In an election, each
+// server syncs its queued writes, and then acceptedEpoch and currentEpoch. A server that rejoins syncs the missing
+// history between the two epochs.
+//
+// The traced ZooKeeper 3.8.0 votes, and acknowledges a new leader, before its log is durable. Like releases that have
+// fixed ZOOKEEPER-4712 and ZOOKEEPER-4785, the model waits for its log, which can cost one or two more fsyncs.
 package zkmodel
 
 import (
