@@ -166,8 +166,9 @@ golden: ## rewrite golden files and generated pages, and show what changed
 PROFILE := packaging/simulator.pgo
 BENCH   := $(OPTIMIZED) $(GO) test -run '^$$' -cpu 1
 
-bench: $(BIN) ## benchmark the commands, the simulator, and the write throughput of the live systems
-	@$(SHARED) $(GO) run ./tools/timing
+bench: ## benchmark the commands, the simulator, and the write throughput of the live systems
+	@PGO=$(PROFILE) $(OPTIMIZED) packaging/build.sh $(BIN)
+	@$(OPTIMIZED) $(GO) run ./tools/timing
 	@$(OPTIMIZED) $(GO) run ./tools/instructions
 	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare

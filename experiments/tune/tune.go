@@ -122,7 +122,8 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 func compute[T any](ctx context.Context, step func() (T, error)) (none T, err error) {
 	var result T
 	err = exit.UntilInterrupted(ctx, func() (err error) {
-		if result, err = step(); err != nil {
+		result, err = step()
+		if err != nil {
 			return exit.Errorf(exit.Usage, "%w", err)
 		}
 		return nil
