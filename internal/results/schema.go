@@ -121,7 +121,7 @@ func describeNeeds() string {
 // optionalGroups says when a file has each group of optional columns. The dictionary lists the groups in this
 // order, after the columns that all files have.
 var optionalGroups = []struct{ group, when string }{
-	{"added", "In all files, as the last columns"},
+	{"added", "In all trials files, after the optional columns"},
 	{"phase", "Only with `cluster.behind`, or with `phase` in a fault"},
 	{"columns", "Only if the scenario names them in `columns`"},
 	{"probes", "Only with `[probe]` and a fault"},
