@@ -35,7 +35,7 @@ func experimentsCommand() *cobra.Command {
 OUT/report.html is valid after each stage.
 
   1. The simulator answers the three main questions.
-  2. Real servers answer them in about eight minutes: 12 to 60 elections per
+  2. Real servers answer them in about six minutes: 12 to 60 elections per
      cell, and 6 to 20 trials of read staleness.
   3. The simulator runs the scenarios that decide the claims or explain the
      answers. The report gives the command for each of the others.

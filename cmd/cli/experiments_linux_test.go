@@ -66,6 +66,7 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 }
 
 func TestEveryAnswerGetsSixTrialsBeforeAnyCellGetsMore(t *testing.T) {
+	need.Slow(t)
 	t.Chdir(t.TempDir())
 	var all []*scenario.Scenario
 	for _, name := range []string{"a.toml", "b.toml"} {
