@@ -144,7 +144,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 			for _, b := range result.Breaches {
 				b.Cell = cell
 			}
-			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(len(c.rows.Rows)/len(cell.Passes()))); err != nil {
+			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(sr.ctx, len(c.rows.Rows)/len(cell.Passes()))); err != nil {
 				return nil, err
 			}
 		}

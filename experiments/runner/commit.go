@@ -55,7 +55,7 @@ func (sr *scenarioRun) commit(dest *store.Run) error {
 	}
 	if why != "" { // after the numbers, where the reader looks last
 		fmt.Fprintf(sr.Log, "%s: this run is incomplete, so the results in %s stay in place: %s\n", sr.s.Name, dest.Dir, why)
-		fmt.Fprintf(sr.Log, "%s: plot and report show those older results; the numbers printed here are from this run, in %s\n",
+		fmt.Fprintf(sr.Log, "%s: plot and report show those older results; this run, and any numbers printed here, are in %s\n",
 			sr.s.Name, dir)
 	}
 	return drawErr

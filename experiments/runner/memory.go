@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"runtime/debug"
 	"runtime/metrics"
@@ -118,12 +119,15 @@ func resultMemory(t *run.TrialResult) float64 {
 // fewerRows is the advice for rows that do not fit into memory.
 const fewerRows = "reduce trials or the number of cells, or increase workload.window or probe.timeline if they are set"
 
-// checkLoaded returns an error if the memory runs out while finished trials are loaded. The argument n counts
+// checkLoaded returns an error after Ctrl-C, or if the memory runs out while finished trials are loaded. The argument n counts
 // the trials. The function does its work only for one of many values of n, because it reads files.
-func checkLoaded(n int) error {
+func checkLoaded(ctx context.Context, n int) error {
 	const interval = 10_000
 	if (n+1)%interval != 0 {
 		return nil
+	}
+	if ctx.Err() != nil {
+		return run.ErrInterrupted
 	}
 	if err := limit.CheckMemory(4 * interval * trialBytes); err != nil {
 		return fmt.Errorf("cannot load the finished trials: %w; %s", err, fewerRows)

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -52,7 +53,7 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
 	}
 	sr.journal, sr.loadFinished = dest, func(index int, w *outputs) (*finishedTrials, error) {
-		return w.fromJournal(&sr.s.Cells[index], journaled[index])
+		return w.fromJournal(sr.ctx, &sr.s.Cells[index], journaled[index])
 	}
 }
 
@@ -131,14 +132,14 @@ func breachesOf(violations []*run.Violation) (all []results.Breach) {
 
 // fromJournal parses the trials of a cell from the journal. The argument e is nil if the journal has no
 // trials of the cell.
-func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
+func (w *outputs) fromJournal(ctx context.Context, cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
 	k := &finishedTrials{trials: map[int]*run.TrialResult{}}
 	if e == nil {
 		return k, nil
 	}
 	k.sessions = e.Sessions
 	for _, entry := range e.Kept {
-		if err := checkLoaded(len(k.trials)); err != nil {
+		if err := checkLoaded(ctx, len(k.trials)); err != nil {
 			return nil, err
 		}
 		result := &run.TrialResult{Checksum: entry.Checksum, Saturated: entry.Saturated, Provisional: entry.Provisional}

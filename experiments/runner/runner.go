@@ -34,6 +34,7 @@ import (
 	"raftzab/analysis/warning"
 	"raftzab/bench/hosts"
 	"raftzab/bench/run"
+	"raftzab/experiments/exit"
 	"raftzab/experiments/progress"
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
@@ -215,7 +216,10 @@ func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Sc
 		}
 		if len(s.Cells) > 0 {
 			err = errors.Join(err, j.refreshOutputs(s))
-			j.showStored(s)
+			err = errors.Join(err, exit.WithinGrace(j.ctx, func() error { j.showStored(s); return nil }))
+		}
+		if errors.Is(err, run.ErrInterrupted) {
+			return nil, run.ErrInterrupted
 		}
 	}
 	j.logCurrent(current)
