@@ -35,7 +35,8 @@ type identity struct {
 }
 
 func (j *job) identity(s *scenario.Scenario) identity {
-	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: canonicalScenario(&results.Manifest{Text: string(s.Text), Flags: j.flags}),
+	text := canonicalScenario(&results.Manifest{Text: string(s.Text), Flags: j.flags})
+	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: text,
 		Seed: s.Seed, Flags: trialFlags(j.flags), Shard: j.Shard, Tables: s.Tables, Added: j.added[s.Name]}
 	for _, c := range s.Cells {
 		if c.Mode != run.Live {

@@ -56,7 +56,8 @@ func loadShards(dirs []string) (shards []shard, err error) {
 	for _, s := range shards {
 		m := &s.Manifest
 		for _, field := range []struct{ what, a, b string }{
-			{"scenario", first.Scenario, m.Scenario}, {"scenario text", canonicalScenario(first), canonicalScenario(m)}, {"delay files", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
+			{"scenario", first.Scenario, m.Scenario}, {"scenario text", canonicalScenario(first), canonicalScenario(m)},
+			{"delay files", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
 			{"flags", fmt.Sprint(trialFlags(first.Flags)), fmt.Sprint(trialFlags(m.Flags))},
 		} {
 			if field.a != field.b {
