@@ -155,6 +155,8 @@ func (s *sequence) check(after string) {
 	filepath.WalkDir(plainDir, func(path string, d fs.DirEntry, _ error) error {
 		dir := filepath.Dir(path)
 		switch name := d.Name(); {
+		case name == "manifest.json" && filepath.Base(dir) == "unfinished" && matches(filepath.Join(dir, "..", "moves.*")) != nil:
+			// kill -9 has hit a run while it moved this folder, whose manifest goes last. The next run completes the moves.
 		case name == "manifest.json":
 			state := sha256.Sum256(fmt.Append(nil, filesOf(dir, "*.json"), filesOf(dir, "*.csv*"), filesOf(dir, "figures/*")))
 			if !s.checked[state] {

@@ -258,7 +258,7 @@ func (r textRun) checkReport(out, file string) {
 	}
 	before, _, _ := strings.Cut(string(page), "The scenario file</summary>")
 	r.shows("report.html", withoutTags(before), "title question says limit heading caption file")
-	command := regexp.MustCompile(`<code>raftzab (run .*?)</code>`).FindSubmatch(page)
+	command := regexp.MustCompile(`To repeat this run[^<]*<code class="command">raftzab (run .*?)</code>`).FindSubmatch(page)
 	r.Run("command", func(t *testing.T) {
 		got := strings.Split(toolOutput(t, ".", "sh", "-c", `printf '%s\n' `+html.UnescapeString(string(command[1]))), "\n")
 		if len(got) != 5 || strings.HasPrefix(got[1], "-") || filepath.Clean(got[1]) != filepath.Clean(file) || got[3] != "disk.fsync=uniform(1ms, 2ms)" {
