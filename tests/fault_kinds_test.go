@@ -13,7 +13,6 @@ import (
 	"raftzab/experiments"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/fault"
-	"raftzab/internal/testenv/need"
 	"raftzab/internal/text/manual"
 	"raftzab/internal/trace"
 )
@@ -104,7 +103,6 @@ func wantHealthy(t *testing.T, faults ...string) {
 }
 
 func TestEachKindOfFaultHasAnEffectAndEnds(t *testing.T) {
-	need.Slow(t)
 	const heal = `{at = "3s", kind = "heal"}`
 	undisturbed := messagesUnder(t, `{at = "2s", kind = "link", loss = 0}`)
 	areAlike := func(a, b trace.Event) bool { return a.At == b.At && a.Arrival == b.Arrival && a.Lost == b.Lost }

@@ -13,7 +13,6 @@ import (
 	"raftzab/experiments"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
-	"raftzab/internal/testenv/need"
 )
 
 // A sample is a value for a key. The value differs from the key's default. The field needs lists the other
@@ -257,7 +256,6 @@ func keys(t reflect.Type, section string) (names []string, types []reflect.Type)
 // Each key must have an effect on each system. Otherwise loading the scenario must give an error or a
 // warning.
 func TestNoSettingIsIgnored(t *testing.T) {
-	need.Slow(t)
 	names, types := keys(reflect.TypeFor[settings.Settings](), "")
 	counts, file := map[string]int{}, filepath.Join(t.TempDir(), "x.toml")
 	if err := os.WriteFile(filepath.Join(filepath.Dir(file), "rtt.csv"), []byte(",a,b,c\na,,30,50\nb,,,40\n"), 0o600); err != nil {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftzab/experiments/exit"
+	"raftzab/experiments/store"
 	"raftzab/internal/testenv/need"
 	"raftzab/plots/marks"
 	"raftzab/tests/clitest"
@@ -155,8 +156,13 @@ func (s *sequence) check(after string) {
 	filepath.WalkDir(plainDir, func(path string, d fs.DirEntry, _ error) error {
 		dir := filepath.Dir(path)
 		switch name := d.Name(); {
-		case name == "manifest.json" && filepath.Base(dir) == "unfinished" && matches(filepath.Join(dir, "..", "moves.*")) != nil:
-			// kill -9 has hit a run while it moved this folder, whose manifest goes last. The next run completes the moves.
+		case name == "manifest.json" && isHalfMoved(dir):
+			recovered := s.t.TempDir() // a copy, so that the next command must still complete the moves itself
+			if err := os.CopyFS(recovered, os.DirFS(filepath.Dir(dir))); err != nil {
+				s.t.Fatal(err)
+			}
+			store.Recover(recovered)
+			checkFigures(s.t, recovered, after)
 		case name == "manifest.json":
 			state := sha256.Sum256(fmt.Append(nil, filesOf(dir, "*.json"), filesOf(dir, "*.csv*"), filesOf(dir, "figures/*")))
 			if !s.checked[state] {
@@ -180,6 +186,13 @@ func (s *sequence) check(after string) {
 			s.t.Fatalf("after %s, this trial is lost: %s", after, row)
 		}
 	}
+}
+
+// isHalfMoved reports whether kill -9 has hit a run while it moved its staged folder into place. The manifest goes last.
+func isHalfMoved(dir string) bool {
+	parent := filepath.Dir(dir)
+	return filepath.Base(dir) == store.Unfinished && matches(filepath.Join(parent, "moves.*")) != nil &&
+		matches(filepath.Join(parent, "manifest.json")) == nil
 }
 
 // trialRow matches the beginning of a finished trial's row, up to elect_ms, in a data file or a journal.

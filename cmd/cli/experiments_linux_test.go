@@ -66,7 +66,6 @@ func TestTheFirstRunHasFixedNumbersOfLiveTrials(t *testing.T) {
 }
 
 func TestEveryAnswerGetsSixTrialsBeforeAnyCellGetsMore(t *testing.T) {
-	need.Slow(t)
 	t.Chdir(t.TempDir())
 	var all []*scenario.Scenario
 	for _, name := range []string{"a.toml", "b.toml"} {

@@ -16,7 +16,6 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/episode"
 	"raftzab/internal/results"
-	"raftzab/internal/testenv/need"
 )
 
 var scenarios = flag.Int("scenarios", 30, "number of generated scenarios")
@@ -59,7 +58,6 @@ func cellOf(t *testing.T, text string) *run.Cell {
 }
 
 func TestEachStoryFollowsFromTheTrace(t *testing.T) {
-	need.Slow(t)
 	stories, sentences, unexplained := 0, 0, 0.0
 	causes := map[narrative.Cause]int{}
 	for seed := range *scenarios {

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"raftzab/analysis/verdict"
-	"raftzab/internal/testenv/need"
 	"raftzab/plots/figure"
 )
 
@@ -133,7 +132,6 @@ func checkSetIsLikeFile(t *testing.T, path string, base map[string]string, sets 
 }
 
 func TestSetIsLikeTheFileForEveryKey(t *testing.T) {
-	need.Slow(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "x.toml")
 	if _, errors := outcomeOf(t, path, textOf(everySection)); errors != nil {

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
-	"raftzab/internal/testenv/need"
 	"raftzab/internal/text/terminal"
 )
 
@@ -250,7 +249,6 @@ func read(t *testing.T, figure string, cells []testCell, kinds map[string]int) m
 }
 
 func TestEveryNumberFollowsFromTheTrialsAndNoFigureChangesIt(t *testing.T) {
-	need.Slow(t)
 	kinds := map[string]int{}
 	for seed := *firstSeed; seed < *firstSeed+uint64(*scenarioCount); seed++ {
 		systems, keys, figure := randomScenario(rand.New(rand.NewPCG(seed, 0)))
