@@ -126,8 +126,8 @@ func (s Settings) Library(id NodeID) *raft.Config {
 	return l
 }
 
-// MayReadLocally applies MaxStale as Consul and rqlite do. The library also counts it as contact if a server grants a vote, or
-// steps down as leader.
+// MayReadLocally applies MaxStale to the library's time of last contact. The library also counts it as contact if a server
+// grants a vote, or steps down as leader.
 func (s Settings) MayReadLocally(r *raft.Raft) bool {
 	return s.MaxStale == 0 || r.State() == raft.Leader || time.Since(r.LastContact()) < time.Duration(s.MaxStale)
 }
