@@ -245,7 +245,7 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 	while IFS=: read -r file name; do echo "$${name#func } of $$(dirname "$$file")"; \
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
-compat: ## test that the stored data of all releases opens, and that programs following the docs of 1.8 still work
+compat: ## test that the stored data of all releases opens, and that programs following the docs of 2.0 still work
 	@$(TEST) ./tests/released ./plots/lab -run '^TestReleased'
 
 PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0

@@ -14,7 +14,7 @@ func TestTheResultsOfEachReleaseTellTheirCorrections(t *testing.T) {
 	for commit, want := range map[string]int{
 		"506c419": results.Format10, "34056ce": results.Format10, "25e9ba1": results.Format11, "c936e2ac": results.Format12, "1148e9b3": results.Format13,
 		"e18a3ee7": results.Format14, "ad20e78b": results.Format15, "eec07d98": results.Format16, "d14f1d53": results.Format17,
-		"e9ac6aa2": results.Format18,
+		"e9ac6aa2": results.Format18, "b91508b1": 21,
 	} {
 		dir := filepath.Join(released.Copy(t, commit, "results"), "live")
 		corrections := func() int {

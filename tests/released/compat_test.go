@@ -23,8 +23,9 @@ func TestMain(m *testing.M) { clitest.Main(m, cli.Main) }
 // oldest is the first release. Tests use its files if a later release lacks the corresponding files.
 var oldest = releases[0]
 
-// documented is version 1.8. Programs that follow its user docs must keep working.
-var documented = release{commit: "e9ac6aa2"}
+// Programs that follow the user docs of version 2.0 must keep working. Its archive has the lists of names, and the pages that it
+// rewrote. The other pages are as in the archive of version 1.8.
+var supported, documented = release{commit: "b91508b1"}, release{commit: "e9ac6aa2"}
 
 // eachRelease runs a test once for each release.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
@@ -50,7 +51,7 @@ func eachReleaseWith(t *testing.T, hasFiles func(release) bool, test func(*testi
 func (r release) reportBreak(t *testing.T, format string, args ...any) {
 	t.Helper()
 	t.Errorf("%s\nThis worked with release %s. Data that any release stored must open whole, and programs that follow the user docs "+
-		"of version 1.8 must keep working. Fix the code or migrate the data, but do not change the archive.", fmt.Sprintf(format, args...), r.commit)
+		"of version 2.0 must keep working. Fix the code or migrate the data, but do not change the archive.", fmt.Sprintf(format, args...), r.commit)
 }
 
 // unpack returns the release with its files in a temporary folder.

@@ -25,7 +25,7 @@ var lists = map[string]func(*testing.T) []string{
 
 func TestReleasedListsLoseNoLine(t *testing.T) {
 	need.Slow(t)
-	r := documented.unpack(t)
+	r := supported.unpack(t)
 	for name, list := range lists {
 		t.Run(name, func(t *testing.T) {
 			today := list(t)

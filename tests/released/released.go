@@ -1,6 +1,6 @@
 // Package released gives tests the files of earlier releases. Each release has one archive, testdata/COMMIT.zip.
 // The file README.md describes the contents. The tests of this package check that the data of each release opens
-// whole, and that programs which follow the user docs of version 1.8 keep working.
+// whole, and that programs which follow the user docs of version 2.0 keep working.
 package released
 
 import (

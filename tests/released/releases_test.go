@@ -183,4 +183,17 @@ var releases = []release{
 		repeated: []string{"equal", "kinds", "labels", "servers"},
 		hosts:    []string{"h1", "h2", "h3"},
 	},
+	{
+		commit:    "b91508b1",
+		files:     205,
+		unchanged: []string{"first", "periods", "regions", "ticks"},
+		folders:   7,
+		shards:    true,
+		redrawn: []string{
+			"results/live/figures/medians.csv",
+			"results/periods/figures/failed-writes.csv",
+			"results/products/figures/outage.csv",
+			"results/ticks/figures/election-latency.csv",
+		},
+	},
 }

@@ -112,7 +112,8 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
-	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) + len(d.Latencies) + len(d.Replaced)
+	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) + len(d.Latencies) + len(d.Replaced) +
+		len(d.Episodes)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}

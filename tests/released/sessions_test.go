@@ -23,16 +23,23 @@ func TestReleasedSessionsWork(t *testing.T) {
 	t.Parallel()
 	need.Linux(t)
 	need.NoCache()
+	for _, r := range []release{documented, supported} {
+		t.Run(r.commit, r.runSessions)
+	}
+}
+
+func (r release) runSessions(t *testing.T) {
+	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	testscript.RunT(sessions{t}, testscript.Params{
-		Dir: documented.copyFolder(t, "sessions"),
+	testscript.RunT(sessions{t, r}, testscript.Params{
+		Dir: r.copyFolder(t, "sessions"),
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(append(env.Vars, os.Environ()...), clitest.AsCommand+"=1", "RAFTZAB="+self, "CLONE="+clitest.Root)
 			env.Values["t"] = env.T().(sessions).T
-			return os.CopyFS(filepath.Join(env.WorkDir, "archive"), released.Open(t, documented.commit, "."))
+			return os.CopyFS(filepath.Join(env.WorkDir, "archive"), released.Open(t, r.commit, "."))
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, negated bool, args []string){
 			"raftzab": func(ts *testscript.TestScript, _ bool, args []string) { ts.Check(ts.Exec(self, args...)) },
@@ -48,17 +55,20 @@ func TestReleasedSessionsWork(t *testing.T) {
 }
 
 // sessions runs the scripts as subtests, and explains their failures.
-type sessions struct{ *testing.T }
+type sessions struct {
+	*testing.T
+	release release
+}
 
 func (sessions) Verbose() bool { return testing.Verbose() }
 func (s sessions) Run(name string, session func(testscript.T)) {
 	s.T.Run(name, func(t *testing.T) {
 		defer func() {
 			if t.Failed() {
-				documented.reportBreak(t, "the session %s fails", name)
+				s.release.reportBreak(t, "the session %s fails", name)
 			}
 		}()
-		session(sessions{t})
+		session(sessions{t, s.release})
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/results"
 	"raftzab/tests/clitest"
 )
 
@@ -15,6 +16,9 @@ import (
 func WantEvents(t *testing.T, dir string) (isAffected bool) {
 	t.Helper()
 	d := clitest.Load(t, dir)
+	if d.Manifest.Format >= results.Format20 { // they have those draws
+		return false
+	}
 	s, err := scenario.FromResults(d)
 	if err != nil {
 		t.Fatal(err)
