@@ -7,11 +7,13 @@ package difference
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/column"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -100,8 +102,21 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 		return "a closed loop retries failed requests at once; set workload.rate"
 	case a.N != b.N && growsWithTrials(measure):
 		return "totals over unequal numbers of trials"
+	case a.Settings.Observe != b.Settings.Observe && (a.dependsOnLength(measure) || b.dependsOnLength(measure)):
+		return "the trials differ in length; set observe"
 	}
 	return ""
+}
+
+// dependsOnLength reports whether a longer observation would change the measure. That always holds for a count or a maximum over
+// the observed period. With a fault it also holds for rates and percentiles, because healthy time dilutes them.
+func (s Side) dependsOnLength(measure *expression.Tree) bool {
+	return slices.ContainsFunc(measure.Columns(), func(name string) bool {
+		c := expression.FactsOf(name)
+		coversPeriod := c.Group == "observe" || c.Group == "workload" || c.Family == column.Staleness || c.Name == "" // the last has its own file
+		accumulates := c.Kind == column.Count && c.Unit == "" || c.Bursts || strings.HasSuffix(name, "_max_ms")
+		return coversPeriod && (accumulates || len(s.Settings.Faults) > 0)
+	})
 }
 
 // growsWithTrials reports whether the measure contains a total, unless it divides totals by each other.

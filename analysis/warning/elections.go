@@ -64,8 +64,7 @@ var noLeader = &kind{
 // lacksLeader reports whether a trial has ended without the leader that it needed. If a trial measures the first election,
 // its bound is a result. Such a trial counts only if a longer limit would hardly help.
 func (c *cell) lacksLeader(t *results.Trial) bool {
-	measuresFirstElection := len(c.Faults) == 0 && c.Observe == 0
-	if measuresFirstElection && t.LeftOut() == "" {
+	if settings.IsUndisturbed(c.Settings) && t.LeftOut() == "" {
 		return isCensored(t) && math.IsNaN(float64(t.ElectMS)) && (c.votesTooSlowly() || c.campaignsInLockstep())
 	}
 	return t.LeftOut() == states.NoLeader
@@ -153,7 +152,7 @@ var unobservedWait = &kind{
 	columns: named(analysis.LongestWait),
 	key:     "await_recovery",
 	class: where(func(c *cell) bool {
-		return c.Observe == 0 && !c.AwaitRecovery && len(c.Faults) > 0 && !settings.OnlyKillsLeader(c.Settings) && c.chose("await_recovery")
+		return c.Observe == 0 && !c.AwaitRecovery && len(c.Faults) > 0 && !settings.OnlyKillsLeader(c.Settings)
 	}),
 	sentence: says("they end before the faults take full effect, so the longest write stall is a lower bound"),
 }
@@ -161,7 +160,7 @@ var unobservedWait = &kind{
 var earlyEnd = &kind{
 	columns: failover.and(named("leader_stayed", "leader_changes")),
 	class: where(func(c *cell) bool {
-		return c.hasRow(hasStayed) && c.hasVoterFault(c.mayDeposeAfterEnd) && c.chose("observe", "limit")
+		return c.hasRow(hasStayed) && c.hasVoterFault(c.mayDeposeAfterEnd)
 	}),
 	sentence: says("where the leader survived, they end too soon after the fault to rule out a later election"),
 }
@@ -215,17 +214,5 @@ func (c *cell) lengthOf(f settings.FaultSpec) time.Duration {
 	if f.Down != nil {
 		return mean(f.Down)
 	}
-	repair := fault.Heal
-	if f.Kind == fault.Pause {
-		repair = fault.Resume
-	}
-	length := time.Duration(f.For)
-	for _, later := range c.Faults {
-		after := mean(&later.At) - mean(&f.At)
-		comesSooner := length == 0 || after < length
-		if later.Kind == repair && after > 0 && comesSooner {
-			length = after
-		}
-	}
-	return length
+	return settings.Length(c.Settings, f)
 }

@@ -14,7 +14,7 @@
 //	corrections.go  errors that a later format has corrected
 //	notes*.go       facts that a reader needs although nothing is wrong
 //
-// A warning needs a key that the user wrote, or a fact in the trials. If a default would cause it, the default is wrong.
+// A warning follows from the values of the settings and from the trials, and never from whether a key was written.
 //
 // Package internal/settings has the rules that others use too, such as a server's timeout and the slowest links. The files
 // cell.go, faults.go and written.go add what only warnings ask.

@@ -20,7 +20,6 @@ import (
 const (
 	relevantFailures = 0.01 // share of the requests; it decides the 99th percentile
 	relevantError    = 0.05 // share of the throughput
-	enoughLatencies  = 50   // a measured time of so many latencies has no relevant error
 	fewRounds        = 10   // of a closed loop; with more, the error is like the difference between the median and the mean latency
 )
 
@@ -191,7 +190,7 @@ func (c *cell) isInLockstep() bool {
 // networkExplainsLatency reports whether requests take long against the measured time, and spend most of it outside queues.
 func (c *cell) networkExplainsLatency() bool {
 	latency := c.latencySeconds()
-	return latency <= 2*c.idleLatency().Seconds() && enoughLatencies*latency > c.measuredTime().Seconds()
+	return latency <= 2*c.idleLatency().Seconds() && settings.EnoughLatencies*latency > c.measuredTime().Seconds()
 }
 
 // idleLatency returns how long a request takes without any queue, when the links and the disks are at their slowest.

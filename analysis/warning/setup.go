@@ -57,7 +57,8 @@ func (c *cell) waitsForTimeout(f settings.FaultSpec) bool {
 		return true
 	}
 	low, _ := c.timeout()
-	endsInTime := f.For > 0 && time.Duration(f.For) < low/2
+	length := settings.Length(c.Settings, f)
+	endsInTime := length > 0 && length < low/2
 	return (f.Kind == fault.Pause || cutsLinks(f)) && !endsInTime
 }
 

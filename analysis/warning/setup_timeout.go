@@ -27,8 +27,7 @@ var tightTimeout = &kind{
 
 func (c *cell) whyTimeoutIsTight() string {
 	timeout, _ := c.timeout()
-	isChosen := c.mayBeUnequal("timeouts", "raft.election_timeout", "raft.heartbeat", "zab.tick", "zab.sync_limit", "node")
-	if timeout == 0 || c.OnLoopback() || c.Cluster.Voters < 2 || !isChosen { // the default suits the network, until a fault strains it
+	if timeout == 0 || c.OnLoopback() || c.Cluster.Voters < 2 {
 		return ""
 	}
 	heartbeat := cmp.Or(settings.Heartbeat(c.Settings, c.Protocol()), timeout/5) // a derived interval is at most a fifth
@@ -67,7 +66,7 @@ var roundedTimeout = &kind{
 		if !settings.CountsTicks(catalog.Of(c.System), &c.Raft) || c.Raft.Heartbeat == 0 || c.Raft.ElectionTimeout.Min%c.Raft.Heartbeat == 0 {
 			return ""
 		}
-		if !c.chose("raft.heartbeat", "raft.heartbeats") { // the default costs less than a tenth
+		if 10*c.Raft.Heartbeat <= c.Raft.ElectionTimeout.Min { // rounding costs less than a tenth
 			return ""
 		}
 		low, high := settings.EtcdTimeout(&c.Raft)

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/column/states"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 )
 
@@ -78,7 +79,7 @@ var lateServers = &kind{
 	name:    "late-servers",
 	when:    "Clients or faults [began before all servers followed a leader](../measurement.md#the-start-of-a-trial).",
 	columns: allColumns,
-	class:   where(func(c *cell) bool { return c.hasRow(hasLateServers) }),
+	class:   where(func(c *cell) bool { return !settings.IsUndisturbed(c.Settings) && c.hasRow(hasLateServers) }),
 	count:   trialsWith(hasLateServers),
 	counted: func(g groups, n int) string {
 		return fmt.Sprintf("%s of %s began before every server had joined the leader", trials(n), g.names(g[0].class))

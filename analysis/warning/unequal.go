@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
@@ -16,9 +15,9 @@ import (
 
 var systemsDiffer = &kind{
 	name: "systems-differ",
-	when: "Compared systems differ in a setting that affects the column: their timeouts by 20% or more, where clients write, " +
+	when: "Compared systems differ in a setting that affects the column: where clients write, " +
 		"the first leader among unlike servers, monotonic reads, the cap on TCP's back-off, or a key that only one `[[run]]` sets.",
-	parts: []*kind{timeouts, writers, firstLeader, sessions, retransmission, keysOfRuns},
+	parts: []*kind{writers, firstLeader, sessions, retransmission, keysOfRuns},
 	join: func(keys []string) string {
 		return "The systems differ in " + prose.List(Union(nil, strings.Split(strings.Join(keys, keySeparator), keySeparator)))
 	},
@@ -27,57 +26,6 @@ var systemsDiffer = &kind{
 
 // keySeparator separates the keys in the sentence of one part.
 const keySeparator = "\n"
-
-// mayBeUnequal reports whether the user has overridden the default that would make some keys equal. Where no default can do
-// that, the difference belongs to the systems.
-func (c *cell) mayBeUnequal(keys ...string) bool {
-	return c.chose(keys...) || c.wroteConditions("given")
-}
-
-var timeouts = &kind{
-	columns: allColumns,
-	key:     "timeouts",
-	class: func(c *cell) string {
-		switch low, high := c.timeout(); {
-		case low == 0, c.Timeouts == "defaults":
-			return ""
-		case len(c.Nodes) > 0 && (c.Timeouts == "matched" || !c.mayBeUnequal()): // matching ignores the timeouts of single servers
-			return ""
-		case low == high:
-			return number.Duration(low)
-		default:
-			return number.Span(number.Duration(low), number.Duration(high))
-		}
-	},
-	differ: func(a, b *cell, _ string) bool {
-		if a.Case != b.Case && !a.waitsForDefaultTick() && !b.waitsForDefaultTick() { // each case has chosen its timeouts
-			return false
-		}
-		lowA, highA := a.timeout()
-		lowB, highB := b.timeout()
-		return float64(max(lowA+highA, lowB+highB)) >= timeoutFactor*float64(min(lowA+highA, lowB+highB))
-	},
-	affects: func(c *cell, column string) bool {
-		if len(c.Faults) == 0 && c.Observe > 0 {
-			return settings.AtWorst(settings.AmongVoters(c.Settings)).Network.Loss > 0 && stability.has(column)
-		}
-		return len(c.Faults) == 0 || slices.ContainsFunc(c.Faults, mayHitLeader)
-	},
-	sentence: func(g groups) string {
-		if len(g) > 3 {
-			return "their timeouts"
-		}
-		return "their timeouts (" + g.String() + ")"
-	},
-}
-
-// timeoutFactor is the ratio of two timeouts from which they count as different.
-const timeoutFactor = 1.2
-
-// waitsForDefaultTick reports whether a fault makes Zab wait for ZooKeeper's long default timeout.
-func (c *cell) waitsForDefaultTick() bool {
-	return c.isZab() && time.Duration(c.Zab.Tick) == catalog.Of("zab").Defaults.Tick && c.countFaults(c.waitsForTimeout) > 0
-}
 
 var writers = &kind{
 	columns: ofWriters,
@@ -98,8 +46,7 @@ var writers = &kind{
 		return Servers[c.writersPlace()]
 	},
 	differ: func(a, b *cell, _ string) bool {
-		keys := []string{"writers.attach", "workload.attach", "workload.stay", "workload.find_leader"}
-		return a.Forwards() != b.Forwards() && (a.mayBeUnequal(keys...) || b.mayBeUnequal(keys...))
+		return a.Forwards() != b.Forwards() && (a.couldWriteAtLeader() || b.couldWriteAtLeader())
 	},
 	affects:  dependsOnWriters,
 	sentence: func(g groups) string { return "where clients write (" + g.String() + ")" },
@@ -109,6 +56,14 @@ var writers = &kind{
 		}
 		return `Unless that is the question, give them the same values, such as writers.attach = "leader"`
 	},
+}
+
+// couldWriteAtLeader reports whether the writers of a cell use other servers although nothing requires it. A declared program may
+// hide its leader, and a client that looks for its own writes must stay at its server.
+func (c *cell) couldWriteAtLeader() bool {
+	w := &c.Workload
+	atLeader := c.writersPlace() == "leader" && !w.Stay && (w.FindLeader == "" || w.FindLeader == "known")
+	return !atLeader && c.Declared == nil && !slices.Contains(c.Columns, "own_write_missed")
 }
 
 // Servers describes each value of the key attach in words.
@@ -144,15 +99,24 @@ var firstLeader = &kind{
 	},
 	differ: func(a, b *cell, column string) bool {
 		isOfReaders := column == "stale" || column == "own_write_missed" // reads at the leader are never stale
-		isChosen := a.mayBeUnequal("zab.first_leader") || b.mayBeUnequal("zab.first_leader")
-		return isChosen && (isOfReaders || settings.Asymmetry(a.Settings) != "")
+		return (a.couldPlaceLeader() || b.couldPlaceLeader()) && (isOfReaders || settings.Asymmetry(a.Settings) != "")
 	},
 	sentence: func(g groups) string { return "the first leader (" + g.String() + ")" },
+}
+
+// couldPlaceLeader reports whether only the scenario keeps a cell from having a first leader that is drawn in each trial.
+func (c *cell) couldPlaceLeader() bool {
+	if c.isZab() && c.Zab.FirstLeader.Who != fault.Nobody {
+		return true
+	}
+	keepsLeader := c.isZab() && !c.isSimulated() && settings.WhyLiveZabKeepsLeader(&c.Cluster, c.OnLoopback()) != ""
+	return !keepsLeader && !settings.ArrangesFirstElection(c.Settings, c.Protocol())
 }
 
 // leaderRule says how a cell gets its leader. It returns "" if the scenario has chosen one for all systems, or cannot do so.
 func (c *cell) leaderRule() string {
 	switch {
+	case c.placesLeader() && c.Cluster.Leader.Who == fault.Random:
 	case c.placesLeader() || c.Cluster.Voters == 1 || c.Declared != nil || settings.MeasuresFirstElection(c.Settings):
 		return ""
 	case c.isZab() && c.Zab.FirstLeader.Who != fault.Nobody:
@@ -170,7 +134,7 @@ var sessions = &kind{
 	key:     "workload.monotonic",
 	class:   (*cell).sessionRule,
 	differ: func(a, b *cell, _ string) bool {
-		return a.mayBeUnequal("workload.monotonic", "clients.library") || b.mayBeUnequal("workload.monotonic", "clients.library")
+		return a.addsMonotonic() || b.addsMonotonic()
 	},
 	sentence: func(g groups) string { return "monotonic reads (" + g.String() + ")" },
 }
@@ -186,6 +150,12 @@ func (c *cell) sessionRule() string {
 		return "on"
 	}
 	return "off"
+}
+
+// addsMonotonic reports whether the sessions of a cell are monotonic, although they are not those of a product that has this rule.
+func (c *cell) addsMonotonic() bool {
+	isProductsOwn := c.isZab() && (c.Declared != nil || catalog.RunsZooKeeper(c.System))
+	return settings.IsTrue(c.Workload.Monotonic) && !isProductsOwn
 }
 
 func (c *cell) ignoresMonotonic() bool { return !c.isSimulated() && catalog.RunsZooKeeper(c.System) }

@@ -12,6 +12,7 @@ import (
 )
 
 // The settings of a cell do not show whether a value is a default or a choice. Only the scenario's text and flags do.
+// No warning may depend on that, except for the corrections of old versions, whose trials did.
 
 // A writing is a scenario as its user wrote it.
 type writing struct {
@@ -32,11 +33,6 @@ func (c *cell) wrote(key string) bool {
 		c.written = c.writing().KeysOf(c.Cell)
 	}
 	return c.written[key] != nil
-}
-
-// chose reports whether the user wrote one of some keys. Older results count too, because their defaults could mislead.
-func (c *cell) chose(keys ...string) bool {
-	return c.data.Run.Corrections < goodDefaults || slices.ContainsFunc(keys, c.wrote)
 }
 
 // wroteConditions reports whether the user has given the key conditions a value. Before goodDefaults, a cell had equal

@@ -33,6 +33,7 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 		ProbeInterval:  s.Probe.Interval.Time(),
 		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial
 		HasFaults:      len(s.Faults) > 0,
+		HasClients:     settings.HasClients(s),
 		ChangesMembers: s.ChangesMembers(),
 		SlowsDisks:     settings.SlowsDisks(s),
 		Snapshots:      s.Cluster.SnapshotEntries > 0,

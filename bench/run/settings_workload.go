@@ -57,7 +57,7 @@ func workloadConfig(s *settings.Settings, protocol string) workload.Config {
 		Clients:      w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: readModeOf(&w),
 		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)), Stay: w.Stay, Unpinned: s.Clients.IsStock(),
-		Shuffle: w.Shuffle, Return: w.Return, LeaveDead: w.LeaveDead,
+		Shuffle: w.Shuffle, Return: w.Return, Rebalance: w.Rebalance, LeaveDead: w.LeaveDead,
 		Keys: w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: settings.IsTrue(w.Monotonic),
 	}
 }

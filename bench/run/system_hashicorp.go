@@ -56,13 +56,17 @@ func checkHashicorp(_ Mode, s *settings.Settings) (unsupported []Unsupported) {
 			"hashicorp/raft always draws from T to 2T; try \"" +
 				upToTwice(r.Min) + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	if least := settings.Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a shorter lease, which is T/2
+	if least := settings.Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a lease below 5ms, and it can be T/2
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout",
 			"hashicorp/raft accepts no T below 10ms; try \"" + upToTwice(least) + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (settings.Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
 		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; try \"" +
 			upToTwice(least) + "\", or set another range only for hashicorp in [hashicorp]"})
+	}
+	if lease, least := s.Raft.LeaderLease, settings.Duration(5*time.Millisecond); lease != 0 && r.Min >= 2*least && (lease < least || lease > r.Min) {
+		unsupported = append(unsupported, Unsupported{"raft.leader_lease_timeout",
+			fmt.Sprintf("hashicorp/raft needs a lease from %v up to the minimum election timeout; try \"%v\"", least, min(max(lease, least), r.Min))})
 	}
 	const most = 1024 // limit in the library's ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {
@@ -72,12 +76,12 @@ func checkHashicorp(_ Mode, s *settings.Settings) (unsupported []Unsupported) {
 }
 
 // hashicorpConfig returns the configuration of hashicorp/raft, with the scenario's timeouts for followers and
-// candidates. The leader's lease is half the followers' timeout, as in the library's defaults. All other
-// values keep their defaults unless the scenario sets them.
+// candidates. All other values keep their defaults unless the scenario sets them.
 func hashicorpConfig(s *settings.Settings, seed uint64) hashicorp.Config {
 	x, cfg := &s.Raft, hashicorp.Default()
 	t := x.ElectionTimeout.Min.Time()
-	cfg.Voters, cfg.Absent, cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = s.Cluster.Voters, s.Cluster.Absent, t, t, t/2
+	cfg.Voters, cfg.Absent = s.Cluster.Voters, s.Cluster.Absent
+	cfg.HeartbeatTimeout, cfg.LeaderLease = t, cmp.Or(x.LeaderLease.Time(), t/2)
 	cfg.ElectionTimeout = cmp.Or(x.CandidateTimeout.Min.Time(), t)
 	if x.PreVote != nil {
 		cfg.PreVote = *x.PreVote

@@ -150,7 +150,7 @@ func (g *startGate) report(row *meter.Row, s *settings.Settings) {
 		*row = meter.NewRow()
 		row.Leader = results.Number(g.leader)
 	}
-	if g.closed {
+	if g.closed && !(settings.IsUndisturbed(s) && g.placer.want == protocols.None) { // a first election that fails is a result
 		row.Leader = 0
 	}
 	row.WarmupShort = g.short

@@ -67,6 +67,7 @@ func (p *Population) returnToLeader(session uint32) {
 // SetMembers tells the clients of a change of the members. Sessions leave a server that no longer suits them, and look for a
 // nearer one.
 func (p *Population) SetMembers(m protocols.Members) {
+	before := p.members
 	p.members, p.hadObserver = m, p.hadObserver || len(m.Observers) > 0
 	for _, id := range m.Observers {
 		p.roles[id] = protocols.Observer
@@ -76,6 +77,11 @@ func (p *Population) SetMembers(m protocols.Members) {
 		if p.begun && (!m.IsMember(node) || p.wantsNearest(i) || !p.needsLeader(i) && !p.suits(place, node, protocols.None)) {
 			p.attachSession(i, node)
 			p.spread(i, p.works(i, p.sessions[i].node))
+		}
+	}
+	if p.begun && p.cfg.Rebalance {
+		for _, id := range slices.DeleteFunc(m.All(), before.IsMember) {
+			p.rebalance(id)
 		}
 	}
 }

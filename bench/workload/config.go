@@ -63,6 +63,7 @@ type Config struct {
 	Stay        bool // each client has one server for the whole trial; overrides Attach, Writers and Finding
 	Shuffle     bool // each trial draws the order in which sessions try the servers; otherwise it is that of the IDs
 	Return      bool // a reader goes back to its first server when that serves again
+	Rebalance   bool // a new member gets its share of the readers; see return.go
 	LeaveDead   bool // sessions do not wait for their Timeout at a dead server; see leave.go
 	ServesAlone bool // a server answers reads although it has no leader, as in Raft
 	Unpinned    bool // a library chooses the server of each request, and a successful reply names it

@@ -1,5 +1,7 @@
 package workload
 
+import "raftzab/protocols"
+
 // This file brings sessions back to a server that they have left. Otherwise no client would see how stale a restarted server
 // is, and a single election would scatter the clients over all regions for the rest of the trial.
 
@@ -13,6 +15,20 @@ func (p *Population) planReturn(session uint32) {
 	s.returnAt = p.now
 	if p.serves(s.home) {
 		s.returnAt += p.cfg.Timeout
+	}
+}
+
+// rebalance makes a new member the first server of its share of the readers, which go there as soon as it serves. The clients
+// have filled the n old members in turn, so every (n+1)-th one takes evenly from them.
+func (p *Population) rebalance(id NodeID) {
+	if !p.suits(p.cfg.Attach, id, protocols.None) {
+		return
+	}
+	members := len(p.members.Voters) + len(p.members.Observers)
+	for client := int(id) % min(members, len(p.clients)); client < len(p.clients); client += members {
+		if session := sessionOf(uint32(client), true); p.isSpread(session) {
+			p.sessions[session].home, p.sessions[session].returnAt = id, p.now
+		}
 	}
 }
 

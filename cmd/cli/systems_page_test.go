@@ -34,8 +34,8 @@ func checkGeneratedPage(t *testing.T, page, title, body string) {
 // systemsPage is the text around the generated rows. A tilde stands for a backquote.
 const systemsPage = `In a scenario, the name ~etcd~ means the library etcd/raft; the server is ~etcd-server~.
 
-| system | what it is | modes | settings in | accepts ~cluster.observers~ |
-|---|---|---|---|---|
+| system | what it is | modes | own timeout | settings in | accepts ~cluster.observers~ |
+|---|---|---|---|---|---|
 %s
 Where a system reads two sections, the second overrides the first.
 
@@ -81,7 +81,12 @@ func systemRow(t *testing.T, s *run.System) string {
 	}
 	sections := "`[" + strings.Join(settingSections(s), "]`, `[") + "]`"
 	observers := accepts(s, s.Modes[0], "cluster.observers", func(x *settings.Settings) { x.Cluster.Observers = 1 })
-	return tableRow("`"+s.Name+"`", about, strings.Join(modes, ", "), sections, yesOrNo[observers])
+	own := catalog.Of(s.Name).Defaults
+	timeout := fmt.Sprintf("%v-%v", own.ElectionMin, own.ElectionMax)
+	if s.Protocol == "zab" {
+		timeout = fmt.Sprintf("%d ticks of %v", own.SyncLimit, own.Tick)
+	}
+	return tableRow("`"+s.Name+"`", about, strings.Join(modes, ", "), timeout, sections, yesOrNo[observers])
 }
 
 // modeRows returns a row for each mode of a system, or one row if both modes support the same.

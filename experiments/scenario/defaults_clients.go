@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/bench/run"
 	"raftzab/internal/catalog"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/fault"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
 )
@@ -17,71 +17,108 @@ import (
 const (
 	defaultClients = 10
 	defaultRate    = 1000
-	nearby         = 200 * time.Microsecond
+	defaultReads   = 0.5  // if the cell asks for reads
+	leaseDrift     = 0.01 // the bound that a lease assumes
 )
 
+// nearby is the delay within a region, and between a client and its server.
+var nearby = random.Always(settings.Duration(200 * time.Microsecond).Time())
+
 // assumeWorkload gives a workload its clients. It prefers an open loop, because clients that wait would hide an outage.
-func assumeWorkload(dr *draft) {
+func (dr *draft) assumeWorkload() {
 	w := &dr.Workload
-	switch {
-	case !dr.has("workload", "writers", "readers"):
-		*w = settings.Workload{}
-	case !dr.has("workload.clients"):
-		w.Clients = defaultClients
-		if !dr.has("workload.rate") {
-			w.Rate = defaultRate
+	if dr.requests("workload", "writers", "readers") {
+		if dr.requests("workload.read_mode", "workload.read_rate", "readers") {
+			assume(dr, "workload.reads", &w.Reads, defaultReads)
 		}
+		hasRates := dr.requests("workload.read_rate", "workload.write_rate")
+		if hasRates || !dr.requests("workload.clients") {
+			assume(dr, "workload.rate", &w.Rate, defaultRate)
+		}
+		assume(dr, "workload.clients", &w.Clients, defaultClients)
+		if hasRates {
+			dr.combineRates()
+		}
+	} else {
+		*w = settings.Workload{}
+	}
+	if w.ReadMode == "lease" || slices.ContainsFunc(dr.Requests, func(r settings.Request) bool { return r.Read == "lease" }) {
+		dr.assumeLease()
 	}
 }
 
-func (x *expansion) assumeClients(dr *draft) {
+// combineRates replaces the reads or the writes of the workload, and leaves the other kind as rate and reads define it.
+func (dr *draft) combineRates() {
+	w := &dr.Workload
+	assume(dr, "workload.read_rate", &w.ReadRate, w.Rate*w.Reads)
+	assume(dr, "workload.write_rate", &w.WriteRate, w.Rate-w.Rate*w.Reads)
+	w.Rate, w.Reads = w.ReadRate+w.WriteRate, 0
+	if w.Rate > 0 {
+		w.Reads = w.ReadRate / w.Rate
+	}
+}
+
+// assumeLease adds what makes a lease safe. The products have no leases here, and reject the read mode.
+func (dr *draft) assumeLease() {
+	if dr.facts.Product == nil && dr.Declared == nil {
+		assume(dr, "raft.clock_drift", &dr.Raft.ClockDrift, leaseDrift)
+		assume(dr, "raft.check_quorum", &dr.Raft.CheckQuorum, new(true))
+	}
+}
+
+func (dr *draft) assumeClients() {
 	s, w := &dr.Settings, &dr.Workload
-	hasClients := w.Clients > 0 || s.Probe.Interval > 0 || len(s.Requests) > 0
-	if hasClients && s.Clients.Near && !dr.has("clients.delay", "clients.region") && settings.LongestDelay(x.withTable(dr)) > nearby {
-		s.Clients.Delay = new(random.Always(settings.Duration(nearby).Time()))
+	isFarther := settings.LongestDelay(s) > settings.Mean(&nearby)
+	if (settings.HasClients(s) || s.Probe.Interval > 0) && s.Clients.Near && s.Clients.Region == "" && isFarther {
+		assume(dr, "clients.delay", &s.Clients.Delay, new(nearby))
 	}
 	if w.Clients == 0 {
 		return
 	}
-	if dr.has("workload.timeout", "workload.find_leader") && !dr.has("workload.leave_dead") {
-		w.LeaveDead = false
-	}
-	moves := len(s.Faults) > 0 && !w.Stay && !s.Clients.IsStock()
-	w.Shuffle, w.Return, w.LeaveDead = w.Shuffle && !s.Clients.IsStock(), w.Return && moves && w.Reads > 0, w.LeaveDead && moves
-	hasRegion := dr.has("readers.region") || dr.has("clients.region") && !dr.has("readers.delay")
-	if hasRegion && w.Reads > 0 && !dr.has("readers.attach", "workload.attach") && !w.OfLeader() && !w.Stay && !s.Clients.IsStock() {
-		s.Readers.Attach = "nearest"
-	}
-	if dr.Conditions == "equal" && !s.Clients.IsStock() {
-		x.equalizeClients(dr)
-	}
 	if dr.Zab.WarmJVM && dr.isLive() && catalog.RunsZooKeeper(dr.system.Name) && settings.HasClosedLoop(s) {
-		assumeWarmJVM(dr)
+		dr.assumeWarmJVM()
+	}
+	knowsLeader := w.FindLeader == "" || w.FindLeader == "known"
+	assume(dr, "workload.leave_dead", &w.LeaveDead, knowsLeader)
+	moves := len(s.Faults) > 0 && !w.Stay && !s.Clients.IsStock()
+	addsServer := slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Kind == fault.Add })
+	w.Shuffle = w.Shuffle && !s.Clients.IsStock()
+	w.LeaveDead = w.LeaveDead && moves
+	w.Return = w.Return && moves && w.Reads > 0
+	w.Rebalance = w.Rebalance && moves && w.Reads > 0 && addsServer
+	if s.Clients.IsStock() { // the library decides the rest
+		return
+	}
+	if w.Attach == "" && !w.Stay {
+		dr.assumeAttach(knowsLeader)
+	}
+	assume(dr, "workload.timeout", &w.Timeout, settings.TimeToReply(s))
+	if dr.Conditions == "equal" && dr.facts.Product == nil && dr.Declared == nil {
+		assume(dr, "workload.monotonic", &w.Monotonic, new(false))
 	}
 }
 
-// equalizeClients removes the differences that come from the clients of a protocol. Raft's writers must use the leader, whereas
+// assumeAttach removes the differences that come from the clients of a protocol. Raft's writers must use the leader, whereas
 // Zab's would pay for forwarding. A client that looks for its own writes needs both of its sessions at one server.
-func (x *expansion) equalizeClients(dr *draft) {
-	w := &dr.Workload
-	if slices.Contains(dr.Columns, "own_write_missed") {
+func (dr *draft) assumeAttach(knowsLeader bool) {
+	s, w := &dr.Settings, &dr.Workload
+	hasRegion := s.Readers.Region != "" || s.Clients.Region != "" && s.Readers.Delay == nil
+	if hasRegion && w.Reads > 0 && !w.OfLeader() {
+		assume(dr, "readers.attach", &s.Readers.Attach, "nearest")
+	}
+	if dr.Conditions != "equal" || slices.Contains(s.Columns, "own_write_missed") {
 		return
 	}
-	mayHideLeader := x.runsDeclared()
-	if !dr.has("writers.attach", "workload.attach") && !w.Stay && (w.FindLeader == "" || w.FindLeader == "known") && !mayHideLeader {
-		dr.Writers.Attach = "leader"
+	if knowsLeader && s.Declared == nil { // a declared program may hide its leader
+		assume(dr, "writers.attach", &s.Writers.Attach, "leader")
 	}
-	if w.ReadMode == "readindex" && !dr.has("readers.attach", "workload.attach") && !w.Stay && (dr.Raft.Forward || x.forwardsReads(dr.system)) {
-		dr.Readers.Attach = cmp.Or(dr.Readers.Attach, "any") // as for local reads and for Zab's sync
-	}
-	decidesItself := x.whole.has(func(r runner) bool { return run.Mode(r.run.Mode) == run.Live && catalog.RunsZooKeeper(r.system.Name) })
-	if w.Monotonic == nil && w.Reads > 0 && x.whole.hasProtocol("raft") && !decidesItself {
-		w.Monotonic = new(false)
+	if w.ReadMode == "readindex" && (s.Raft.Forward || forwardsReads(dr.facts)) {
+		assume(dr, "readers.attach", &s.Readers.Attach, "any") // as for local reads and for Zab's sync
 	}
 }
 
 // assumeWarmJVM replaces the flags for a quick start, which would cost most of the throughput.
-func assumeWarmJVM(dr *draft) {
+func (dr *draft) assumeWarmJVM() {
 	z, w := &dr.Zab, &dr.Workload
 	z.JVMWarmup = cmp.Or(z.JVMWarmup, 60*second)
 	switch {
@@ -108,32 +145,24 @@ var batchCosts = []struct {
 
 const fittedFsync = 500 * time.Microsecond
 
-// assumeCosts gives simulated servers a CPU where it limits the result, and completes a CPU model that lacks some costs.
-func (x *expansion) assumeCosts(dr *draft) {
+// assumeCosts gives simulated servers a disk and a CPU if they have a workload, and completes a CPU model that lacks some costs.
+// A system that cannot have CPU costs still gets the disk.
+func (dr *draft) assumeCosts() {
 	c := &dr.CPU
-	isNeeded := (settings.HasClosedLoop(&dr.Settings) || settings.WorksInBatches(c)) && !dr.has("cpu.message")
-	if dr.isLive() || c.Costs == "given" || c.Costs == "" && (!isNeeded || x.whole.has(rejectsCosts)) {
+	if (dr.Workload.Clients > 0 || settings.WorksInBatches(c)) && c.Message == 0 {
+		assume(dr, "cpu.costs", &c.Costs, "fitted")
+	}
+	if dr.isLive() {
+		dr.Disk.Fsync = random.Always(0) // the machine decides, so no default may follow from it
 		return
 	}
-	for _, cost := range batchCosts {
-		if !dr.has(cost.key) {
-			*cost.field(c) = settings.Duration(cost.fitted)
+	if c.Costs != "fitted" {
+		return
+	}
+	assume(dr, "disk.fsync", &dr.Disk.Fsync, random.Always(settings.Duration(fittedFsync).Time()))
+	if own := registry.Lookup(dr.system.Name); dr.system.Reproducible && (own == nil || own.Variant) {
+		for _, cost := range batchCosts {
+			assume(dr, cost.key, cost.field(c), settings.Duration(cost.fitted))
 		}
 	}
-	if !dr.has("disk.fsync") {
-		dr.Disk.Fsync = random.Always(settings.Duration(fittedFsync).Time())
-	}
-}
-
-func rejectsCosts(r runner) bool {
-	own := registry.Lookup(r.system.Name)
-	return run.Mode(r.run.Mode) == run.Sim && (!r.system.Reproducible || own != nil && !own.Variant)
-}
-
-// hasBatchCosts reports whether the servers of some cell work in batches.
-func (x *expansion) hasBatchCosts() bool {
-	return slices.ContainsFunc(x.drafts(false, "cpu.", "workload.rate"), func(dr *draft) bool {
-		x.assumeCosts(dr)
-		return settings.WorksInBatches(&dr.CPU)
-	})
 }

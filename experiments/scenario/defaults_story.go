@@ -17,30 +17,47 @@ const (
 	probeInterval = 10 * millisecond
 )
 
-func (x *expansion) assumeStory(dr *draft) {
-	s := &dr.Settings
-	x.scheduleFaults(dr)
-	if !dr.has("observe") && needsObserve(s) {
-		s.Observe = settings.Duration(x.whole.observe())
+// assumeFaultTimes lets a fault come when the cluster has recovered from the previous one.
+func (dr *draft) assumeFaultTimes() {
+	earliest := dr.Warmup + second
+	recovery := max(second, settings.Duration(settings.RecoveryTime(&dr.Settings, dr.system.Protocol).Truncate(time.Second)))
+	for i := range dr.Faults {
+		f := &dr.Faults[i]
+		at := random.Distribution{Shape: random.Uniform, A: earliest.Time(), B: (earliest + second).Time()}
+		assume(dr, element("fault", i)+".at", &f.At, at)
+		if latest, isBounded := f.At.Most(); isBounded { // a separate repair gets its own turn in this loop
+			length := settings.OwnLength(f, &dr.Settings, dr.system.Protocol)
+			earliest = max(earliest, settings.Duration(latest)+settings.Duration(length)+recovery)
+		}
 	}
-	addsProbes := !dr.has("probe.interval") && !s.Staged() && (asksForProbes(s) || x.whole.needsProbes())
-	if addsProbes {
-		s.Probe.Interval = probeInterval
-	}
-	s.Probe.LeaderOnly = s.Probe.LeaderOnly && s.Probe.Interval > 0 && s.Probe.Timeline == 0
-	mayStallLater := s.Probe.Interval > 0 && len(s.Faults) > 0 && !settings.OnlyKillsLeader(s) // the old leader still runs
-	s.AwaitRecovery = s.AwaitRecovery && s.Observe == 0 && (addsProbes || hasStory(s) || mayStallLater || dr.has("await_recovery"))
-	assumeLimit(dr)
 }
 
-// assumeLimit lets the limit grow with the story. A written limit shortens the default observe instead.
-func assumeLimit(dr *draft) {
-	switch excess := settings.Duration(settings.TimeNeeded(&dr.Settings, dr.system.Protocol)) - dr.Limit; {
-	case excess <= 0:
-	case !dr.has("limit"):
-		dr.Limit += excess
-	case !dr.has("observe") && excess < dr.Observe:
-		dr.Observe -= excess
+func (dr *draft) assumeProbes() {
+	s := &dr.Settings
+	if !s.Staged() && (asksForProbes(s) || needsProbes(s)) {
+		assume(dr, "probe.interval", &s.Probe.Interval, probeInterval)
+	}
+	s.Probe.LeaderOnly = s.Probe.LeaderOnly && s.Probe.Interval > 0 && s.Probe.Timeline == 0
+}
+
+func (dr *draft) assumeLength() {
+	s := &dr.Settings
+	if needsObserve(s) {
+		assume(dr, "observe", &s.Observe, settings.Duration(settings.TimeToObserve(s, dr.system.Protocol)))
+	}
+	// Only requested probes make a trial run twice, and after an isolation the old leader can still cause a stall.
+	probesNeedRecovery := s.Probe.Interval > 0 && (!dr.requests("probe.interval") || len(s.Faults) > 0 && !settings.OnlyKillsLeader(s))
+	assume(dr, "await_recovery", &s.AwaitRecovery, hasStory(s) || probesNeedRecovery)
+	s.AwaitRecovery = s.AwaitRecovery && s.Observe == 0
+	dr.assumeLimit()
+}
+
+// assumeLimit lets the limit grow with the story. A limit that is too short for it shortens the default observe instead.
+func (dr *draft) assumeLimit() {
+	needed := settings.Duration(settings.TimeNeeded(&dr.Settings, dr.system.Protocol))
+	assume(dr, "limit", &dr.Limit, max(dr.Limit, needed))
+	if excess := needed - dr.Limit; excess > 0 && (excess < dr.Observe || settings.IsUndisturbed(&dr.Settings)) {
+		assume(dr, "observe", &dr.Observe, max(0, dr.Observe-excess))
 	}
 }
 
@@ -50,7 +67,7 @@ func hasStory(s *settings.Settings) bool { return len(s.Faults) > 0 && !settings
 // needsObserve reports whether a trial has something that no state of the cluster ends.
 func needsObserve(s *settings.Settings) bool {
 	isRolling := func(f settings.FaultSpec) bool { return f.Kind == fault.Rolling }
-	return s.Workload.Clients > 0 || len(s.Requests) > 0 || slices.ContainsFunc(s.Faults, isRolling) || hasColumnWith(s, "observe")
+	return len(s.Faults) == 0 || settings.HasClients(s) || slices.ContainsFunc(s.Faults, isRolling) || hasColumnWith(s, "observe")
 }
 
 // asksForProbes reports whether a written key is of no use without probes.
@@ -67,55 +84,9 @@ func hasColumnWith(s *settings.Settings, need string) bool {
 	})
 }
 
-// needsProbes reports whether the file has faults that need writes, and nothing else that writes. Without writes, a server that
+// needsProbes reports whether a cell has faults that need writes, and nothing else that writes. Without writes, a server that
 // was cut off is not behind, and a cluster that keeps its leader seems healthy. A declared program always needs them,
 // because only its clients can see it.
-func (x *expansion) needsProbes() bool {
-	needs := x.runsDeclared()
-	for _, dr := range x.drafts(false, "fault", "workload", "request") {
-		if dr.Workload.Clients > 0 || len(dr.Requests) > 0 {
-			return false
-		}
-		needs = needs || hasStory(&dr.Settings)
-	}
-	return needs
-}
-
-// scheduleFaults gives a time to the faults that lack one.
-func (x *expansion) scheduleFaults(dr *draft) {
-	for i := 1; i < len(dr.Faults); i++ {
-		if !dr.has(element("fault", i) + ".at") {
-			spaceFaults(dr, x.whole.timeout())
-			return
-		}
-	}
-	spaceFaults(dr, 0)
-}
-
-// spaceFaults lets a fault come when the cluster has recovered from the previous one, which takes a few timeouts.
-func spaceFaults(dr *draft, timeout time.Duration) {
-	earliest := dr.Warmup + second
-	for i := range dr.Faults {
-		f := &dr.Faults[i]
-		if !dr.has(element("fault", i) + ".at") {
-			f.At = random.Distribution{Shape: random.Uniform, A: earliest.Time(), B: (earliest + second).Time()}
-		}
-		if latest, isBounded := f.At.Most(); isBounded {
-			recovery := settings.Duration((4 * timeout).Truncate(time.Second))
-			earliest = max(earliest, settings.Duration(latest)+settings.Duration(settings.Length(f, &dr.Settings, timeout))+max(second, recovery))
-		}
-	}
-}
-
-// timeToObserve returns one period for all cells, so that their totals can be compared.
-func (x *expansion) timeToObserve() (longest time.Duration) {
-	for _, dr := range x.drafts(false, "fault", "request", "cluster.", "warmup") {
-		x.scheduleFaults(dr)
-		var timeout time.Duration
-		if len(dr.Faults)+len(dr.Requests) > 0 {
-			timeout = x.whole.timeout()
-		}
-		longest = max(longest, settings.TimeToObserve(&dr.Settings, timeout))
-	}
-	return longest
+func needsProbes(s *settings.Settings) bool {
+	return !settings.HasClients(s) && (hasStory(s) || s.Declared != nil)
 }

@@ -32,7 +32,6 @@ type expansion struct {
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	requests []columnRequest
 
-	whole     wholeFile
 	isBuiltIn func() bool // and no flag changes its settings
 
 	programs map[string]*declared.Program // the valid [[system]] sections, by name
@@ -51,7 +50,6 @@ type sweepSpec struct {
 	path   string
 	at     origin
 	values []*node
-	all    []*node // these, and the written ones that a flag has replaced
 
 	// If the file asks for all partitions, byVoters divides the values by the number of voters. The map is nil
 	// if a flag has replaced the values.
@@ -101,7 +99,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	for _, s := range x.flagSets { // a flag can use a list index that the file does not have
 		x.checkAssignment(s)
 	}
-	joined := x.addRegistered()
+	x.addRegistered()
 	x.readPrograms(d)
 	x.readCases()
 	x.readSweep()
@@ -120,10 +118,10 @@ func (f *source) expand(sets []assignment, o Options) {
 	for i := range x.doc.Runs {
 		x.readRunTables(&x.doc.Runs[i])
 	}
-	x.whole = x.newWholeFile(joined)
 	ran := false
 	for i := range x.doc.Runs {
 		switch path := element("run", i); {
+		case !d.isValid("systems"):
 		case d.isValid(path):
 			ran = x.expandRun(i) || ran
 		case d.isValid(path + ".systems"):
@@ -322,10 +320,9 @@ func (x *expansion) readSweep() {
 				}
 			}
 		}
-		s.all = s.values
 		for _, set := range x.flagSets {
 			if set.path == s.path {
-				s.values, s.all, s.byVoters = []*node{set.value}, append(s.all, set.value), nil
+				s.values, s.byVoters = []*node{set.value}, nil
 			} else if isSameKey(set.path, s.path) {
 				x.f.r.add(s.at, "is also set by --set, as %q; use %q there to replace the swept values", set.path, s.path)
 			}
@@ -392,11 +389,15 @@ func (x *expansion) expandRun(i int) bool {
 
 // systemsOf returns the systems that a [[run]] names, and reports invalid names.
 func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
+	key := path + ".systems"
+	if valueAt(x.f.root, key) == nil && valueAt(x.f.root, "systems") != nil {
+		key = "systems"
+	}
 	if len(e.Systems) == 0 {
-		x.f.r.add(x.originOf(path+".systems", -1), `is empty; try systems = ["raft", "zab"]`)
+		x.f.r.add(x.originOf(key, -1), `is empty; try systems = ["raft", "zab"]`)
 	}
 	for j, name := range e.Systems {
-		s, where := lookupSystem(name), x.originOf(path+".systems", j)
+		s, where := lookupSystem(name), x.originOf(key, j)
 		own, isDeclared := x.declared[name]
 		s = cmp.Or(own, s)
 		switch {
@@ -407,7 +408,8 @@ func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		case e.Mode == "": // the mode failed to decode
 		case !slices.Contains(s.Modes, run.Mode(e.Mode)):
-			x.f.r.add(where, "%s does not run in mode %q; use %q, or remove it", name, e.Mode, s.Modes[0])
+			x.f.r.add(where, "%s does not run in mode %q; write run = [{ mode = %q }], or use one of %s",
+				name, e.Mode, s.Modes[0], strings.Join(systemsIn(run.Mode(e.Mode)), ", "))
 		default:
 			out = append(out, s)
 		}

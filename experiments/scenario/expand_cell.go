@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
@@ -76,7 +77,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 		x.noteOmitted(cell.Mode, c.name, s.Name, settingsOf)
 		return true
 	}
-	x.finishCell(&cell, &draft{tree: tree, c: c, run: e, system: s}, path)
+	x.finishCell(&cell, newDraft(tree, s, x.programs[s.Name], cell.World()), e, path)
 	return true
 }
 
@@ -85,23 +86,34 @@ func (x *expansion) put(tree *node, path string, v *node) {
 	tree.assign(st, v.clone(), x.f.path) // checkAssignment has ruled out an error
 }
 
-// affects reports whether a key affects a system in a case. A timeout also affects the systems that
-// share it. With timeouts = "defaults", a swept election timeout has no effect.
+// affects reports whether a key affects a system in a case. Raft's election timeout also affects the Zab systems that follow it,
+// but a sweep of it has no effect with timeouts = "defaults".
 func (x *expansion) affects(path string, c caseSpec, s *run.System, e *runSpec) bool {
-	if path == "cpu.quota" && run.Mode(e.Mode) == run.Sim { // The quota limits only the costs that know batches.
-		return x.whole.hasBatchCosts()
-	}
 	if protocol, ok := libraryKeys[path]; ok {
 		return x.usesStockClients() && (protocol == "" || protocol == s.Protocol)
 	}
 	switch {
-	case !isTimeoutKey(path) || run.Mode(e.Mode) == run.Conversation:
-	case slices.ContainsFunc(x.timeoutSources(c, s, e), func(t timeoutSource) bool { return slices.Contains(t.keys, path) }):
-		return true
-	case path == "raft.election_timeout" && x.valueIn("timeouts", c, e) == "defaults" && x.sweeps(path, e):
+	case path != "raft.election_timeout" || run.Mode(e.Mode) == run.Conversation:
+	case x.valueIn("timeouts", c, e) == "defaults" && x.sweeps(path, e):
 		return false
+	case s.Protocol == "zab":
+		return x.mayMatchRaft(c, s, e)
 	}
 	return affects(path, s, e)
+}
+
+// mayMatchRaft reports whether a Zab system follows raft.election_timeout at some point of the sweep.
+func (x *expansion) mayMatchRaft(c caseSpec, s *run.System, e *runSpec) bool {
+	if p := x.programs[s.Name]; p != nil && p.HasOwnTimeouts() {
+		return false
+	}
+	isSet := func(key string) bool { return x.sweeps(key, e) || x.valueIn(key, c, e) != nil }
+	conditions := x.valueIn("conditions", c, e)
+	if x.sweeps("conditions", e) {
+		conditions = "equal"
+	}
+	hasTick := isSet("zab.tick") || s.Product != "" && isSet(s.Product+".tick")
+	return x.sweeps("timeouts", e) || matchesRaft(x.valueIn("timeouts", c, e), conditions, hasTick)
 }
 
 // valueIn returns the value that a key has in a case and a run, apart from the sweep. It is nil if the key is not set.
@@ -127,41 +139,40 @@ func (x *expansion) sweeps(path string, e *runSpec) bool {
 
 // finishCell decodes and validates the settings of a cell, and adds the cell to the scenario. If a setting is
 // unsupported, finishCell skips the cell or reports an error.
-func (x *expansion) finishCell(cell *run.Cell, dr *draft, path string) {
-	e, s, tree := dr.run, dr.system, dr.tree
+func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, path string) {
+	s, tree := dr.system, dr.tree
 	if cell.Mode == run.Conversation {
 		cell.Trials = x.trialCount(e, cell)
 		x.f.scenario.Cells = append(x.f.scenario.Cells, *cell)
 		return
 	}
-	d := x.decode(dr, x.f.r)
-	x.assume(dr, d)
-	cell.Settings = dr.Settings
+	d := dr.decode(x.f)
+	v := &validator{r: x.f.r, d: d, tree: tree, file: x.f.path, s: &dr.Settings, protocol: s.Protocol, world: dr.world,
+		scenarioHasReads: x.hasReads, forwardsReads: forwardsReads(dr.facts)}
+	v.resolveLinks(x.f)
+	dr.complete(d)
+	cell.Settings, v.s = dr.Settings, &cell.Settings
 	cell.Trials = x.trialCount(e, cell)
 	cell.Settings.Params = d.decodeParams(tree, s.Name)
 	cell.Settings.WindowLatencies = x.hasFigure((*figure.Figure).ShowsLatencyOverTime)
 	cell.Settings.WindowColumns = x.hasFigure((*figure.Figure).ShowsColumnsOverTime)
 	cell.Settings.WindowVersions = x.hasFigure((*figure.Figure).ShowsVersionsOverTime)
 	cell.Settings.WindowServers = x.hasFigure((*figure.Figure).ShowsServersOverTime)
-	facts := x.factsOf(s)
 	for _, f := range x.doc.Figures {
 		cell.Settings.Timelines.Add(f.Trial)
 	}
-	cell.Settings.Declared = x.programs[s.Name]
-	v := &validator{r: x.f.r, d: d, tree: tree, file: x.f.path, s: &cell.Settings, protocol: s.Protocol, world: cell.World(),
-		scenarioHasReads: x.hasReads, forwardsReads: x.forwardsReads(s)}
+	v.world = cell.World()
 	v.checkOverridden(dr.overridden)
 	v.check()
-	v.checkRegions(x.f)
 	v.useInputs(x.f.scenario)
 	v.checkValueSize(s.Name)
 	v.checkLiveMeasures(x.originOf(path+".mode", -1))
-	v.checkQuota()
+	v.checkQuota(slices.ContainsFunc(x.doc.Runs, func(e runSpec) bool { return run.Mode(e.Mode) == run.Live }))
 	if s.Protocol == "zab" && x.runsRaft() && valueAt(tree, "timeouts") != "matched" { // a tick cannot match several timeouts
 		cell.Settings.Nodes = withoutRaftTimeouts(cell.Settings.Nodes)
 	}
 	unsupported := append(v.checkSupported(cell.World(), s), v.checkIgnoredKeys(s, cell.Swept)...)
-	v.checkPlaces(facts)
+	v.checkPlaces(dr.facts)
 	if valueAt(tree, "cluster.shuffle") == true && s.Protocol == "zab" && cell.Mode == run.Live {
 		v.warnIgnored("cluster.shuffle", "has no effect on live "+s.Name+": its servers keep their IDs")
 	}
@@ -202,9 +213,8 @@ func (x *expansion) finishCell(cell *run.Cell, dr *draft, path string) {
 }
 
 // forwardsReads reports whether each server of a system accepts reads of mode "readindex", whatever the settings are.
-func (x *expansion) forwardsReads(s *run.System) bool {
-	facts := x.factsOf(s)
-	return facts.Forwards && facts.Product != nil && s.Protocol == "raft"
+func forwardsReads(s *catalog.System) bool {
+	return s.Forwards && s.Product != nil && s.Protocol == "raft"
 }
 
 // sweepsReadModes reports whether key is a swept read mode. No two protocols have the same modes, so such a sweep asks for those

@@ -130,7 +130,7 @@ func (b *schemaBuilder) value(f field, t reflect.Type, name string) *shape {
 	case t == reflect.TypeFor[fault.Kind]():
 		return &shape{Type: "string", Enum: validValues(t)}
 	case t == reflect.TypeFor[fault.Target](): // the first alternative only lets editors offer the names
-		return &shape{AnyOf: []*shape{{Enum: validValues(t)}, {Type: []string{"string", "array"}, Items: serverShape()}}}
+		return &shape{AnyOf: []*shape{{Enum: validValues(t)}, {Type: []string{"string", "array"}, Items: serverShape()}, serverShape()}}
 	case t == reflect.TypeFor[protocols.NodeID]():
 		return serverShape()
 	case isText(t):
@@ -141,7 +141,9 @@ func (b *schemaBuilder) value(f field, t reflect.Type, name string) *shape {
 		return &shape{Type: "object", Others: scalarShape(field{}, t.Elem())}
 	case t.Kind() == reflect.Slice:
 		s := &shape{Type: "array", Items: b.value(f, t.Elem(), name)}
-		if acceptsOneName(f, t, name) {
+		if t.Elem() == reflect.TypeFor[protocols.NodeID]() {
+			return &shape{AnyOf: []*shape{s, serverShape()}}
+		} else if acceptsOneName(f, t, name) {
 			s.Type = []string{"array", "string"}
 		} else if acceptsOneNumber(t) {
 			s.Type = []string{"array", fmt.Sprint(s.Items.Type)}

@@ -62,21 +62,19 @@ func Counters(s *Scenario) (columns []string) {
 }
 
 // addRegistered adds the registered systems that --systems names and the file does not. Such a system joins
-// each [[run]] of raft, or of zab if that is its protocol. The result has their names.
-func (x *expansion) addRegistered() (joined []string) {
+// each [[run]] of raft, or of zab if that is its protocol.
+func (x *expansion) addRegistered() {
 	for _, name := range slices.Concat(x.o.Systems, x.o.added) {
 		if registry.Lookup(name) == nil || slices.ContainsFunc(x.doc.Runs, func(e runSpec) bool { return slices.Contains(e.Systems, name) }) {
 			continue
 		}
 		s := lookupSystem(name)
-		joined = append(joined, name)
 		for i := range x.doc.Runs {
 			if e := &x.doc.Runs[i]; slices.Contains(e.Systems, s.Protocol) && slices.Contains(s.Modes, run.Mode(e.Mode)) {
 				e.Systems = append(e.Systems, name)
 			}
 		}
 	}
-	return joined
 }
 
 // Unfiltered returns options that select all cells. They keep the registered systems that o adds to a file.

@@ -24,7 +24,9 @@ type document struct {
 	Claims   []string           `toml:"claims" example:"[\"R3\"]" doc:"[claims](../verdicts.md#your-own-claims) that the experiment tests: your own, such as H1, or the built-in R1-R11, D1-D5, E1-E6"`
 	Minutes  float64            `toml:"minutes" doc:"approximate duration on two cores; for information only"`
 	Seed     uint64             `toml:"seed" default:"1" doc:"random seed for all trials"`
-	Runs     []runSpec          `toml:"run" doc:"systems to run. Without this section, raft and zab run in the simulator"`
+	Systems  []string           `toml:"systems" example:"[\"raft\", \"zab\"]" doc:"[systems](systems.md) of each [[run]] that names none; default: raft and zab"`
+	Trials   int                `toml:"trials" example:"1000" least:"1" doc:"trials per cell of each [[run]] that gives no number; default: see [[run]]"`
+	Runs     []runSpec          `toml:"run" doc:"what to run, and in which mode. Without this section, the systems run in the simulator"`
 	Programs []declared.Program `toml:"system" doc:"a [server program](programs.md) that live runs can name in systems. It starts only with --allow-commands"`
 	variableKeys
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". A case runs with the systems that use one of its keys, or with all if it has none"`
@@ -39,7 +41,7 @@ type document struct {
 // section for each product.
 type variableKeys struct {
 	// Conditions is not one of the settings, because it only stands for some of them.
-	Conditions string `toml:"conditions" default:"equal" oneof:"given,equal" doc:"\"equal\": the systems get [equal timeouts, clients and placement](../scenarios.md#defaults), unless a key says otherwise. \"given\": each system has its own defaults."`
+	Conditions string `toml:"conditions" default:"equal" oneof:"given,equal" doc:"\"equal\": each cell gets [conditions that favour no system](../scenarios.md#equal-conditions), unless a key says otherwise. \"given\": each system has its own defaults."`
 	settings.Settings
 }
 
@@ -47,7 +49,7 @@ type variableKeys struct {
 type runSpec struct {
 	Mode        string   `toml:"mode" default:"sim" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": built-in scripts of messages and timeouts; other sections do not affect them."`
 	Systems     []string `toml:"systems" example:"[\"raft\", \"zab\"]" doc:"[systems](systems.md) to run"`
-	Trials      int      `toml:"trials" example:"1000" least:"1" doc:"trials per cell (a combination of mode, system, case and swept values); 1 for conversations. Default: 500 in the simulator, 100 with probes, 20 with observe or a workload, and 10 for a closed loop or a live run"`
+	Trials      int      `toml:"trials" example:"1000" least:"1" doc:"trials per cell (a combination of mode, system, case and swept values); 1 for conversations. Default: as at the top of the file, or else 500 in the simulator, 100 with probes, 20 with a workload or an observed fault, and 10 for a closed loop or a live run"`
 	Quick       *int     `toml:"quick" least:"0" doc:"trials per cell with --tier quick; 0: run only in the full tier; default: same as trials"`
 	Cases       []string `toml:"cases" example:"[\"crash\"]" doc:"names of the cases to run; for conversations, names of the files without .txt; default: all"`
 	Unsupported string   `toml:"unsupported" oneof:"skip" doc:"\"skip\": skip cells with a setting that the system does not support, and list them in the manifest; default: this is an error, except for a swept workload.read_mode"`
@@ -118,7 +120,7 @@ func fieldsOf(t reflect.Type) []field {
 		case t == figureType && x.doc == "":
 			x.doc = figure.Docs[name]
 		case t == runSpecType && name == "systems":
-			x.doc += ": " + strings.Join(systemNames(), ", ") + ". Default: raft and zab."
+			x.doc += ": " + strings.Join(systemNames(), ", ") + ". Default: as at the top of the file."
 		case name == "columns":
 			x.oneof, x.unlisted = results.ColumnsIn("columns"), automaticColumns()
 		}

@@ -64,6 +64,9 @@ func suggestKey(section, sectionPath, name string) string {
 		case k.section == "":
 			return k.name + ", which belongs above the first [section]"
 		}
+		if f, _ := lookup(documentType, k.section); f.typ != nil && isList(f.typ) { // a dotted key would make it a plain section
+			return k.name + " in a [[" + k.section + "]] section"
+		}
 		return join(k.section, k.name)
 	}
 	folded := foldName(name)

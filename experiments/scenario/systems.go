@@ -62,7 +62,7 @@ func affects(path string, s *run.System, e *runSpec) bool {
 	live := run.Mode(e.Mode) == run.Live
 	switch section {
 	case "raft":
-		if path == "raft.commit_timeout" {
+		if path == "raft.commit_timeout" || path == "raft.leader_lease_timeout" {
 			return s.Name == "hashicorp"
 		}
 		return s.Protocol == section && (path != "raft.commit_notice" || s.Product == "")
@@ -175,4 +175,9 @@ func (x *expansion) warnUnused() {
 			x.f.r.warn(c.at, fmt.Sprintf("%q does not run: no system uses its keys in any mode that this scenario runs", c.name))
 		}
 	}
+}
+
+// systemsIn returns the names of the systems that run in a mode.
+func systemsIn(mode run.Mode) []string {
+	return slices.DeleteFunc(systemNames(), func(name string) bool { return !slices.Contains(lookupSystem(name).Modes, mode) })
 }

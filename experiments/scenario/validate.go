@@ -104,9 +104,6 @@ func (v *validator) check() {
 	v.checkAbsent()
 	v.checkLeader()
 	v.checkFirstLeader()
-	for i := range s.Links {
-		v.checkLink(element("link", i), &s.Links[i])
-	}
 	v.checkNodes()
 	v.checkFaults()
 	v.checkRequests()
@@ -116,11 +113,11 @@ func (v *validator) check() {
 // limit. All faults and requests must start before the observation ends.
 func (v *validator) checkObserve() {
 	s := v.s
+	if s.Observe == 0 && v.isSet("observe") && v.d.isValid("observe") && settings.HasClients(s) {
+		v.fail("observe", `leaves no time for the clients; use a longer time, such as "5s", or remove it`)
+	}
 	if s.Observe == 0 || !v.d.isValid("observe") {
 		return
-	}
-	if !v.isSet("fault") && !v.isSet("request") && s.Workload.Clients == 0 && v.d.isValid("workload") {
-		v.fail("observe", "begins with the first fault, but there is none; add a [[fault]], a [workload] or a [[request]], or remove it")
 	}
 	if !v.d.isValid("fault") || !v.d.isValid("limit") {
 		return
@@ -202,10 +199,15 @@ func (v *validator) checkBandwidth(path string, x *float64) {
 // minQuota is the smallest CPU quota that Linux accepts, in cores: 1 ms in each period of 10 ms.
 const minQuota = 0.1
 
-// checkQuota checks that the kernel accepts the CPU limit of live servers.
-func (v *validator) checkQuota() {
-	batches := v.s.CPU.Request+v.s.CPU.Entry+v.s.CPU.IO+v.s.CPU.Syscall+v.s.CPU.Kilobyte > 0
-	if q := v.s.CPU.Quota; v.d.isValid("cpu.quota") && (v.world.Mode == run.Live || batches) && q != 0 && q < minQuota {
+// checkQuota checks that the kernel accepts the CPU limit of live servers, and that the limit can have an effect.
+func (v *validator) checkQuota(runsLive bool) {
+	switch q := v.s.CPU.Quota; {
+	case q == 0 || !v.d.isValid("cpu.quota"):
+	case v.world.Mode != run.Live && !settings.WorksInBatches(&v.s.CPU):
+		if !runsLive {
+			v.r.warn(v.originOf("cpu.quota"), `has no effect on simulated servers without CPU costs; try cpu.costs = "fitted"`)
+		}
+	case q < minQuota:
 		v.fail("cpu.quota", "%g is below the minimum of %g cores; use %g or more", q, minQuota, minQuota)
 	}
 }

@@ -3,7 +3,6 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -20,9 +19,7 @@ func (v *validator) checkWorkload() {
 	if !v.d.isValid("workload") || w.Clients == 0 {
 		return
 	}
-	if w.Rate < 0 || math.IsInf(w.Rate, 0) || w.Rate > maxRate {
-		v.fail("workload.rate", "%g is not a valid rate; use operations per second, up to %g, or remove it for a closed loop", w.Rate, maxRate)
-	}
+	v.checkRates()
 	if w.Rate == 0 && w.Arrivals != "" {
 		v.fail("workload.arrivals", "applies only to an open loop; set rate, or remove it")
 	}
@@ -56,6 +53,17 @@ func (v *validator) checkWorkload() {
 	}
 }
 
+// checkRates blames the most specific key, because the total follows from the two others.
+func (v *validator) checkRates() {
+	keys := slices.DeleteFunc([]string{"workload.write_rate", "workload.read_rate"}, func(key string) bool { return !v.isSet(key) })
+	switch w := &v.s.Workload; {
+	case len(keys) > 0 && !(w.Rate > 0 && w.Rate <= maxRate && w.Reads >= 0 && w.Reads <= 1):
+		v.fail(keys[0], "is not a valid rate; reads and writes together must be above 0 and at most %g per second, and neither negative", maxRate)
+	case w.Rate < 0 || w.Rate > maxRate:
+		v.fail("workload.rate", "%g is not a valid rate; use operations per second, up to %g, or remove it for a closed loop", w.Rate, maxRate)
+	}
+}
+
 // hasReads reports whether the file, a flag, a case, a run or a swept value makes clients read.
 func (x *expansion) hasReads() bool {
 	const key = "workload.reads"
@@ -80,7 +88,7 @@ func (v *validator) checkNewcomers() {
 	displaces := func(f settings.FaultSpec) bool {
 		return f.Kind != fault.Add && f.Kind != fault.Start || f.Target.Who == fault.Leader
 	}
-	move := !s.Workload.Stay && (strings.HasPrefix(place, "nearest") || slices.ContainsFunc(s.Faults, displaces))
+	move := !s.Workload.Stay && (s.Workload.Rebalance || strings.HasPrefix(place, "nearest") || slices.ContainsFunc(s.Faults, displaces))
 	for i, f := range s.Faults {
 		isNew := f.Kind == fault.Add && (f.Target.Who == fault.Spare || int(f.Target.Node) > c.Voters+c.Observers)
 		why, remedy := "clients move only if their server fails or leaves", `add it with role = "observer" as the only observer, and write attach = "observers" in [readers]`
@@ -102,7 +110,7 @@ func (v *validator) checkPlaces(facts *catalog.System) {
 	if place := s.Writers.Attach; place != "" && place != "leader" && !forwards {
 		v.warnIgnored("writers.attach", "has no effect on "+facts.Name+": it does not forward writes, so its writers connect to the leader")
 	}
-	if s.Workload.Monotonic != nil && v.world.Mode == run.Live && catalog.RunsZooKeeper(facts.Name) {
+	if m := s.Workload.Monotonic; m != nil && !*m && v.world.Mode == run.Live && catalog.RunsZooKeeper(facts.Name) {
 		v.r.warn(v.originOf("workload.monotonic"), "has no effect on live "+facts.Name+": its servers decide this themselves")
 	}
 	v.checkNewcomers()

@@ -26,6 +26,7 @@ title = "Silent failures of %s"
 question = "Does a failover take as long as predicted?"
 minutes = %.1f
 seed = 1
+conditions = "given"
 
 [[run]]
 mode = "live"

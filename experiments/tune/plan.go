@@ -203,6 +203,8 @@ title = "%s of %s"
 question = %q
 minutes = %.2g
 seed = 1
+conditions = "given"
+cpu.costs = "given"
 `
 
 const scenarioFigure = `

@@ -8,6 +8,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
+	"raftzab/raft"
 )
 
 // A product is a value of the flag --for.
@@ -60,11 +61,16 @@ func (s setting) tick() time.Duration { return 2 * s.heartbeat }
 
 // defaultSetting returns the setting that the product has without a configuration.
 func (p *product) defaultSetting() setting {
-	d := catalog.Of(p.name).Defaults
-	if p.isZab() {
+	switch d := catalog.Of(p.name).Defaults; {
+	case p.isZab(): // as a library, our Zab has the defaults of ZooKeeper
+		d = catalog.Of("zookeeper").Defaults
 		return zabSetting(d.Tick, d.SyncLimit, d.InitLimit)
+	case p.name == "raft":
+		c := raft.Default()
+		return setting{timeout: time.Duration(c.ElectionTimeout.Min), heartbeat: time.Duration(c.Heartbeat)}
+	default:
+		return setting{timeout: d.ElectionMin, heartbeat: d.Heartbeat}
 	}
-	return setting{timeout: d.ElectionMin, heartbeat: cmp.Or(d.Heartbeat, d.ElectionMin/2)} // our Raft as in raft.Default
 }
 
 // timeouts lists the candidates, in ms. All products accept them.

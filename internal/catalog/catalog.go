@@ -42,7 +42,7 @@ type System struct {
 	// Lacks has the reason for each optional feature that the system lacks. The features have the names of scenario keys.
 	Lacks map[string]string
 
-	Defaults  Timeouts  // values for timeouts = "defaults"
+	Defaults  Timeouts  // its own timeouts
 	Heartbeat Heartbeat // how a Raft system gets its heartbeat interval
 	Forwards  bool      // any server accepts a write and forwards it to the leader
 	Look      Look

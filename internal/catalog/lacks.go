@@ -61,7 +61,6 @@ var consulServerLacks = func() map[string]string {
 }()
 
 var zookeeperLacks = map[string]string{
-	"workload.monotonic":       "its clients have a separate connection to each server here",
 	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
 	"zab.sync":                 "it has one kind of sync",
 	"node":                     noNodes,

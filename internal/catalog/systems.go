@@ -16,7 +16,7 @@ var systems = []*System{
 		About:    "our Raft",
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(SimulatedFaults)},
 		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Transfer, fault.Disk, fault.Clock)), Proxy: true},
-		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms}, // the Raft paper
+		Defaults: Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // like etcd and hashicorp/raft
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
@@ -24,8 +24,9 @@ var systems = []*System{
 		About:    "our Zab",
 		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: withChanges(machineFaults)},
 		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withChanges(withProcessFaults(fault.Stop, fault.Disk, fault.Clock)), Proxy: true},
-		Defaults: zooSampleCfg, Forwards: true,
-		Look: Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
+		Defaults: Timeouts{Tick: 300 * ms, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * ms}, // the mean of our Raft's timeout
+		Forwards: true,
+		Look:     Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
 	},
 	{
 		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd, Lacks: etcdLacks,

@@ -19,7 +19,7 @@ import (
 
 // Format is the version of the results that this program writes. It increases with each change of their meaning, and with each
 // correction. The manifest records it as "format", and run.json as "corrections".
-const Format = 21
+const Format = 22
 
 // The formats of the releases. Format13 is that of version 1.3.
 const (
@@ -33,6 +33,7 @@ const (
 	Format17 = 15
 	Format18 = 17
 	Format20 = 19
+	Format30 = 22
 )
 
 // upgrades is ordered by format. A step adds what results lack if they are older than its format. It must leave newer cells
@@ -64,11 +65,14 @@ func keepWindowsOfFewReads(d *Data) {
 // KeysWithLaterDefaults returns the last parts of the keys whose defaults have changed since the results were written. Today's
 // built-in scenarios write them out.
 func (m *Manifest) KeysWithLaterDefaults() []string {
-	if m.Format >= Format20 {
-		return nil
+	var keys string
+	if m.Format < Format20 {
+		keys = "await_recovery delay heartbeats interval leader_only near return rto_max shared_cores ticks warm_jvm "
 	}
-	return strings.Fields(`await_recovery conditions costs delay election_timeout heartbeats interval leader_only leave_dead near
-		return rto_max shared_cores shuffle ticks warm_jvm`)
+	if m.Format < Format30 {
+		keys += "conditions costs election_timeout leader_lease_timeout leave_dead monotonic observe reads rebalance shuffle tick"
+	}
+	return strings.Fields(keys)
 }
 
 func (d *Data) upgrade() {

@@ -21,10 +21,11 @@ func HasUnevenReaders(s *Settings) bool {
 // Asymmetry says why it matters which voter leads, or returns "".
 func Asymmetry(s *Settings) string {
 	isVoter := func(id protocols.NodeID) bool { return int(id) <= s.Cluster.Voters }
-	namesVoter := func(f FaultSpec) bool {
-		hitsAllAlike := f.Groups == nil && f.To.Named() == nil && len(s.Cluster.PossibleLeaders(f.Target)) == s.Cluster.Voters
-		return !hitsAllAlike && slices.ContainsFunc(namedServers(f), isVoter)
+	singlesOut := func(ids []protocols.NodeID) bool {
+		voters := len(slices.DeleteFunc(slices.Clone(ids), func(id protocols.NodeID) bool { return !isVoter(id) }))
+		return 0 < voters && voters < s.Cluster.Voters
 	}
+	namesVoter := func(f FaultSpec) bool { return slices.ContainsFunc(namedServers(f), singlesOut) }
 	switch {
 	case PlacesDiffer(s):
 		return "Network links differ between servers"
@@ -36,15 +37,15 @@ func Asymmetry(s *Settings) string {
 	return ""
 }
 
-// namedServers returns the servers that a fault hits whatever their roles are. An absent server is not the leader in any system.
-func namedServers(f FaultSpec) (ids []protocols.NodeID) {
+// namedServers returns the lists of servers that a fault hits whatever their roles are. An absent server is never the leader.
+func namedServers(f FaultSpec) (lists [][]protocols.NodeID) {
 	if f.Kind == fault.Start {
 		return nil
 	}
 	if f.Target.Who == fault.Nobody { // with a target, the numbers in the groups stand for roles
-		ids = slices.Concat(f.Groups...)
+		lists = slices.Clone(f.Groups)
 	}
-	return slices.Concat(ids, f.Target.Named(), f.From.Named(), f.To.Named())
+	return append(lists, f.Target.Named(), f.From.Named(), f.To.Named())
 }
 
 // PlacesDiffer reports whether the voters have different links to the other servers, or to the clients.

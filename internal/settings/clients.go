@@ -8,12 +8,27 @@ import (
 
 // These defaults depend on other keys, so no tag can give them.
 const (
-	DefaultRequestTimeout = Duration(time.Second)     // of workload.timeout
+	DefaultRequestTimeout = Duration(time.Second)     // the least default of workload.timeout
 	DefaultDeadline       = Duration(5 * time.Second) // of clients.deadline, as in etcdctl
 )
 
 // ClientLead is the time by which clients start before the end of the warm-up, because live clients need time to connect.
 const ClientLead = 300 * time.Millisecond
+
+// HasClients reports whether a cell has a workload or single requests.
+func HasClients(s *Settings) bool { return s.Workload.Clients > 0 || len(s.Requests) > 0 }
+
+// TimeToReply returns a value for workload.timeout that the requests to a healthy cluster meet. A request can also wait for a
+// connection, a redirect or an earlier fsync, so a timeout just above the latency is not enough.
+func TimeToReply(s *Settings) Duration {
+	return max(DefaultRequestTimeout, Duration((5*writeLatency(s) + time.Second - 1).Truncate(time.Second)))
+}
+
+// writeLatency returns how long the most distant client waits for a write to an idle, healthy cluster.
+func writeLatency(s *Settings) time.Duration {
+	client := slices.Max(slices.Concat(s.RoundTrips(s.Writers), s.RoundTrips(s.Readers)))
+	return time.Duration(client) + QuorumRoundTrip(s) + Mean(&s.Disk.Fsync)
+}
 
 // HasClosedLoop reports whether each client of the workload waits for a reply before it sends its next request.
 func HasClosedLoop(s *Settings) bool { return s.Workload.Clients > 0 && s.Workload.Rate == 0 }

@@ -10,7 +10,8 @@
 //	asymmetry.go   whether it matters which voter leads
 //	catch_up.go    what a returning server has missed
 //	reuse.go       whether live trials can share a cluster
-//	conditions.go  the keys that conditions = "equal" stands for
+//	fault_end.go   when a fault ends
+//	observe.go     how long a trial must last
 //	decode.go      the settings in a manifest
 //	keys.go        the same as texts, by their keys
 package settings

@@ -42,30 +42,17 @@ func OnlyKillsLeader(s *Settings) bool {
 // OnlyLosesLeader reports whether the only fault takes the leader out of the cluster for good. One election is then the whole story.
 func OnlyLosesLeader(s *Settings) bool { return failsOnlyLeader(s) && s.Faults[0].For == 0 }
 
-// StudiesElection reports whether a trial's election is a result. A trial that only observes a healthy cluster has an election
-// too, but that is merely its start.
-func StudiesElection(s *Settings) bool { return len(s.Faults) > 0 || s.Observe == 0 }
+// IsUndisturbed reports whether the servers of a trial meet neither faults nor clients, apart from probes.
+func IsUndisturbed(s *Settings) bool { return len(s.Faults) == 0 && !HasClients(s) }
+
+// StudiesElection reports whether a trial's election is a result. A trial that only serves clients has an election too, but
+// that is merely its start.
+func StudiesElection(s *Settings) bool { return len(s.Faults) > 0 || !HasClients(s) }
 
 // IsPartial reports whether a partition leaves a way between its groups: a server in two of them, or one direction of a link.
 func IsPartial(f *FaultSpec) bool {
 	servers := slices.Sorted(slices.Values(slices.Concat(f.Groups...)))
 	return f.OneWay || len(servers) > len(slices.Compact(servers))
-}
-
-// LongestFault returns for how long one of the matching faults lasts at most. It leaves out those that are never repaired.
-func LongestFault(s *Settings, match func(FaultSpec) bool) (longest time.Duration) {
-	for _, f := range s.Faults {
-		if !match(f) {
-			continue
-		}
-		longest = max(longest, time.Duration(f.For))
-		for _, later := range s.Faults {
-			if f.For == 0 && IsRepair(later) {
-				longest = max(longest, Mean(&later.At)-Mean(&f.At))
-			}
-		}
-	}
-	return longest
 }
 
 // IsRepair reports whether a fault helps the cluster. A new member does so too, because it can replace a failed server.
@@ -78,7 +65,14 @@ func StartsServer(f FaultSpec) bool {
 
 // MeasuresFirstElection reports whether the first election is the subject of a trial, so that no key may arrange it.
 func MeasuresFirstElection(s *Settings) bool {
-	return len(s.Faults) == 0 && s.Observe == 0 || !s.Cluster.StartsWithMajority()
+	return IsUndisturbed(s) || !s.Cluster.StartsWithMajority()
+}
+
+// ArrangesFirstElection reports whether a cell measures the first election of a protocol, or has its own way to decide it.
+func ArrangesFirstElection(s *Settings, protocol string) bool {
+	favours := func(n Node) bool { return n.Timeout != Range{} || n.Term > 0 }
+	choosesForZab := protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody
+	return choosesForZab || MeasuresFirstElection(s) || slices.ContainsFunc(s.Nodes, favours)
 }
 
 // HasLinkFault reports whether a fault can hit the links between servers. No such fault affects the links of clients.

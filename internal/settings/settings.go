@@ -17,10 +17,10 @@ import (
 // the reference of all keys. Manifests store the settings as JSON under the names of the fields, so these names never change.
 // keys.go explains the tags "only", "else" and "caption".
 type Settings struct {
-	Timeouts string   `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": as in [raft] and [zab], or else each system's own. \"matched\": Zab's timeout is the mean of Raft's. \"defaults\": each system's own, such as 1-2 s for etcd and 10 s for zookeeper. A product's section, such as [etcd], overrides all three. Default: the systems [share a timeout](../scenarios.md#defaults); \"given\" if conditions is \"given\"."`
+	Timeouts string   `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": as in [raft] and [zab], or else each system's own. \"matched\": Zab's timeout is the mean of Raft's. \"defaults\": each system's own, such as 1-2 s for etcd and 10 s for zookeeper. A product's section, such as [etcd], overrides all three. Default: \"matched\" for a Zab system that [follows raft.election_timeout](../scenarios.md#timeouts); otherwise \"given\"."`
 	Warmup   Duration `toml:"warmup" default:"1s" doc:"unmeasured, fault-free time at the start of a trial. Without this key, a trial [waits longer](../measurement.md#the-start-of-a-trial) if the cluster is not serving yet."`
 	Limit    Duration `toml:"limit" default:"60s" least:"1ms" doc:"simulated or real time after which a trial is censored; default: 60s, or more if the faults, the recovery or observe need it"`
-	Observe  Duration `toml:"observe" json:",omitzero" least:"1ms" doc:"time for which a trial is measured after the first fault, or else after the warm-up. Default: [long enough](../scenarios.md#defaults) for the faults and the recovery if anything needs it; otherwise see await_recovery."`
+	Observe  Duration `toml:"observe" json:",omitzero" doc:"time for which a trial is measured after the first fault, or else after the warm-up. \"0s\": no such period, so a trial without faults ends with its first leader. Default: [long enough](../scenarios.md#defaults) for the cell's faults and clients, and 30 s without either; for faults without clients, see await_recovery."`
 
 	AwaitRecovery bool `toml:"await_recovery" json:",omitzero" default:"true" doc:"without observe, a trial lasts until all faults are over, and the cluster has recovered or has lost its majority for good. false: it ends with the first new leader. Default: true, unless one election is the whole trial."`
 
@@ -67,8 +67,8 @@ type Cluster struct {
 	Behind          int                `toml:"behind" default:"0" least:"0" most:"15" doc:"number of random followers whose logs are too short to win when the fault hits the leader; for simulated raft, etcd and etcd-server"`
 	Absent          []protocols.NodeID `toml:"absent" json:",omitzero" example:"[4]" doc:"servers that do not run until a fault of kind start. Live: fewer than half of the voters."`
 	Regions         []string           `toml:"regions" json:",omitzero" example:"[\"us\", \"us\", \"eu\"]" doc:"region of each server, in ID order. Keys that name servers then accept regions. See [Scenarios](../scenarios.md#your-own-network)."`
-	Leader          fault.Target       `toml:"leader" json:",omitzero" example:"\"node:2\"" doc:"the voter that leads when clients and faults begin, such as \"node:2\", a region, or \"random\". It has no advantage in later elections. Default: \"random\" if systems are compared and the servers differ; otherwise any server in Raft, and usually the highest ID in Zab."`
-	Shuffle         bool               `toml:"shuffle" json:",omitzero" doc:"simulated Zab systems break ties as if each trial numbered the servers at random. Default: true if Raft is compared with Zab across regions, the file names no server, and no Zab system runs live."`
+	Leader          fault.Target       `toml:"leader" json:",omitzero" example:"\"node:2\"" doc:"the voter that leads when clients and faults begin, such as 2, a region, or \"random\". It has no advantage in later elections. Default: \"random\" if the servers differ and the system can be steered; otherwise any server in Raft, and usually the highest ID in Zab."`
+	Shuffle         bool               `toml:"shuffle" json:",omitzero" doc:"simulated Zab systems break ties as if each trial numbered the servers at random. Default: true if the servers' links differ, unless the cell singles out a server."`
 	LeaderFirst     bool               `toml:"leader_first" json:",omitzero" doc:"in faults, server 1 stands for the server that leads when the first fault is due. The two servers swap IDs for the whole trial."`
 	SnapshotEntries int                `toml:"snapshot_entries" json:",omitzero" default:"0" least:"0" doc:"entries between two snapshots; 0: no snapshots"`
 }
@@ -76,13 +76,13 @@ type Cluster struct {
 // Network describes the links between servers. In live runs it configures the software switch, which acts on
 // packets below TCP.
 type Network struct {
-	Delay     random.Distribution `toml:"delay" default:"uniform(4ms, 6ms)" doc:"one-way delay of each message"`
+	Delay     random.Distribution `toml:"delay" default:"uniform(4ms, 6ms)" doc:"one-way delay of each message; default: uniform(4ms, 6ms); with regions, 200us, as the delay within a region"`
 	Loss      float64             `toml:"loss" unit:"probability" doc:"packet loss probability, below 1; streams retransmit, so they see a loss as a delay; default: 0, or the measured loss if delay comes from ping output"`
 	Channel   string              `toml:"channel" json:",omitzero" default:"stream" oneof:"stream,datagram" doc:"links between servers behave like TCP (\"stream\") or UDP (\"datagram\", for simulated raft and etcd). Clients always use streams."`
 	Duplicate float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"probability that a packet arrives twice; in the simulator, only for datagrams"`
 	Reorder   float64             `toml:"reorder" json:",omitzero" unit:"probability" doc:"probability that a packet is held back by an extra 1 to 5 times the delay; in the simulator, only for datagrams"`
 	Bandwidth float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"bits per second in each direction of each link between servers, and to clients unless [clients] has a delay. Up to 256 KiB of packets (simulated: datagrams) are queued, and the rest dropped. 0: no limit."`
-	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"[file](files.md) with the round-trip times between the regions of cluster.regions. Each direction takes half. Where the file has no value, delay applies."`
+	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"[file](files.md) with the round-trip times between the regions of cluster.regions. Each direction takes half. Within a region, delay applies unless the file has a value."`
 	RTOMin    Duration            `toml:"rto_min" default:"200ms" least:"1us" doc:"minimum by which a stream's retransmission timeout exceeds a round trip; it doubles with each consecutive timeout"`
 	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"cap on TCP's retransmission back-off, also in [live runs](../live.md#tcps-back-off)"`
 }
@@ -92,7 +92,7 @@ type Link struct {
 	From      []protocols.NodeID   `toml:"from" required:"true" doc:"senders"`
 	To        []protocols.NodeID   `toml:"to" required:"true" doc:"receivers"`
 	Both      bool                 `toml:"both" json:",omitzero" doc:"applies in both directions"`
-	Delay     *random.Distribution `toml:"delay" doc:"one-way delay; default: as in [network]"`
+	Delay     *random.Distribution `toml:"delay" doc:"one-way delay; default: as in network.rtt or an earlier link, or else as in [network]"`
 	Loss      *float64             `toml:"loss" unit:"probability" doc:"probability that a packet is lost; default: as in [network]"`
 	Duplicate *float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"probability that a packet arrives twice; default: as in [network]"`
 	Reorder   *float64             `toml:"reorder" json:",omitzero" unit:"probability" doc:"probability that a packet is late; default: as in [network]"`
@@ -124,12 +124,12 @@ type Clients struct {
 
 // Disk describes the simulated disks.
 type Disk struct {
-	Fsync random.Distribution `toml:"fsync" default:"constant(0s)" doc:"duration of one fsync; writes that arrive in the meantime share the next one; default: no time, or 500us with fitted cpu.costs"`
+	Fsync random.Distribution `toml:"fsync" default:"constant(0s)" doc:"duration of one fsync; writes that arrive in the meantime share the next one; default: 500us with fitted cpu.costs, and so with a workload; otherwise no time"`
 }
 
 // CPU describes the machines' processors.
 type CPU struct {
-	Costs    string              `toml:"costs" json:"-" oneof:"fitted,given" doc:"\"fitted\": request, entry, io, syscall and kilobyte default to the [costs of our live servers](../simulation.md#cpu-model), and disk.fsync to the 500us that they assume. \"given\": they default to no time. Default: \"fitted\" for a closed loop, or if one of these five is set, provided that all simulated systems accept them."`
+	Costs    string              `toml:"costs" json:"-" oneof:"fitted,given" doc:"\"fitted\": request, entry, io, syscall and kilobyte default to the [costs of our live servers](../simulation.md#cpu-model), and disk.fsync to the 500us that they assume. \"given\": they default to no time. A system that cannot have these costs, such as hashicorp, gets only the fsync. Default: \"fitted\" with a workload, or if one of these five is set, unless message is."`
 	Request  Duration            `toml:"request" json:",omitzero" caption:"CPU time per request" example:"\"20us\"" doc:"CPU time for a client's request and its reply. With this or one of the next four costs, a simulated server has one core and [works in batches](../simulation.md#cpu-model). Not for hashicorp. Default: see costs."`
 	Entry    Duration            `toml:"entry" json:",omitzero" caption:"CPU time per entry" example:"\"2us\"" doc:"CPU time for each entry that a server sends, receives, or writes to its log. Default: see costs."`
 	IO       Duration            `toml:"io" json:",omitzero" caption:"CPU time per I/O" example:"\"50us\"" doc:"CPU time for one batched send, receive or disk write. Default: see costs."`
@@ -149,18 +149,19 @@ func HasCosts(c *CPU) bool { return WorksInBatches(c) || c.Message > 0 }
 
 // Raft holds the timeouts and options of the Raft systems.
 type Raft struct {
-	ElectionTimeout  Range    `toml:"election_timeout" default:"150ms-300ms" least:"1us" doc:"each timeout is chosen uniformly from this range; etcd's --election-timeout=1000 is 1s-2s; default: [shared by all systems](../scenarios.md#defaults); by itself, raft has 150ms-300ms and a product its own"`
+	ElectionTimeout  Range    `toml:"election_timeout" example:"\"150ms-300ms\"" least:"1us" doc:"each timeout is chosen uniformly from this range; etcd's --election-timeout=1000 is 1s-2s. In [raft], it asks for [one timeout in all systems](../scenarios.md#timeouts). Default: none, so each system has [its own](systems.md)."`
 	Heartbeat        Duration `toml:"heartbeat" least:"1us" doc:"the leader's heartbeat interval; hashicorp and consul-server derive their own; default: see heartbeats"`
 	Heartbeats       int      `toml:"heartbeats" json:"-" default:"10" least:"2" most:"1000" doc:"without heartbeat: heartbeats per minimum election timeout"`
 	Ticks            bool     `toml:"ticks" json:",omitzero" only:"etcd" else:"it has no choice of timers; set this key in [etcd]" doc:"timeouts count whole heartbeat intervals from a random phase, as in real etcd; needs a timeout from T to 2T. For etcd; etcd-server always counts ticks, and rejects the key. false: exact timers, as in raft. Default: true if the timeout allows it."`
 	CandidateTimeout Range    `toml:"candidate_timeout" json:",omitzero" only:"raft,hashicorp" else:"it has one timeout for followers and candidates" least:"1us" doc:"how long a candidate waits for votes; for raft and hashicorp; default: as election_timeout"`
 	Disconnect       Range    `toml:"disconnect_timeout" json:",omitzero" only:"raft" else:"its followers ignore closed connections" least:"1us" example:"\"1ms-50ms\"" doc:"a follower whose connection to the leader closes starts an election after this time; with leases, the time counts from the end of the minimum election timeout. Without prevote, a reset of one connection can then depose a healthy leader. For raft. Default: followers ignore closed connections."`
 	PreVote          *bool    `toml:"prevote" json:",omitzero" doc:"a server asks whether it would get a majority before it raises its term; not for consul-server; default: true for hashicorp and etcd-server, otherwise false"`
-	CheckQuorum      *bool    `toml:"check_quorum" json:",omitzero" doc:"a leader steps down if it has not heard from a majority, and servers that hear from a leader ignore vote requests; default: false; always true for hashicorp, etcd-server and consul-server"`
+	CheckQuorum      *bool    `toml:"check_quorum" json:",omitzero" doc:"a leader steps down if it has not heard from a majority, and servers that hear from a leader ignore vote requests; default: true for lease reads, otherwise false; always true for hashicorp, etcd-server and consul-server"`
 	Forward          bool     `toml:"forward" json:",omitzero" only:"etcd,etcd-server,consul-server" else:"only its leader takes writes and linearizable reads here; set this key in [etcd]" doc:"followers forward writes and readindex reads to the leader. For etcd; etcd-server and consul-server always forward. In etcd, a request that cannot reach a leader waits until its client gives up, or fails when its server finds a leader. Default: etcd followers reject both."`
-	ClockDrift       float64  `toml:"clock_drift" json:",omitzero" only:"raft" else:"it has no lease reads here" example:"0.01" doc:"maximum drift of a server's clock, below 1, as assumed by leases; 0 switches leases off; requires check_quorum; for raft"`
+	ClockDrift       float64  `toml:"clock_drift" json:",omitzero" only:"raft" else:"it has no lease reads here" example:"0.01" doc:"maximum drift of a server's clock, below 1, as assumed by leases; 0 switches leases off; requires check_quorum; for raft; default: 0.01 for lease reads, otherwise 0"`
 	CommitNotice     string   `toml:"commit_notice" json:",omitzero" oneof:"heartbeat,eager" doc:"when followers learn of a commit. \"heartbeat\": with the leader's next message. \"eager\": at once. For raft. Default: heartbeat."`
 	CommitTimeout    Duration `toml:"commit_timeout" json:",omitzero" only:"hashicorp" else:"only hashicorp has this setting; set this key in [hashicorp]" least:"1ms" example:"\"10ms\"" doc:"for hashicorp, its CommitTimeout: an idle leader announces a commit after one to two times this interval. Default: 50ms."`
+	LeaderLease      Duration `toml:"leader_lease_timeout" json:",omitzero" only:"hashicorp" else:"only hashicorp has this setting; set this key in [hashicorp]" example:"\"500ms\"" doc:"for hashicorp, its LeaderLeaseTimeout: a leader steps down if it has not heard from a majority for this long. \"0s\": half the minimum election timeout, as in Consul. Default: 500ms, or the minimum election timeout if that is shorter."`
 	MaxStale         Duration `toml:"max_stale" json:",omitzero" only:"raft,hashicorp" else:"it has no such bound on local reads" least:"1ms" example:"\"200ms\"" doc:"a server rejects local reads unless it leads, or has heard from a leader within this time, much like rqlite's freshness. For raft and hashicorp. Default: no bound."`
 	CaughtUp         bool     `toml:"caught_up" json:",omitzero" only:"raft" else:"it counts every message of a leader as contact" doc:"max_stale counts only contact after which the server has applied all that the leader has committed, including an entry of the leader's term; a leader also needs contact with a majority. For raft."`
 	Backtrack        string   `toml:"backtrack" json:",omitzero" only:"raft" else:"it has its own method to find the end of a follower's log" oneof:"term,one" doc:"a leader searches for the last entry that it shares with a follower by whole terms, or one entry at a time. For raft. Default: term."`
@@ -172,8 +173,8 @@ type Raft struct {
 
 // Zab holds the timeouts and options of the Zab systems, in ZooKeeper's terms.
 type Zab struct {
-	Tick            Duration     `toml:"tick" default:"2s" least:"1us" doc:"ZooKeeper's tickTime; the timeout is tick times sync_limit; default: [matched to Raft's timeout](../scenarios.md#defaults), if there is one; otherwise 2s"`
-	InitLimit       int          `toml:"init_limit" default:"10" least:"1" doc:"ticks that a follower or observer has to connect to the leader and synchronize; default: 10, or [more](../scenarios.md#defaults) if that is too short for the data"`
+	Tick            Duration     `toml:"tick" example:"\"2s\"" least:"1us" doc:"ZooKeeper's tickTime; the timeout is tick times sync_limit; default: [matched to raft.election_timeout](../scenarios.md#timeouts), if that is set; otherwise 300ms for zab, and 2s for zookeeper"`
+	InitLimit       int          `toml:"init_limit" default:"10" least:"1" doc:"ticks that a follower or observer has to connect to the leader and synchronize; default: 10, or more if that is too short for the data, unless a product has its own tick"`
 	SyncLimit       int          `toml:"sync_limit" default:"5" least:"1" doc:"ticks without a message after which the leader and a follower or observer close their connection"`
 	FinalizeWait    Duration     `toml:"finalize_wait" default:"200ms" doc:"a server with a quorum of votes decides when it has received no notification for this time; for zab, since it is a constant in ZooKeeper"`
 	FinalizeEarly   bool         `toml:"finalize_early" json:",omitzero" only:"zab" else:"it always waits for the whole finalizeWait" doc:"finalize_wait ends as soon as all voters agree, except the previous leader; for zab"`
@@ -196,7 +197,7 @@ type Zab struct {
 // Probe configures the probes. A probe is a client that writes continuously, in order to measure outages as
 // clients see them.
 type Probe struct {
-	Interval   Duration `toml:"interval" doc:"interval between the writes of each voter's probe client. If you set it, a simulated trial that ends with the first new leader [runs twice](../measurement.md#clients), with and without probes. \"0s\": no probes. Default: 10ms if [the faults or another key need writes](../scenarios.md#defaults); otherwise no probes."`
+	Interval   Duration `toml:"interval" doc:"interval between the writes of each voter's probe client. If you set it, a simulated trial that ends with the first new leader [runs twice](../measurement.md#clients), with and without probes. \"0s\": no probes. Default: 10ms if [the cell's faults or another key need writes](../scenarios.md#defaults); otherwise no probes."`
 	LeaderOnly bool     `toml:"leader_only" json:",omitzero" default:"true" doc:"the client of a follower does not write while its leader works, so a system that forwards writes gets no more than one that rejects them. A timeline switches this off."`
 	Timeline   Duration `toml:"timeline" json:",omitzero" least:"1ms" example:"\"50ms\"" doc:"resolution of timeline-MODE-SYSTEM.csv, which shows each server's leader and writes in trial 0, and in the trials that [figures choose](../figures.md#timelines). Default: no such file."`
 }
@@ -206,20 +207,23 @@ type Workload struct {
 	Clients    int      `toml:"clients" least:"1" most:"10000" example:"10" doc:"number of clients; each has one session for reads and one for writes; default: 10"`
 	Rate       float64  `toml:"rate" example:"1000.0" doc:"total operations started per second, regardless of earlier replies (open loop); latency is measured from the scheduled start. Default: 1000 if clients is not set either; otherwise each client waits for a reply before its next operation (closed loop)."`
 	Arrivals   string   `toml:"arrivals" oneof:"poisson,constant" doc:"operations of an open loop start at random times, or at regular intervals; default: poisson"`
-	Reads      float64  `toml:"reads" unit:"probability" example:"0.9" doc:"fraction of reads; the other operations are writes"`
-	ReadMode   string   `toml:"read_mode" oneof:"local,leader,lease,readindex,sync" doc:"consistency of reads. \"local\": any server answers from its own state (etcd: serializable). \"leader\": a server answers if it believes that it leads, from its first commit (raft) or once a majority has synchronized (zab). \"readindex\": the leader first asks a majority whether it still leads (etcd: linearizable). \"lease\": like readindex, but the majority's answer stays valid for a short time; requires raft.clock_drift. \"sync\": ZooKeeper's sync, then a local read. Default: local."`
-	Attach     string   `toml:"attach" oneof:"any,leader,followers,observers,nearest,nearest-follower,nearest-observer" doc:"servers to which [clients connect](../scenarios.md#where-clients-write-and-read). Clients stay if their server's role changes. Writes go to the leader if the system does not forward them. The nearest server has the shortest round trip from the clients' region. Default: any, but leader if read_mode is leader or lease, or readindex without [forwarding](../scenarios.md#equal-conditions); for writers, see [writers]."`
+	Reads      float64  `toml:"reads" unit:"probability" example:"0.9" doc:"fraction of reads; the other operations are writes; default: 0.5 with read_mode, read_rate or [readers]; otherwise 0"`
+	ReadRate   float64  `toml:"read_rate" json:"-" example:"500.0" doc:"reads per second, in an open loop. It changes only the reads. Default: rate times reads."`
+	WriteRate  float64  `toml:"write_rate" json:"-" example:"100.0" doc:"writes per second, in an open loop. It changes only the writes. Default: the rest of rate."`
+	ReadMode   string   `toml:"read_mode" oneof:"local,leader,lease,readindex,sync" doc:"consistency of reads. \"local\": any server answers from its own state (etcd: serializable). \"leader\": a server answers if it believes that it leads, from its first commit (raft) or once a majority has synchronized (zab). \"readindex\": the leader first asks a majority whether it still leads (etcd: linearizable). \"lease\": like readindex, but the majority's answer stays valid for a short time; see raft.clock_drift. \"sync\": ZooKeeper's sync, then a local read. Setting this key asks for reads. Default: none; reads are then local."`
+	Attach     string   `toml:"attach" oneof:"any,leader,followers,observers,nearest,nearest-follower,nearest-observer" doc:"servers to which [clients connect](../scenarios.md#where-clients-write-and-read). Clients stay if their server's role changes. Writes go to the leader if the system does not forward them. The nearest server has the shortest round trip from the clients' region. It stands for the key in both [readers] and [writers]. Default: none."`
 	Stay       bool     `toml:"stay" json:",omitzero" doc:"the clients are spread evenly over all servers, and stay there even if their server fails or rejects requests. Use instead of attach and find_leader."`
 	Shuffle    bool     `toml:"shuffle" json:",omitzero" default:"true" doc:"each trial draws the order in which the clients fill the servers. false: they fill them from ID 1."`
 	Return     bool     `toml:"return" json:",omitzero" default:"true" doc:"a reader that has left its server returns when that server serves again."`
-	LeaveDead  bool     `toml:"leave_dead" json:",omitzero" default:"true" doc:"clients leave a server that has been down for 100 ms, and writers leave a leader that has been replaced. false: they wait for timeout. Default: true, unless timeout or find_leader is set."`
+	Rebalance  bool     `toml:"rebalance" json:",omitzero" default:"true" doc:"a newly added server gets its share of the readers as soon as it serves."`
+	LeaveDead  bool     `toml:"leave_dead" json:",omitzero" default:"true" doc:"clients leave a server that has been down for 100 ms, and writers leave a leader that has been replaced. false: they wait for timeout. Default: true, unless find_leader is asked or each."`
 	FindLeader string   `toml:"find_leader" json:",omitzero" oneof:"known,asked,each" doc:"how a client finds the leader for operations that need it. \"known\": it learns the leader whenever it connects, as from a discovery service. \"asked\": it asks each server in turn, follows redirects, and stays with the leader. \"each\": the same, but each operation starts at a server chosen by attach. Default: known."`
 	Keys       int      `toml:"keys" least:"1" most:"1000000" doc:"number of keys; default: 100"`
 	Skew       float64  `toml:"skew" example:"0.99" doc:"key i is chosen with a probability proportional to i^-skew (Zipf); default: all keys are equally likely"`
 	ValueSize  int      `toml:"value_size" least:"8" most:"1048576" doc:"size of a value in bytes; default: 128"`
 	Preload    bool     `toml:"preload" json:",omitzero" doc:"all keys [exist from the start](../live.md#preloading-data); for live zookeeper and etcd-server. Default: a key has no value until it is written."`
-	Timeout    Duration `toml:"timeout" least:"1ms" doc:"time after which an operation fails, along with all others on its connection, and the client moves to another server; default: 1s"`
-	Monotonic  *bool    `toml:"monotonic" doc:"monotonic reads: a server rejects a request if it is behind what the session has already seen. The systems zookeeper and mixed reject true, and in live runs ignore false. Default: true for Zab systems, unless Raft systems run too and no ZooKeeper runs live; otherwise false."`
+	Timeout    Duration `toml:"timeout" least:"1ms" doc:"time after which an operation fails, along with all others on its connection, and the client moves to another server; default: 1s, or five times the latency of a write to the healthy cluster, in whole seconds"`
+	Monotonic  *bool    `toml:"monotonic" doc:"monotonic reads: a server rejects a request if it is behind what the session has already seen. Live zookeeper and mixed ignore false. Default: true for ZooKeeper, and false for all others, except for our Zab with conditions = \"given\"."`
 	Warmup     Duration `toml:"warmup" least:"1ms" example:"\"10s\"" doc:"live: unmeasured, fault-free load before the first trial. Default: only one discarded trial."`
 	From       string   `toml:"from" json:",omitzero" oneof:"warmup,fault" doc:"the [measured period](../measurement.md#clients) starts at the end of the warm-up, or at the first fault if there is one. Default: warmup."`
 	Window     Duration `toml:"window" least:"1ms" example:"\"10ms\"" doc:"resolution of windows-MODE-SYSTEM.csv, a time series of finished operations; default: no such file"`
@@ -228,7 +232,7 @@ type Workload struct {
 
 // A Side configures either the writing or the reading sessions of a Workload.
 type Side struct {
-	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers,nearest,nearest-follower,nearest-observer" doc:"servers to which these sessions connect; default: workload.attach; without it, readers with a region connect to the nearest server; the others follow the [equal conditions](../scenarios.md#equal-conditions)"`
+	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers,nearest,nearest-follower,nearest-observer" doc:"servers to which these sessions connect; default: workload.attach, or else [the leader for writers](../scenarios.md#equal-conditions); readers use any server, the nearest if they have a region, or the leader if only it answers their read mode"`
 	Delay  *random.Distribution `toml:"delay" json:",omitzero" doc:"one-way delay between these sessions and their server; default: as in [clients]"`
 	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of these sessions, as in [clients]. Use instead of delay."`
 }

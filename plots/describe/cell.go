@@ -62,7 +62,8 @@ func (c *cell) addUnstored() {
 	zeros := []string{format("", false), format("", 0), noTime}
 	for _, k := range settings.Keys {
 		v := c.written[k.Name]
-		if v != nil && c.values[k.Name] == nil && slices.Contains(zeros, format("", v)) {
+		standsForOther := k.Name == "raft.leader_lease_timeout" // its zero is half the timeout
+		if v != nil && c.values[k.Name] == nil && !standsForOther && slices.Contains(zeros, format("", v)) {
 			c.values[k.Name] = v
 		}
 	}

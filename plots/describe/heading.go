@@ -26,10 +26,11 @@ func (s *Setup) Heading(hosts *analysis.HostSummary) []string {
 		distance, clients = withHosts(distance, clients, hosts, isAlone)
 	}
 	clauses := slices.Concat(
-		[]string{join(", ", size, distance, common(cells, (*cell).firstLeader)), bySystem(cells, "timeout", (*cell).timeout)},
+		[]string{join(", ", size, distance, placement(cells)), bySystem(cells, "timeout", (*cell).timeout),
+			common(cells, (*cell).undisturbedPeriod)},
 		electionOptions(cells),
 		[]string{bySystem(cells, "heartbeat", (*cell).unusualHeartbeat), clientsOf(cells, clients), costsOf(cells),
-			common(cells, (*cell).probes), common(cells, (*cell).requests)})
+			common(cells, (*cell).probes), common(cells, (*cell).requests), bySystem(cells, "monotonic sessions", (*cell).monotonic)})
 	return slices.DeleteFunc(clauses, func(text string) bool { return text == "" })
 }
 
@@ -119,16 +120,68 @@ func (c *cell) distance() string {
 	}
 }
 
-// firstLeader matters only if the servers differ.
-func (c *cell) firstLeader() string {
-	switch cluster := &c.settings.Cluster; {
-	case !settings.PlacesDiffer(c.settings) || cluster.Leader.Who == fault.Nobody:
+const drawn = "first leader drawn in each trial"
+
+// placement says what each trial draws if the servers differ, and for which systems it cannot.
+func placement(cells []*cell) string {
+	if slices.ContainsFunc(cells, func(c *cell) bool { return settings.Asymmetry(c.settings) == "" }) {
 		return ""
-	case cluster.Leader.Who == fault.Random:
-		return "first leader drawn in each trial"
+	}
+	leader, fixed := common(cells, (*cell).firstLeader), ""
+	if slices.Contains(distinct(cells, (*cell).firstLeader), drawn) && leader == "" {
+		leader = drawn + " (not in " + namesOf(cells, func(c *cell) bool { return c.firstLeader() != drawn }) + ")"
+	}
+	keepsOrder := func(c *cell) bool { return c.Protocol() == "zab" && !c.settings.Cluster.Shuffle }
+	if slices.ContainsFunc(cells, keepsOrder) && leader != "" && settings.PlacesDiffer(cells[0].settings) {
+		fixed = "the highest ID wins ties in " + namesOf(cells, keepsOrder)
+	}
+	return join(", ", leader, fixed)
+}
+
+// namesOf lists the systems of the matching cells.
+func namesOf(cells []*cell, matches func(*cell) bool) string {
+	hasModes := common(cells, func(c *cell) string { return c.Mode }) == ""
+	return list(distinct(cells, func(c *cell) string {
+		isOther := func(o *cell) bool { return o.System == c.System && o.Mode == c.Mode && !matches(o) }
+		name := c.Title()
+		if hasModes {
+			name = c.coordinate("mode") + " " + name
+		}
+		switch {
+		case !matches(c):
+			return ""
+		case slices.ContainsFunc(cells, isOther):
+			return "some cells of " + name
+		}
+		return name
+	}), "and")
+}
+
+func (c *cell) firstLeader() string {
+	switch cluster := &c.settings.Cluster; cluster.Leader.Who {
+	case fault.Nobody:
+		return ""
+	case fault.Random:
+		return drawn
 	default:
 		return "first leader " + OneOf(cluster.Leader, cluster.Regions)
 	}
+}
+
+// undisturbedPeriod is the time in which the leader changes of a cluster without faults are counted.
+func (c *cell) undisturbedPeriod() string {
+	if c.settings.Observe == 0 || !settings.IsUndisturbed(c.settings) {
+		return ""
+	}
+	return "first election, then observed for " + number.Duration(time.Duration(c.settings.Observe))
+}
+
+// monotonic matters only if a fault can move a reader to another server.
+func (c *cell) monotonic() string {
+	if s := c.settings; !settings.IsTrue(s.Workload.Monotonic) || s.Workload.Reads == 0 || len(s.Faults) == 0 {
+		return ""
+	}
+	return "on"
 }
 
 func (c *cell) timeout() string {

@@ -134,7 +134,7 @@ func (s *Setup) Faults() Summary {
 }
 
 func briefSchedule(c *cell) schedule {
-	all := scheduleOf(c, c.sections("fault"))
+	all := scheduleOf(c, c.sections("fault")).withoutRepairs(c.settings)
 	isEveryone := func(t fault.Target) bool {
 		return t.Who == fault.Listed && len(t.Nodes) == c.settings.Cluster.Servers()
 	}
@@ -161,6 +161,27 @@ func briefSchedule(c *cell) schedule {
 		}
 	}
 	return all
+}
+
+// withoutRepairs turns a repair into the duration of the faults that it ends, so that both spellings get the same words.
+// That needs fixed times, and a repair that leaves nothing of its faults.
+func (all schedule) withoutRepairs(s *settings.Settings) schedule {
+	var folded []int
+	for i, e := range all {
+		k := settings.RepairOf(s, *e.FaultSpec)
+		if k < 0 || e.For > 0 {
+			continue
+		}
+		r := &s.Faults[k]
+		isWhole := r.From.Who == fault.Nobody && (r.Target.Named() == nil || slices.Equal(r.Target.Named(), e.Target.Named()))
+		if isWhole && !r.EmptyDisk && r.At.Shape == random.Constant && e.At.Shape == random.Constant {
+			lasting := *e.FaultSpec
+			lasting.For = settings.Duration(settings.Length(s, lasting))
+			all[i].FaultSpec, e.words["for"] = &lasting, format("for", lasting.For.String())
+			folded = append(folded, k)
+		}
+	}
+	return slices.DeleteFunc(all, func(e event) bool { return slices.Contains(folded, e.index) })
 }
 
 // shape is equal for schedules that differ only in amounts.

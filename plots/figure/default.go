@@ -28,10 +28,11 @@ type Facts struct {
 	windows    bool // The key workload.window is set.
 	timeline   bool // The key probe.timeline is set.
 	preVotes   bool // A pre-vote has failed.
-	needsCPU   bool // Only a CPU would have limited the throughput.
+	firstVote  bool // The first election is measured, and then the running cluster.
 
-	elections   cases // Elections are measured, with their rounds.
-	staleWindow cases // The staleness window is measured without a fault.
+	elections   cases  // Elections are measured, with their rounds.
+	speed       string // Selects the cells whose throughput and latencies mean something; see whereCPUIsKnown.
+	staleWindow cases  // The staleness window is measured without a fault.
 }
 
 // cases says which cases of a scenario have a feature.
@@ -68,6 +69,7 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.writes = f.writes || w.Clients > 0 && w.Reads < 1
 		f.staleReads = f.staleReads || w.Reads > 0 && w.Reads < 1 && w.ReadMode != "readindex"
 		f.ownWrites = f.ownWrites || slices.Contains(s.Columns, "own_write_missed")
+		f.firstVote = f.firstVote || s.Observe > 0 && settings.IsUndisturbed(s)
 		f.windows = f.windows || w.Window > 0
 		f.timeline = f.timeline || s.Probe.Timeline > 0
 		f.waits = f.waits || s.Probe.Interval > 0 && len(s.Faults) > 0
@@ -83,11 +85,7 @@ func FactsOf(d *results.Data) (f Facts) {
 	f.staleWindow = casesWith(d, func(c *results.Cell, s *settings.Settings) bool {
 		return len(s.Faults) == 0 && slices.Contains(slices.Concat(s.Columns, c.DefaultColumns), column.StalenessWindow)
 	})
-	lacksCosts := func(c results.Cell) bool {
-		s := settings.Of(c.Settings)
-		return settings.HasClosedLoop(s) && analysis.CellOf(d, &c).Count(func(t *results.Trial) bool { return NeedsCPU(s, t) }) > 0
-	}
-	f.needsCPU = slices.ContainsFunc(d.Manifest.Cells, lacksCosts)
+	f.speed = whereCPUIsKnown(d.Manifest.Cells)
 	f.preVotes = slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return t.FailedPreVotes > 0 })
 	isKeptWithoutWait := func(t results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(&t) }
 	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !slices.ContainsFunc(d.Trials, isKeptWithoutWait)
@@ -103,6 +101,11 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	addIf := func(wanted bool, name, title, column string) {
 		if wanted {
 			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
+		}
+	}
+	addSpeedIf := func(wanted bool, name, title, column string) {
+		if wanted && facts.speed != noCell {
+			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title, Where: facts.speed}, column))
 		}
 	}
 	if key := partitionKey(s); key != "" && s.Watched && facts.Probed {
@@ -126,7 +129,7 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 		window := Figure{Name: "staleness-window", Title: "Staleness window", Where: facts.staleWindow.where}
 		all = append(all, withStatistic(s, window, "mean("+column.StalenessWindow+")"))
 	}
-	if !s.Watched { // some trials end with an election
+	if !s.Watched || facts.firstVote { // some trials end with an election
 		addIf(facts.Probed && !facts.waits, "outage", "Failover time", "outage_ms")
 		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Election phases"}, "elect_ms")
 		phases.Mark, phases.Y, phases.Measures = Phases, "", []string{"detect_ms", "vote_ms", "activate_ms"}
@@ -143,11 +146,11 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	addIf(facts.faults && facts.staleReads, "stalest-read", "Maximum staleness", "t_max_ms")
 	addIf(facts.faults && reads, "failed-reads", "Reads that failed", "reads_failed")
 	addIf(disrupted, "leader-changes", "Leader changes", "leader_changes")
-	addIf(reads, "read-latency", "Read latency", "read_p50_ms")
+	addSpeedIf(reads, "read-latency", "Read latency", "read_p50_ms")
 	addIf(facts.staleReads, "staleness", "Stale reads", "stale")
 	addIf(facts.ownWrites, "own-writes", "Reads that miss the client's own write", "own_write_missed")
-	addIf(facts.Clients && !facts.needsCPU, "throughput", "Throughput", "throughput_ops_s")
-	addIf(writes, "latency", "Write latency", "commit_p50_ms")
+	addSpeedIf(facts.Clients, "throughput", "Throughput", "throughput_ops_s")
+	addSpeedIf(writes, "latency", "Write latency", "commit_p50_ms")
 	if facts.windows && len(s.Cells) <= maxTimeSeries {
 		all = append(all, Figure{Name: "throughput-over-time", Title: "Operations per second", Mark: Rate})
 	}

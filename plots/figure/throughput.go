@@ -1,7 +1,9 @@
 package figure
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftzab/internal/results"
@@ -11,26 +13,32 @@ import (
 // In a closed loop, an operation takes the number of clients divided by the throughput (Little's law). Comparing that time with
 // its parts shows what limits the throughput.
 
-// These are roughly what the fitted CPU costs add to an operation: a write passes several servers that must wake up, and each
-// request waits for those of the other clients at its server.
-const (
-	cpuPerWrite  = time.Millisecond
-	cpuPerClient = 40 * time.Microsecond
-)
+// NeedsCPU reports whether a cell simulates a closed loop without CPU costs. Nothing then limits the servers, so its throughput
+// and latencies say nothing about real ones.
+func NeedsCPU(mode string, s *settings.Settings) bool {
+	return mode == "sim" && settings.HasClosedLoop(s) && !settings.HasCosts(&s.CPU)
+}
 
-// NeedsCPU reports whether a trial simulated a closed loop without CPU costs, and these would have taken longer than all that
-// was simulated. Its throughput is then at least twice too high.
-func NeedsCPU(s *settings.Settings, t *results.Trial) bool {
-	if t.Mode != "sim" || !settings.HasClosedLoop(s) || settings.HasCosts(&s.CPU) || !(t.Throughput > 0) {
-		return false
+const noCell = "false"
+
+// whereCPUIsKnown returns a condition that leaves out the systems and cases with a cell that NeedsCPU. It returns "" if there are
+// none, and noCell if nothing remains.
+func whereCPUIsKnown(cells []results.Cell) string {
+	var all, lacking []string
+	for _, c := range cells {
+		others := fmt.Sprintf("(mode != %q || system != %q || case != %q)", c.Mode, c.System, c.Case)
+		if c.Case == "" {
+			others = fmt.Sprintf("(mode != %q || system != %q)", c.Mode, c.System)
+		}
+		all = appendNew(all, others)
+		if NeedsCPU(c.Mode, settings.Of(c.Settings)) {
+			lacking = appendNew(lacking, others)
+		}
 	}
-	w := &s.Workload
-	writes, reads := 1-w.Reads, w.Reads
-	if settings.ReadersAttach(s) != "leader" {
-		reads /= float64(s.Cluster.Voters + s.Cluster.Observers)
+	if lacking != nil && len(lacking) == len(all) {
+		return noCell
 	}
-	omitted := writes*cpuPerWrite.Seconds() + (writes+reads)*float64(w.Clients)*cpuPerClient.Seconds()
-	return omitted > float64(w.Clients)/float64(t.Throughput)
+	return strings.Join(lacking, " && ")
 }
 
 // ClientsLimit reports whether more load would have raised the throughput of a trial. In an open loop, the servers have then kept

@@ -162,7 +162,7 @@ class Setup {
       Object.assign(rest, { Observe: `${Math.ceil(until - begin)}ms`, Warmup: keepsStart ? rest.Warmup : "0s" });
     }
     if (keepsStart && awaits_leader) delete rest.Warmup;
-    for (const [k, v] of Object.entries({ AwaitRecovery: false, ...rest, Timeouts: "given", Conditions: "given" })) {
+    for (const [k, v] of Object.entries({ AwaitRecovery: false, ...(!Workload && !Requests.length && { Observe: "0s" }), ...rest, Timeouts: "given", Conditions: "given" })) {
       if (v && typeof v === "object" && !Array.isArray(v)) put(`[${key(k)}]`, v);
       else if (v !== null && v !== "") lines.push(`${key(k)} = ${toml(k, v)}`);
     }
@@ -179,7 +179,7 @@ const unlessSet = {
   "[clients]": { Near: false },
   "[cpu]": { Costs: "given" },
   "[probe]": { Interval: "0s", LeaderOnly: false },
-  "[workload]": { Shuffle: false, Return: false, LeaveDead: false },
+  "[workload]": { Shuffle: false, Return: false, Rebalance: false, LeaveDead: false, Reads: 0 },
 };
 
 // key is a setting's name in TOML.

@@ -67,7 +67,7 @@ func (m *faultMatcher) details(mark *faultMark, kind string, events int) []strin
 		m.began[i] = m.window
 		targets, values = append(targets, f.Target.String()), append(values, valuesOfFault(f)...)
 		if at := secondsOf(f.At.A); f.At.Shape == random.Constant && m.overlaps(at, at) {
-			mark.At, mark.Lasts = at, max(mark.Lasts, secondsOf(f.For))
+			mark.At, mark.Lasts = at, max(mark.Lasts, settings.Length(&settings.Settings{Faults: m.faults}, *f).Seconds())
 		}
 	}
 	if n := len(targets); n > 1 && slices.Equal(distinct(targets), []string{"follower"}) {

@@ -220,12 +220,9 @@ func (c *cell) faultTime(warmup time.Duration) string {
 	return fmt.Sprintf("uniform(%v, %v)", warmup+faultAfter, warmup+faultAfter+c.timeout/2)
 }
 
-// heartbeats returns the line of [raft] that gives our Raft the heartbeat of its live trials.
+// heartbeats returns the line of [raft] that gives our Raft the heartbeat of its live trials, and hashicorp/raft their lease.
 func (c *cell) heartbeats() string {
-	if c.system != "raft" {
-		return ""
-	}
-	return "heartbeats       = 2\n"
+	return map[string]string{"raft": "heartbeats       = 2\n", "hashicorp": "leader_lease_timeout = \"0s\"\n"}[c.system]
 }
 
 // scenario returns the text of the cell's scenario file.
@@ -243,6 +240,7 @@ func (c *cell) scenario() []byte {
 	if c.second != "" {
 		keys += fmt.Sprintf(`, "fault[1].at" = %q`, c.faultTime(liveWarmup+firstElection+c.gap))
 	}
+	keys += `, "cpu.costs" = "given"`
 	if c.system == "raft" || c.system == "zab" { // the costs are those of our servers
 		keys += ", " + ourMachine.costs()
 	}

@@ -74,6 +74,7 @@ func (c *cell) loadScenario() []byte {
 	return fmt.Appendf(nil, `# Drawn by make agreement.
 title    = "Agreement, %s"
 timeouts = "matched"
+conditions = "given"
 warmup   = %q
 observe  = "1s"
 columns  = ["writes_lost"] # so a trial that waits for its quota does not count as disturbed

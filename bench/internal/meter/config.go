@@ -25,6 +25,7 @@ type Config struct {
 
 	FirstElection  bool // whether the trial measures the first election instead of a failover
 	HasFaults      bool
+	HasClients     bool // other than probes
 	ChangesMembers bool
 	SlowsDisks     bool   // whether a fault of the scenario makes fsync slow
 	Snapshots      bool   // whether the servers take snapshots

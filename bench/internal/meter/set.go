@@ -55,7 +55,7 @@ func (s *Set) Reset(c *Config, view fault.View, faults *schedule.Schedule, start
 	if c.FirstElection {
 		s.failover.beginFirstElection(start, c.FirstTerm)
 	}
-	if c.FirstElection && c.Observe == 0 {
+	if c.FirstElection && !c.HasClients {
 		s.cause.outage.begin(start, &s.Probes)
 	}
 	if s.all == nil {

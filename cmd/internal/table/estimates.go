@@ -15,7 +15,6 @@ import (
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
-	"raftzab/plots/figure"
 )
 
 // An estimator gets estimates from the trials of a scenario. If the data files are missing, it uses the summaries.
@@ -179,7 +178,7 @@ var tooFew = map[analysis.Cause]string{
 func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
 	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, len(c.Select(true))) }
 	switch family := results.ColumnOf(x.column()).Family; {
-	case v != nil && x.column() == throughput && inMostTrials(c, figure.NeedsCPU):
+	case v != nil && slices.ContainsFunc(x.tree().Columns(), isOfSpeed) && needsCPU(c):
 		return noCPU
 	case v != nil && x.column() == "t_max_ms" && inAll(isFresh) && analysis.HasFewReads(c.Select(true), &c.Spec.Settings):
 		return fewReads

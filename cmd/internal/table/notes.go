@@ -142,6 +142,7 @@ func (s *summary) quantityNotes() (texts []string) {
 			texts = warning.Union(texts, []string{text})
 		}
 	}
+	add(howToMatch, s.timeoutsDiffer())
 	add("staleness window: how long followers return the old value after a write is acknowledged",
 		s.shows(column.StalenessWindow) && !s.Verbose)
 	for _, c := range s.Cells {

@@ -66,6 +66,7 @@ func newSummary(e *estimator, o Options) *summary {
 func (s *summary) print(out io.Writer) *page {
 	s.countTrials()
 	s.mergeEqualQuantities()
+	s.addTimeouts()
 	s.setup, s.counts, s.conditions = s.setupLines(), s.countNotes(), s.conditionNotes()
 	s.explanations = slices.Concat(s.throughputNotes(), s.quantityNotes(), modelNotes(s.Cells))
 	p := s.fit()

@@ -19,7 +19,7 @@
 //	entry.go      puts a reading into words, and difference.go a comparison
 //	layout.go     fits the grid into lines
 //	footnotes.go  collects what belongs beside a number, and notes.go what belongs below the table
-//	setup.go      states the conditions above the table, and throughput.go what limits the throughput
+//	setup.go      states the conditions above the table, timeouts.go adds unequal timeouts, and throughput.go its limits
 //	page.go       joins these parts, and space.go shortens a long table
 //
 // Each other table has one file.

@@ -4,13 +4,23 @@ import (
 	"fmt"
 	"slices"
 
+	"raftzab/analysis/expression"
 	"raftzab/experiments/runner"
+	"raftzab/internal/column"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 )
 
 const throughput, noCPU = "throughput_ops_s", "needs CPU costs"
+
+func needsCPU(c runner.Cell) bool { return figure.NeedsCPU(c.Mode, &c.Spec.Settings) }
+
+// isOfSpeed reports whether a column is the throughput or a request latency.
+func isOfSpeed(name string) bool {
+	family := expression.FactsOf(name).Family
+	return name == throughput || family == column.ReadLatency || family == column.WriteLatency
+}
 
 // inMostTrials reports whether most trials of a cell meet a condition.
 func inMostTrials(c runner.Cell, meets func(*settings.Settings, *results.Trial) bool) bool {
@@ -31,12 +41,11 @@ func (s *summary) throughputNotes() (texts []string) {
 			texts = append(texts, fact+"; "+remedy)
 		}
 	}
-	needsCPU := func(c runner.Cell) bool { return inMostTrials(c, figure.NeedsCPU) }
 	isLimited := func(c runner.Cell) bool {
 		return !c.Spec.Loopback && !needsCPU(c) && inMostTrials(c, figure.ClientsLimit)
 	}
 	isClosed := func(c runner.Cell) bool { return settings.HasClosedLoop(&c.Spec.Settings) }
-	add("only a CPU would limit the throughput", `use mode = "live", or else cpu.costs = "fitted"`, needsCPU)
+	add("a closed loop has no CPU costs", `use mode = "live", a workload.rate, or cpu.costs = "fitted" if the system has them`, needsCPU)
 	add("the clients limit the throughput", "to saturate the servers, raise workload.clients",
 		func(c runner.Cell) bool { return isClosed(c) && isLimited(c) })
 	add("the clients' rate limits the throughput", "to saturate the servers, raise workload.rate",
