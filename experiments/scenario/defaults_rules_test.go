@@ -23,6 +23,9 @@ const (
 	leaderCrash  = "fault = [{kind = 'crash', target = 'leader'}]; "
 	followerBack = "fault = [{kind = 'crash', target = 'follower', for = '2s'}]; "
 	twoCrashes   = "fault = [{kind = 'crash', target = 'leader', for = '3s'}, {kind = 'crash', target = 'leader'}]; "
+	shortTimeout = "raft.election_timeout = '150ms-300ms'; "
+	addsServer   = "cluster.spare = 1; fault = [{kind = 'add', target = 'spare', role = 'voter'}]; "
+	racks        = "cluster.regions = ['a', 'a', 'b']; fault = [{kind = 'power-off', target = 'b'}]; "
 	readers      = "workload.reads = 0.5; "
 	farRegion    = "cluster.regions = ['a', 'a', 'b']; link = [{from = 'a', to = 'b', both = true, delay = '9ms'}]; "
 	blackBox     = "system = [{name = 'mine', client = 'maelstrom', command = ['node', '§']}]; "
@@ -39,62 +42,74 @@ func programWith(argument string) string { return strings.Replace(blackBox, "§"
 
 // The key "timeout" stands for the time for which the cell's system waits for a silent leader.
 var timeoutRules = []defaultRule{
-	{"Zab is matched to Raft", leaderCrash, "timeout", "150ms-300ms 225ms"},
-	{"Zab follows a written timeout", "raft.election_timeout = '1s-2s'", "timeout", "1s-2s 1.5s"},
-	{"Raft follows a written tick", "zab.tick = '300ms'", "timeout", "1s-2s 1.5s"},
-	{"Raft follows a swept sync_limit", "sweep.'zab.sync_limit' = [3, 6]", "timeout", "4s-8s 6s 8s-16s 12s"},
-	{"two written timeouts stay", "raft.election_timeout = '1s-2s'; zab.tick = '1s'", "timeout", "1s-2s 5s"},
+	{"each system has its own", simulated("raft", "zab", "hashicorp", "zookeeper"), "timeout", "1s-2s 1.5s 1s-2s 10s"},
+	{"also with Consul", live("raft", "consul-server") + leaderCrash, "timeout", "1s-2s 5s-10s"},
 	{"a product alone has its own", simulated("etcd-server"), "timeout", "1s-2s"},
-	{"Zab alone has its own", simulated("zab", "zookeeper"), "timeout", "10s 10s"},
-	{"the longest shipped one is shared", simulated("raft", "hashicorp", "zookeeper"), "timeout", "1s-2s 1s-2s 1.5s"},
-	{"also with Consul", live("raft", "consul-server") + leaderCrash, "timeout", "5s-10s 5s-10s"},
-	{"also across runs", "run = [{systems = ['zab']}, {systems = ['etcd']}]", "timeout", "1.5s 1s-2s"},
-	{"a product's section counts", simulated("raft", "etcd", "zab") + "sweep.'etcd.election_timeout' = ['2s-4s']", "timeout", "2s-4s 2s-4s 3s"},
-	{"a run's settings count", "run = [{systems = ['raft'], set = {raft.election_timeout = '2s-4s'}}, {systems = ['zab']}]", "timeout", "2s-4s 3s"},
-	{"a case does not change another", "case = [{name = 'a'}, {name = 'b', zab.tick = '300ms'}]", "timeout", "150ms-300ms 225ms 1s-2s 1.5s"},
-	{"a run that omits the swept timeout has the default", "sweep.'raft.election_timeout' = ['1s-2s', '2s-4s']; " +
-		"run = [{systems = ['raft']}, {systems = ['zab'], sweep = {'raft.election_timeout' = []}}]", "timeout", "1s-2s 2s-4s 225ms"},
-	{"the slowest network decides", simulated("raft") + "sweep.'network.delay' = ['1ms', '100ms']", "timeout", "1s-2s 1s-2s"},
-	{"a slow disk counts", "disk.fsync = '80ms'", "timeout", "500ms-1s 750ms"},
-	{"a written timeout ignores the network", "network.delay = '100ms'; raft.election_timeout = '300ms-600ms'", "timeout", "300ms-600ms 450ms"},
-	{"as shipped", simulated("raft", "etcd", "zab") + "timeouts = 'defaults'", "timeout", "150ms-300ms 1s-2s 10s"},
-	{"given conditions share nothing", simulated("raft", "etcd", "zab") + "conditions = 'given'", "timeout", "150ms-300ms 1s-2s 10s"},
-	{"swept conditions", simulated("zab") + "sweep = {conditions = ['equal', 'given'], 'raft.election_timeout' = ['1s-2s', '2s-4s']}",
-		"timeout", "1.5s 3s 10s 10s"},
-	{"swept timeouts", "sweep.timeouts = ['given', 'matched', 'defaults']", "timeout", "150ms-300ms 10s 150ms-300ms 225ms 150ms-300ms 10s"},
-	{"nothing is matched to a black box", live("mine", "zab") + programWith("-v") + leaderCrash, "timeout", "150ms-300ms 10s"},
-	{"a placeholder shares the timeout", live("mine", "zab") + programWith("{{election_min_ms}}") + leaderCrash, "timeout", "150ms-300ms 225ms"},
-	{"whole seconds for a program", live("mine", "zab") + programWith("{{election_min_s}}") + leaderCrash, "timeout", "1s-2s 1.5s"},
+	{"so has Zab", simulated("zab"), "timeout", "1.5s"},
+	{"all follow a written timeout", simulated("raft", "etcd", "zab", "zookeeper") + shortTimeout, "timeout",
+		"150ms-300ms 150ms-300ms 225ms 225ms"},
+	{"Raft ignores a tick", "zab.tick = '100ms'", "timeout", "1s-2s 500ms"},
+	{"and a swept sync_limit", "sweep.'zab.sync_limit' = [3, 6]", "timeout", "1s-2s 900ms 1.8s"},
+	{"two written timeouts stay", "raft.election_timeout = '1s-2s'; zab.tick = '1s'", "timeout", "1s-2s 5s"},
+	{"a product's section changes no other system", simulated("raft", "etcd", "zab") + "etcd.election_timeout = '2s-4s'",
+		"timeout", "1s-2s 2s-4s 1.5s"},
+	{"a run does not change another",
+		"run = [{systems = ['raft'], set = {raft.election_timeout = '2s-4s'}}, {systems = ['zab']}]", "timeout", "2s-4s 1.5s"},
+	{"a case does not change another", "case = [{name = 'a'}, {name = 'b', raft.election_timeout = '2s-4s'}]",
+		"timeout", "1s-2s 1.5s 2s-4s 3s"},
+	{"a run that omits the swept timeout has the default", "sweep.'raft.election_timeout' = ['2s-4s', '3s-6s']; " +
+		"run = [{systems = ['raft']}, {systems = ['zab'], sweep = {'raft.election_timeout' = []}}]",
+		"timeout", "2s-4s 3s-6s 1.5s"},
+	{"the network does not count", simulated("raft") + "sweep.'network.delay' = ['1ms', '900ms']", "timeout", "1s-2s 1s-2s"},
+	{"nor does the disk", "disk.fsync = '800ms'", "timeout", "1s-2s 1.5s"},
+	{"as shipped", simulated("raft", "zab", "zookeeper") + "timeouts = 'defaults'", "timeout", "1s-2s 1.5s 10s"},
+	{"matched to Raft's own", simulated("zookeeper") + "timeouts = 'matched'", "timeout", "1.5s"},
+	{"swept conditions",
+		simulated("zab") + "sweep = {conditions = ['equal', 'given'], 'raft.election_timeout' = ['2s-4s', '4s-8s']}",
+		"timeout", "3s 6s 1.5s 1.5s"},
+	{"swept timeouts", simulated("zookeeper") + "sweep.timeouts = ['given', 'matched', 'defaults']", "timeout", "10s 1.5s 10s"},
+	{"a placeholder gets the timeout", live("mine", "zab") + programWith("{{election_min_ms}}") + leaderCrash + shortTimeout,
+		"timeout", "150ms-300ms 225ms"},
+	{"whole seconds for a program", live("mine") + programWith("{{election_min_s}}") + leaderCrash, "timeout", "1s-2s"},
 	{"whole milliseconds for ZooKeeper", simulated("zab", "zookeeper") + "raft.election_timeout = '125ms-250ms'", "zab.tick", "37.5ms 38ms"},
-	{"a range that a product can draw from", simulated("etcd", "hashicorp") + "etcd.election_timeout = '250ms-350ms'", "timeout", "250ms-350ms 200ms-400ms"},
-	{"a timeout that Consul accepts", live("zab", "consul-server") + leaderCrash + "zab.tick = '100ms'", "timeout", "500ms 1s-2s"},
+	{"hashicorp/raft has its own lease", simulated("raft", "hashicorp"), "raft.leader_lease_timeout", "- 500ms"},
+	{"which fits into the timeout", simulated("hashicorp") + shortTimeout, "raft.leader_lease_timeout", "150ms"},
+	{"a swept lease is only for it", simulated("raft", "hashicorp") + "sweep.'raft.leader_lease_timeout' = ['200ms', '1s']",
+		"raft.leader_lease_timeout", "- 200ms 1s"},
 	{"ten heartbeats", simulated("raft") + "sweep.'raft.election_timeout' = ['150ms-300ms', '1s-2s']", "raft.heartbeat", "15ms 100ms"},
 	{"a heartbeat that suits each server", simulated("raft") + "node = [{id = [1], election_timeout = '10ms-20ms'}]", "raft.heartbeat", "1ms"},
 	{"etcd counts ticks if it can", simulated("etcd") + "sweep.'raft.election_timeout' = ['1s-2s', '1s-3s']", "raft.ticks", "true -"},
 	{"one back-off for both modes", "run = [{systems = ['zab']}, " + runIn("live", "zab") + "]; " + leaderCrash, "network.rto_max", "2m0s 2m0s"},
 	{"a live run leaves the model its cores", "run = [{systems = ['zookeeper']}, " + runIn("live", "zookeeper") + "]; " + leaderCrash,
 		"zab.shared_cores", "false -"},
-	{"time to synchronize", simulated("raft", "zab") + followerBack + "workload.value_size = 10000; network.bandwidth = 1e8", "zab.init_limit", "10 144"},
+	{"time to synchronize, unless a product runs as shipped", simulated("raft", "zab", "zookeeper") + followerBack +
+		"workload.value_size = 10000; network.bandwidth = 1e8", "zab.init_limit", "10 22 10"},
 }
 
 var storyRules = []defaultRule{
-	{"one voter for each region", "cluster = {regions = ['a', 'b', 'c', 'd', 'e', 'f', 'g'], observers = 1, spare = 1}", "cluster.voters", "5 5"},
+	{"one voter for each region", "network.delay = '5ms'; " +
+		"cluster = {regions = ['a', 'b', 'c', 'd', 'e', 'f', 'g'], observers = 1, spare = 1}", "cluster.voters", "5 5"},
+	{"the servers of a region are near", farRegion, "network.delay", "constant(200µs) constant(200µs)"},
+	{"unless regions only fail together", racks, "network.delay", "uniform(4ms, 6ms) uniform(4ms, 6ms)"},
 	{"a fault follows the warm-up", leaderCrash + "warmup = '5s'", "fault[0].at", "uniform(6s, 7s) uniform(6s, 7s)"},
-	{"a second fault waits for the recovery", simulated("etcd") + twoCrashes, "fault[1].at", "uniform(14s, 15s)"},
+	{"a second fault waits for the recovery", simulated("etcd") + twoCrashes, "fault[1].at", "uniform(13s, 14s)"},
 	{"one election needs no probes", leaderCrash, "probe.interval", "- -"},
 	{"other faults get probes", followerBack, "probe.interval", "10ms 10ms"},
-	{"then all cells do", leaderCrash + "sweep.'fault[0].target' = ['leader', 'follower']", "probe.interval", "10ms 10ms 10ms 10ms"},
+	{"each cell decides", leaderCrash + "sweep.'fault[0].target' = ['leader', 'follower']", "probe.interval", "- - 10ms 10ms"},
 	{"an isolated leader can cause a later stall", "probe.interval = '10ms'; fault = [{kind = 'isolate', target = 'leader'}]", "await_recovery", "true true"},
-	{"and none runs twice", leaderCrash + "sweep.'fault[0].target' = ['leader', 'follower']", "await_recovery", "true true true true"},
+	{"probes that are assumed run no trial twice", followerBack, "await_recovery", "true true"},
 	{"a workload replaces probes", followerBack + readers, "probe.interval", "- -"},
 	{"probes would level the logs", simulated("raft") + "cluster.behind = 1; " + twoCrashes, "probe.interval", "-"},
 	{"a column gets its probes", followerBack + readers + "columns = ['join_ms']", "probe.interval", "10ms 10ms"},
 	{"so does a library", live("etcd-server") + leaderCrash + "clients.library = 'stock'", "probe.interval", "10ms"},
 	{"one election needs no period", leaderCrash, "observe", "- -"},
-	{"a column gets its period", leaderCrash + "columns = ['level']", "observe", "5s 5s"},
-	{"one period for all cells", followerBack + readers + "sweep.'fault[0].for' = ['1s', '10s']", "observe", "25s 25s 25s 25s"},
+	{"a column gets its period", leaderCrash + "columns = ['level']", "observe", "10s 10s"},
+	{"each cell has its own period", followerBack + readers + "sweep.'fault[0].for' = ['1s', '10s']",
+		"observe", "15s 15s 30s 30s"},
+	{"a cluster without faults is observed", "cluster.voters = 3", "observe", "30s 30s"},
+	{"as long as the limit allows", "limit = '10s'", "observe", "9s 9s"},
 	{"a written limit shortens it", simulated("etcd") + leaderCrash + readers + "limit = '10s'", "observe", "6s"},
-	{"the limit grows", simulated("raft") + "fault = [{kind = 'crash', target = 'leader', at = '100s'}]", "limit", "1m42s"},
+	{"the limit grows", simulated("raft") + "fault = [{kind = 'crash', target = 'leader', at = '100s'}]", "limit", "1m48s"},
 }
 
 var clientRules = []defaultRule{
@@ -107,19 +122,33 @@ var clientRules = []defaultRule{
 	{"writers use the leader", readers, "writers.attach", "leader leader"},
 	{"unless all clients are placed", readers + "workload.attach = 'any'", "writers.attach", "- -"},
 	{"Zab's sessions are like Raft's", readers, "workload.monotonic", "false false"},
-	{"but not without Raft", simulated("zab") + readers, "workload.monotonic", "true"},
+	{"also without Raft", simulated("zab") + readers, "workload.monotonic", "false"},
+	{"a product keeps its sessions", simulated("raft", "zookeeper") + readers, "workload.monotonic", "false true"},
+	{"clients only write", "workload.rate = 10", "workload.reads", "0 0"},
+	{"a read mode asks for reads", simulated("zab") + "workload.read_mode = 'sync'", "workload.reads", "0.5"},
+	{"so do readers", "readers.attach = 'followers'", "workload.reads", "0.5 0.5"},
+	{"a lease gets a bound on the drift", simulated("raft") + "workload.read_mode = 'lease'", "raft.clock_drift", "0.01"},
+	{"and CheckQuorum", simulated("raft") + "sweep.'workload.read_mode' = ['local', 'lease']", "raft.check_quorum", "false true"},
+	{"two rates add up", "workload = {read_rate = 300, write_rate = 100}", "workload.rate", "400 400"},
+	{"and give the share of reads", "workload = {read_rate = 300, write_rate = 100}", "workload.reads", "0.75 0.75"},
+	{"a read rate leaves the writes", "workload = {rate = 100, reads = 0.25, read_rate = 5}", "workload.rate", "80 80"},
+	{"a write rate leaves the reads", "workload = {rate = 100, reads = 0.25, write_rate = 5}", "workload.rate", "30 30"},
+	{"a write rate opens the loop", "workload = {clients = 3, write_rate = 5}", "workload.rate", "5 5"},
+	{"a new server gets readers", simulated("raft") + readers + addsServer, "workload.rebalance", "true"},
+	{"other cells lack the key", simulated("raft") + readers + followerBack, "workload.rebalance", "-"},
 	{"readers return", readers + followerBack, "workload.return", "true true"},
 	{"clients leave a dead server", readers + followerBack, "workload.leave_dead", "true true"},
-	{"unless they have a timeout", readers + followerBack + "workload.timeout = '2s'", "workload.leave_dead", "- -"},
+	{"also with a timeout", readers + followerBack + "workload.timeout = '2s'", "workload.leave_dead", "true true"},
 	{"a closed loop has a warm JVM", live("zookeeper") + "workload.clients = 3", "zab.jvm_warmup", "1m0s"},
 }
 
 var costRules = []defaultRule{
 	{"a closed loop has costs", simulated("raft", "zab", "etcd", "etcd-server", "zookeeper") + "workload.clients = 3", "cpu.io", "45µs 45µs 45µs 45µs 45µs"},
 	{"and their fsync", "workload.clients = 3", "disk.fsync", "constant(500µs) constant(500µs)"},
-	{"an open loop has none", readers, "cpu.io", "- -"},
-	{"one cost brings the others", readers + "cpu.request = '9us'", "cpu.io", "45µs 45µs"},
-	{"all systems must accept them", simulated("raft", "hashicorp") + "workload.clients = 3", "cpu.io", "- -"},
+	{"so has an open loop", readers, "cpu.io", "45µs 45µs"},
+	{"but not a cell without a workload", followerBack, "cpu.io", "- -"},
+	{"one cost brings the others", "cpu.request = '9us'", "cpu.io", "45µs 45µs"},
+	{"only if the system accepts them", simulated("raft", "hashicorp") + "workload.clients = 3", "cpu.io", "45µs -"},
 	{"a quota limits them", simulated("raft") + "workload.clients = 3; sweep.'cpu.quota' = [0.5, 1.0]", "cpu.quota", "0.5 1"},
 }
 
@@ -127,12 +156,15 @@ var placementRules = []defaultRule{
 	{"equal servers elect their leader", leaderCrash, "cluster.leader", "- -"},
 	{"unequal ones get a drawn leader", leaderCrash + farRegion, "cluster.leader", "random random"},
 	{"also if a fault names one", "fault = [{kind = 'crash', target = 'node:1'}]", "cluster.leader", "random random"},
-	{"but not without a comparison", simulated("zab") + leaderCrash + farRegion, "cluster.leader", "-"},
-	{"nor if the first election is measured", farRegion, "cluster.leader", "- -"},
-	{"nor if a system cannot be steered", live("raft", "zab") + leaderCrash + farRegion + "cluster.absent = [2]", "cluster.leader", "- -"},
-	{"nor if Zab's is chosen", leaderCrash + farRegion + "sweep.'zab.first_leader' = ['node:1']", "cluster.leader", "- -"},
-	{"nor for all partitions", "fault = [{kind = 'partition', target = 'leader'}]; sweep.'fault[0].groups' = 'all'; " + farRegion,
-		"cluster.leader", "- - - - - - - -"},
+	{"also without a comparison", simulated("zab") + leaderCrash + farRegion, "cluster.leader", "random"},
+	{"a number names a server", leaderCrash + "cluster.leader = 1", "cluster.leader", "node:1 node:1"},
+	{"no leader is drawn if the first election is measured", farRegion, "cluster.leader", "- -"},
+	{"nor if a system cannot be steered", live("raft", "zab") + leaderCrash + farRegion + "cluster.absent = [2]",
+		"cluster.leader", "random -"},
+	{"nor if Zab's is chosen", leaderCrash + farRegion + "sweep.'zab.first_leader' = ['node:1']", "cluster.leader", "random -"},
+	{"as it is for all partitions",
+		"fault = [{kind = 'partition', target = 'leader'}]; sweep.'fault[0].groups' = 'all'; " + farRegion,
+		"cluster.leader", "random - random - random - random -"},
 	{"regions get a drawn order", leaderCrash + farRegion, "cluster.shuffle", "- true"},
 	{"unless a server is named", "fault = [{kind = 'crash', target = 'node:1'}]; " + farRegion, "cluster.shuffle", "- -"},
 }
@@ -241,15 +273,13 @@ func TestWritingOutTheAssumedKeysGivesTheSameCell(t *testing.T) {
 		for _, c := range cellsOf(t, r.keys, Options{}) {
 			o := Options{Mode: string(c.Mode), Case: c.Case, Systems: []string{c.System}}
 			values := valuesOf(inEffect(&c))
-			if c.System == "zookeeper" { // it has a value, but rejects the key
-				delete(values, "workload.monotonic")
-			}
 			for key, value := range values {
 				if x, isNumber := value.(float64); isNumber {
 					value = strconv.FormatFloat(x, 'f', -1, 64)
 				}
 				_, isList := value.([]any)
-				if text := fmt.Sprint(value); !isList && (!settings.IsZero(text) || text == "false") {
+				endsRequest := key == "workload.reads" // the written read mode would ask for reads
+				if text := fmt.Sprint(value); !isList && (!settings.IsZero(text) || text == "false" || endsRequest) {
 					o.Set = append(o.Set, key+"="+text)
 				}
 			}
@@ -287,11 +317,27 @@ func TestErrorsNameOnlyWrittenKeys(t *testing.T) {
 }
 
 func TestAllPartitionsCoverTheDefaultVoters(t *testing.T) {
-	const keys = "fault = [{kind = 'partition', target = 'leader'}]; sweep.'fault[0].groups' = 'all'; " +
+	const keys = "fault = [{kind = 'partition', target = 'leader'}]; sweep.'fault[0].groups' = 'all'; network.delay = '5ms'; " +
 		"case = [{name = 'three'}, {name = 'four', cluster.voters = 4}, {name = 'five', cluster.regions = ['a', 'b', 'c', 'd', 'e']}]"
 	for name, voters := range map[string]int{"three": 3, "four": 4, "five": 5} {
 		if got, want := len(cellsOf(t, keys, Options{Case: name, Systems: []string{"raft"}})), len(partition.All(voters)); got != want {
 			t.Errorf("the case %s has %d cells, want %d", name, got, want)
+		}
+	}
+}
+
+func TestRunsInheritSystemsAndTrialsFromTheTop(t *testing.T) {
+	const top = "systems = ['hashicorp']; trials = 7; "
+	for keys, want := range map[string]string{
+		top: "sim hashicorp 7",
+		top + "run = [{trials = 2}, {systems = ['zab']}, {mode = 'live'}]": "sim hashicorp 2, sim zab 7, live hashicorp 7",
+	} {
+		var got []string
+		for _, c := range cellsOf(t, keys, Options{}) {
+			got = append(got, fmt.Sprint(c.Mode, " ", c.System, " ", c.Trials))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s\ncells = %q, want %s", keys, got, want)
 		}
 	}
 }

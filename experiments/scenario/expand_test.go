@@ -79,7 +79,8 @@ sim hashicorp loopback-5 200
 		if c.Mode == run.Live {
 			delay, tick = "constant(0s)", "200ms"
 		}
-		if s.Cluster.Voters != voters || s.Faults[0].Kind != kind || s.Network.Delay.String() != delay || s.Zab.Tick.String() != tick {
+		hasOtherTick := lookupSystem(c.System).Protocol == "zab" && s.Zab.Tick.String() != tick
+		if s.Cluster.Voters != voters || s.Faults[0].Kind != kind || s.Network.Delay.String() != delay || hasOtherTick {
 			t.Errorf("%s %s: %d voters, %v, %v, tick %v", c.System, c.Case, s.Cluster.Voters, s.Faults[0].Kind, s.Network.Delay, s.Zab.Tick)
 		}
 	}
@@ -195,7 +196,7 @@ init_limit = 20
 `
 	for timeouts, want := range map[string]string{
 		"given": `raft 200ms-400ms 20ms
-zab 2s 10 4
+zab 300ms 10 4
 etcd 200ms-400ms 20ms
 hashicorp 200ms-400ms 0s
 zookeeper 2s 20 4
@@ -206,8 +207,8 @@ etcd 200ms-400ms 20ms
 hashicorp 200ms-400ms 0s
 zookeeper 75ms 20 4
 `,
-		"defaults": `raft 150ms-300ms 15ms
-zab 2s 10 5
+		"defaults": `raft 1s-2s 100ms
+zab 300ms 10 5
 etcd 1s-2s 100ms
 hashicorp 1s-2s 0s
 zookeeper 2s 20 5

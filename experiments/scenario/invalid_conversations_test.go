@@ -18,7 +18,9 @@ func TestConversationsAreRuns(t *testing.T) {
 		{head + play + "cases = [\"elect\", \"elect\"]\n", `:8: run[0].cases[1]: "elect" is listed twice; remove one`},
 		{head + play + "cases = []\n", `:8: run[0].cases: is empty; specify a conversation, or remove it to run all`},
 		{head + strings.Replace(play, "= 1", "= 9", 1), `:7: run[0].trials: 9 trials are too many, because conversations are deterministic; use 1`},
-		{head + strings.Replace(play, "raft", "etcd", 1), `:6: run[0].systems[0]: etcd does not run in mode "conversation"; use "sim", or remove it`},
+		{head + strings.Replace(play, "raft", "etcd", 1),
+			`:6: run[0].systems[0]: etcd does not run in mode "conversation"; ` +
+				`write run = [{ mode = "sim" }], or use one of raft, zab`},
 		{head + play + "turns = true\n", `:8: run[0].turns: has no effect on conversations; remove it`},
 		{head + play + "[network]\nloss = 0.1\n", `: network: has no effect on conversations, which are self-contained; remove it, or add a [[run]] with another mode`},
 		{head + play + "[[case]]\nname = \"a\"\n", `: case: has no effect on conversations, which are self-contained; remove it, or add a [[run]] with another mode`},

@@ -295,11 +295,6 @@ last_counter = 0
 		`x.toml:11: zab.sync: "leader" is not a valid value; use "zookeeper" or "quorum"
 x.toml:12: zab.last_counter: 0 is too small; use 1 or more`},
 	// Observation time.
-	{`nothing to watch`, `[[case]]
-name = "a"
-observe = "5s"
-`,
-		`x.toml:12: case[0].observe: begins with the first fault, but there is none; add a [[fault]], a [workload] or a [[request]], or remove it`},
 	{`a watch past the limit`, `[[case]]
 name = "a"
 observe = "59s"
@@ -338,6 +333,7 @@ columns = ["votes_unheard", "votes_unheard"]
 	{`levels of a trial that has no second before its end`, `[[case]]
 name = "a"
 columns = ["level"]
+observe = "1s"
 `,
 		`x.toml:12: case[0].columns: level needs observe to be longer than 1s; let it cover the recovery, or remove the column`},
 	{`an overlap with a leader that is dead`, `[[fault]]

@@ -51,7 +51,8 @@ target = "leader"
 name = "a"
 limit = "60s"
 `,
-		`x.toml:11: fault[0].at: may occur at 1m0.02s, after the trial's time limit (1m0s); use a longer limit, or an earlier time`},
+		`x.toml:11: fault[0].at: may occur at 1m0.19s, after the trial's time limit (1m0s); ` +
+			`use a longer limit, or an earlier time`},
 	{`cores that are slow where nothing computes in virtual time`, `[cpu]
 message = "20us"
 [[run]]
@@ -226,9 +227,10 @@ from = "follower"
 `,
 		`x.toml:13: fault[0].target: means the same as "from"; remove one of them`},
 	{`a disconnect timeout without effect`, `[raft]
-disconnect_timeout = "300ms-400ms"
+disconnect_timeout = "2s-3s"
 `,
-		`x.toml:11: raft.disconnect_timeout: not supported by raft: the election timeout always ends first; use a range that begins below 300ms`},
+		`x.toml:11: raft.disconnect_timeout: not supported by raft: the election timeout always ends first; ` +
+			`use a range that begins below 2s`},
 	{`links that fail too late`, `[[fault]]
 at = "2s"
 kind = "partition"

@@ -26,7 +26,8 @@ mode = "sim"
 systems = ["consul-server"]
 trials = 1
 `,
-		`x.toml:12: run[1].systems[0]: consul-server does not run in mode "sim"; use "live", or remove it`},
+		`x.toml:12: run[1].systems[0]: consul-server does not run in mode "sim"; write run = [{ mode = "live" }], ` +
+			`or use one of raft, zab, etcd, hashicorp, etcd-server, zookeeper`},
 	{`a fault that no live system has`, `[[run]]
 mode = "live"
 systems = ["hashicorp"]
@@ -81,9 +82,9 @@ name = "../a"
 		`x.toml:11: case[0].name: "../a" is not a valid name for a case; use letters, digits and hyphens, for example "power-off", ` +
 			`and label = "../a" for the text in figures`},
 	{`a setting that the system cannot have`, `[raft]
-heartbeat = "200ms"
+heartbeat = "1200ms"
 `,
-		`x.toml:11: raft.heartbeat: not supported by raft: 200ms is not less than the minimum election timeout of 150ms; try "75ms"`},
+		`x.toml:11: raft.heartbeat: not supported by raft: 1.2s is not less than the minimum election timeout of 1s; try "500ms"`},
 	{`a time-out that hashicorp cannot have`, `[[run]]
 mode = "sim"
 systems = ["hashicorp"]

@@ -158,8 +158,8 @@ name = "a"
 timeouts = "matched"
 "zab.tick" = "1s"
 "cluster.voters" = 3
-`,
-		`x.toml:13: case[0]."zab.tick": has no effect, because timeouts = "matched" sets it to 45ms; remove timeouts`},
+` + runSectionFor("zab"),
+		`x.toml:13: case[0]."zab.tick": has no effect, because timeouts = "matched" sets it to 300ms; remove timeouts`},
 	// Syntax.
 	{`no TOML`, `x = = 1
 `,

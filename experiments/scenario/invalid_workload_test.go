@@ -70,6 +70,8 @@ x.toml:19: case[1]."workload.read_mode": not supported by hashicorp: no reads of
 	{`a lease without a bound`, `[workload]
 clients = 10
 read_mode = "lease"
+[raft]
+clock_drift = 0
 ` + observedFor5s,
 		`x.toml:12: workload.read_mode: not supported by raft: a lease needs a bound on the clocks' drift; use clock_drift = 0.01 and check_quorum = true in [raft]`},
 	{`the leader's reads elsewhere`, `[workload]
@@ -88,15 +90,4 @@ attach = "observers"
 clients = 10
 ` + observedFor5s,
 		`x.toml:11: workload: cannot be combined with cluster.behind or phase, because clients would make the logs equal; remove one of them`},
-	{`what ZooKeeper's clients do not tell each other`, `[[run]]
-mode = "live"
-systems = ["zookeeper"]
-trials = 10
-[zab]
-tick = "45ms"
-[workload]
-clients = 10
-monotonic = true
-` + observedFor5s,
-		`x.toml:18: workload.monotonic: not supported by zookeeper: its clients have a separate connection to each server here; remove it, or remove zookeeper from systems`},
 }

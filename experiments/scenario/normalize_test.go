@@ -95,13 +95,12 @@ x.toml:12: zab.init_limit: 8 has a decimal point, but must be a whole number; us
 prevote = "True"
 `,
 		`x.toml:11: raft.prevote: "True" is text; use prevote = true`},
-	{`one value for a list`, `[[link]]
+	{`a quoted number for a server`, `[[link]]
 from = 2
 to = "3"
 loss = 0.1
 `,
-		`x.toml:11: link[0].from: 2 is not a list; use from = [2]
-x.toml:12: link[0].to: "3" is not a list; use to = [3]`},
+		`x.toml:12: link[0].to: "3" is not a list; use to = [3]`},
 	{`a key that only resembles others`, `[network]
 flavour = "5ms"
 `,

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -32,6 +33,11 @@ from = "us"
 to = ["eu", 5]
 both = true
 delay = "40ms"
+[[link]]
+from = "eu"
+to = 5
+both = true
+delay = "80ms"
 [[fault]]
 at = "3s"
 kind = "flap"
@@ -74,6 +80,39 @@ func TestInvalidRegionsAreReported(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s\ngot  %v\nwant %s", c.name, err, c.want)
 		}
+	}
+}
+
+func TestAMissingDistanceIsAnErrorWhoseHintRemovesIt(t *testing.T) {
+	const regions = "cluster.regions = ['a', 'b', 'c']; "
+	_, err := loadLines(regions, Options{})
+	_, hint, ok := strings.Cut(fmt.Sprint(err), `the delay from "a" to "b" is missing; add a table in network.rtt, or write `)
+	if !ok {
+		t.Fatalf("error = %v, want one with a hint", err)
+	}
+	cellsOf(t, regions+hint, Options{})
+
+	const five = "cluster.regions = ['a', 'a', 'b', 'b', 'c']; "
+	checkRefusals(t, []border{
+		{five + "fault = [{kind = 'crash', target = §}]", "'a'", "1", "is missing"},
+		{five + "fault = [{kind = 'crash', target = 'a'}]§",
+			"", "; link = [{from = 'a', to = 'b', delay = '9ms'}]", "to the links"},
+		{five + "§", "network.delay = '5ms'", "", "is missing"},
+	})
+}
+
+func TestALinkWithoutADelayKeepsTheDistanceOfTheTable(t *testing.T) {
+	path := writeScenario(t, "cluster.regions = ['a', 'a', 'b']\nnetwork.rtt = 'x.csv'\nlink = [{from = 1, to = 3, loss = 0.1}]")
+	if err := os.WriteFile("x.csv", []byte("from,to,rtt\na,b,80ms\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	all, err := Load([]string{path}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	links := all[0].Cells[0].Settings.Links // the last one for a direction applies
+	if l := links[len(links)-1]; fmt.Sprint(l.From, l.To, l.Delay) != "[1] [3] constant(40ms)" || l.Loss == nil {
+		t.Errorf("the last link is %+v, want the delay of the table and the loss", l)
 	}
 }
 

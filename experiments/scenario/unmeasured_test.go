@@ -33,8 +33,9 @@ func TestCheckNamesWhatARunCannotMeasure(t *testing.T) {
 		{"live", crash + "columns = ['wire_vote_bytes']\n" + figure("mean(wire_vote_bytes)", all), "only ZooKeeper has a port"},
 		{"live", crash + "columns = ['bytes_by_type']\n" + figure("mean(bytes_pre_vote)", all), "lacks bytes_pre_vote for live hashicorp"},
 		{"sim", crash + "columns = ['write_bytes']", "write_bytes stays empty for sim raft, sim hashicorp: it needs a"},
-		{"live", "probe.interval = '50ms'", "they measure nothing"},
-		{"sim", "probe.interval = '50ms'", ""},
+		{"live", "observe = '0s'", "they measure nothing"},
+		{"sim", "observe = '0s'", ""},
+		{"live", "probe.interval = '50ms'", ""},
 		{"sim", request, ""},
 	} {
 		text := fmt.Sprintf("run = [{mode = %q, systems = ['raft', 'hashicorp'], trials = 1}]\ncluster.voters = 3\n%s", c.mode, c.keys)

@@ -39,6 +39,7 @@ func TestAdviceOnATimeoutBeginsWhereTheTimeoutIsTooShort(t *testing.T) {
 		lossy            = "network.loss = 0.01; "
 	)
 	zab := runOf("sim", "zab") + "; zab.tick = '100ms'; zab.sync_limit = 2; "
+	etcd := runOf("live", "etcd-server") + "; raft.election_timeout = '1s-2s'; raft.heartbeat = '§'"
 	borders := []border{
 		{"network.delay = '§'", "75ms", "76ms", trip},
 		{"cluster.voters = §; network.delay = '76ms'", "1", "2", trip},
@@ -58,10 +59,14 @@ func TestAdviceOnATimeoutBeginsWhereTheTimeoutIsTooShort(t *testing.T) {
 		{"cluster.observers = 1; link = [{from = [1], to = [§], loss = 0.01}]", "6", "2", lost},
 		{faultsOf("at = '2s', kind = 'link', from = '§', delay = '200ms'"), "follower", "leader", trip},
 		{"link = [{from = [1], to = [2], delay = 'uniform(10ms, §)'}]", "80ms", "90ms", late},
-		{runOf("live", "etcd-server") + "; raft.election_timeout = '1s-2s'; raft.heartbeat = '§'", "100ms", "90ms", "counts time in heartbeats"},
+		{etcd, "125ms", "124ms", "counts time in heartbeats"},
+		{etcd, "99ms", "101ms", "counts time in heartbeats"}, // rounding must be able to cost a tenth
 	}
 	for i := range borders {
 		borders[i].keys += "; timeouts = 'given'; raft.heartbeats = 2"
+		if !strings.Contains(borders[i].keys, "raft.election_timeout") {
+			borders[i].keys += "; raft.election_timeout = '150ms-300ms'"
+		}
 	}
 	checkRemarks(t, borders)
 }
@@ -125,11 +130,14 @@ func TestAnAddedServerWithoutReadersGetsAWarning(t *testing.T) {
 	add := func(role string) string {
 		return withClients + "cluster.spare = 1; " + faultsOf("at = '2s', kind = 'add', target = 'spare', role = '"+role+"'") + "; "
 	}
+	const fixed = "workload.rebalance = false; "
 	checkRemarks(t, []border{
-		{add("voter") + "workload.reads = §", "0", "0.5", unread},
-		{add("voter") + "workload.reads = 0.5; readers.attach = '§'", "leader", "followers", unread},
-		{add("observer") + "workload.reads = 0.5; readers.attach = '§'", "observers", "any", unread},
-		{add("observer") + "workload.reads = 0.5; readers.attach = 'observers'; cluster.observers = §", "0", "1", unread},
+		{add("voter") + "workload.reads = 0.5; workload.rebalance = §", "true", "false", unread},
+		{add("voter") + fixed + "workload.reads = §", "0", "0.5", unread},
+		{add("observer") + "workload.reads = 0.5; readers.attach = '§'", "any", "followers", unread},
+		{add("voter") + fixed + "workload.reads = 0.5; readers.attach = '§'", "leader", "followers", unread},
+		{add("observer") + fixed + "workload.reads = 0.5; readers.attach = '§'", "observers", "any", unread},
+		{add("observer") + fixed + "workload.reads = 0.5; readers.attach = 'observers'; cluster.observers = §", "0", "1", unread},
 		{add("observer") + "workload.reads = 0.5; §", "readers.attach = 'observers'", "workload.stay = true", "clients with stay = true never move"},
 	})
 }
@@ -143,7 +151,7 @@ func TestAFaultFromAllServersNeedsReceivers(t *testing.T) {
 }
 
 func TestAnErrorProposesABoundThatCoversTheDrifts(t *testing.T) {
-	_, err := loadKeys(t, withClients+"workload.reads = 1; workload.read_mode = 'lease'; node = [{id = [1], clock_drift = -0.05}]")
+	_, err := loadKeys(t, "raft.clock_drift = 0; workload.read_mode = 'lease'; node = [{id = [1], clock_drift = -0.05}]")
 	if want := "clock_drift = 0.05"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("error = %v, want %q in it", err, want)
 	}

@@ -66,6 +66,9 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 		if !strings.Contains(keys, probes) {
 			keys += "probe.interval = '0s'\n"
 		}
+		if !strings.Contains(keys, "fault") && !strings.Contains(keys, clients) {
+			keys += "observe = '0s'\n"
+		}
 		textWith := func(columns ...string) string {
 			const systems = "['raft', 'zab', 'etcd', 'hashicorp', 'zookeeper']"
 			return "run = [{mode = 'sim', systems = " + systems + ", trials = 1, unsupported = 'skip'}]\n" +
@@ -74,7 +77,7 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 		}
 		columns := slices.DeleteFunc(results.ColumnsIn("columns"), func(name string) bool {
 			s, err := LoadText("x.toml", []byte(textWith(name)), Options{})
-			return err != nil || s.Cells[0].Settings.Observe > 0 != strings.Contains(keys, "observe") // it would affect the others
+			return err != nil || s.Cells[0].Settings.Observe > 0 != strings.Contains(keys, clients) // it would affect the others
 		})
 		s := load(t, textWith(columns...), Options{})
 		for i := range s.Cells {

@@ -10,8 +10,9 @@ func TestFaultsAreAcceptedUpToTheLimitsOfTheirTimes(t *testing.T) {
 	checkRefusals(t, []border{
 		{faultsOf("at = '§', " + crashOf1), "1s", "999ms", "before the end of warmup"},
 		{"limit = '9s'; " + faultsOf("at = 'uniform(2s, §)', "+crashOf1), "8999ms", "9s", "after the trial's time limit"},
-		// The fault can wait for two heartbeat intervals of 15 ms.
-		{"limit = '9s'; " + faultsOf("at = '§', kind = 'crash', target = 'leader', phase = 'heartbeat'"), "8969ms", "8970ms", "after the trial's time limit"},
+		// The fault can wait for two heartbeat intervals of 100 ms.
+		{"limit = '9s'; " + faultsOf("at = '§', kind = 'crash', target = 'leader', phase = 'heartbeat'"),
+			"8799ms", "8800ms", "after the trial's time limit"},
 		{"observe = '5s'; " + faultsOf(crashOfLeader, "at = '§', "+partition), "6999ms", "7s", "after the observe period"},
 		{"limit = '9s'; " + faultsOf("at = '2s', spread = '§', "+partition), "6999ms", "7s", "lets links fail after the trial's time limit"},
 		{faultsOf("at = '2s', for = '1s', spread = '§', " + partition), "1s", "1001ms", `is longer than "for"`},

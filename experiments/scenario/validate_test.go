@@ -79,6 +79,7 @@ func TestValuesAreAcceptedUpToTheirLimits(t *testing.T) {
 		{zab + "zab.min_notification_interval = '1s'; zab.max_notification_interval = '§'", "1s", "999ms", "is less than min_notification"},
 		{zab + "zab.max_notification_interval = '§'", "201ms", "200ms", "is not greater than finalize_wait"},
 		{"cluster.leader = 'node:§'", "5", "6", "names no voter"},
+		{"cluster.leader = §", "5", "6", "names no voter"},
 		{"cluster.observers = 1; cluster.leader = 'node:§'", "5", "6", "names no voter"},
 		{"cluster.absent = [5]; cluster.leader = 'node:§'", "4", "5", "names no voter"},
 		{"cluster.leader = '§'", "random", "follower", "is a role"},
@@ -99,6 +100,12 @@ func TestValuesAreAcceptedUpToTheirLimits(t *testing.T) {
 		{withClients + "workload.timeout = '2s'; limit = '§'", "8s", "6s", "clients wait up to 2s longer"},
 		{withClients + "workload.rate = §", "1000000", "1000001", "is not a valid rate"},
 		{withClients + "workload.rate = §", "0.5", "-0.5", "is not a valid rate"},
+		{"workload.write_rate = §", "0.5", "0", "write_rate: is not a valid rate"},
+		{"workload.write_rate = 1; workload.read_rate = §", "0", "-0.5", "is not a valid rate"},
+		{"workload.write_rate = 1; workload.read_rate = §", "999999", "1000000", "is not a valid rate"},
+		{runOf("sim", "hashicorp") + "; raft.leader_lease_timeout = '§'", "1s", "1001ms", "needs a lease from 5ms"},
+		{runOf("sim", "hashicorp") + "; raft.leader_lease_timeout = '§'", "5ms", "4ms", "needs a lease from 5ms"},
+		{"workload.clients = 1; observe = '§'", "1ms", "0s", "leaves no time for the clients"},
 		{withClients + "workload.skew = §", "10", "10.001", "not a valid Zipf exponent"},
 		{withClients + "workload.skew = §", "0", "-0.001", "not a valid Zipf exponent"},
 		{withClients + "workload.visibility_batches = 10; workload.reads = §", "0.001", "0", "needs reads"},
@@ -113,7 +120,7 @@ func TestValuesAreAcceptedUpToTheirLimits(t *testing.T) {
 func TestSettingsThatExcludeEachOtherAreRefusedOnlyTogether(t *testing.T) {
 	crash := faultsOf(crashOfLeader) + "; "
 	split := faultsOf("at = '2s', kind = 'isolate', target = 'leader', for = '2s'") + "; "
-	const regions = "cluster.regions = ['a', 'a', 'b', 'b', 'c']"
+	const regions = "cluster.regions = ['a', 'a', 'b', 'b', 'c']; network.delay = '5ms'"
 	checkRefusals(t, []border{
 		{crash + "cluster.leader_first = §; cluster.absent = [5]", "false", "true", "cannot be combined with absent or regions"},
 		{crash + "cluster.leader_first = §; " + regions, "false", "true", "cannot be combined with absent or regions"},

@@ -9,6 +9,6 @@ func TestCheckForeseesAWarningOnlyWhereItMatters(t *testing.T) {
 	checkRemarks(t, []border{
 		{withClients + pause, "follower", "leader", "[coordinated-omission]"},
 		{withClients + faultsOf(crashOfLeader) + "§", "; workload.rate = 100", "", "[coordinated-omission]"},
-		{twoCases + faultsOf("at = '2s', kind = 'power-off', target = 'leader'") + "; timeouts = '§'", "matched", "given", "[systems-differ]"},
+		{twoCases + withClients + "conditions = '§'", "equal", "given", "[systems-differ]"},
 	})
 }

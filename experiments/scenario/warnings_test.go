@@ -13,12 +13,14 @@ func TestSettingsWithoutEffectCauseWarnings(t *testing.T) {
 			"x.toml:15: raft.heartbeat: has no effect on hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout",
 			"raft.heartbeat has no effect on hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout"},
 		{"a setting for nobody", "[etcd]\nwindow = 3\n", "x.toml:11: etcd.window: has no effect: no system uses etcd.window in any mode that x runs", ""},
-		{"a live setting for a simulation", "[cpu]\nquota = 0.5\n", "x.toml:11: cpu.quota: has no effect: no system uses cpu.quota in any mode that x runs", ""},
+		{"a quota without costs", "[cpu]\nquota = 0.5\n",
+			`x.toml:11: cpu.quota: has no effect on simulated servers without CPU costs; try cpu.costs = "fitted"`, ""},
 		{"a case for nobody", "[[case]]\nname = \"a\"\n\"etcd.window\" = 3\n[[case]]\nname = \"b\"\n", "x.toml:10: case[0]: \"a\" does not run: no system uses its keys in any mode that this scenario runs\nx.toml:12: case[0].\"etcd.window\": has no effect: no system uses etcd.window in any mode that x runs", ""},
 		{"a sweep for nobody", "[sweep]\n\"zab.tick\" = [\"1s\", \"2s\"]\n", `x.toml:11: sweep."zab.tick"[0]: has no effect: no system uses zab.tick in any mode that x runs`, ""},
 		{"a timeout that gives another system its own", strings.Replace(runSectionFor("zab"), "[[run]]", "[raft]\nelection_timeout = \"1s-2s\"\n[[run]]", 1) + "[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n", "", ""},
 		{"a setting that another one replaces", runSectionFor("zab") + "[zab]\ntick = \"1s\"\n[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n",
-			`x.toml:15: zab.tick: has no effect: timeouts = "matched" sets it to 45ms`, `zab.tick has no effect: timeouts = "matched" sets it to 45ms`},
+			`x.toml:15: zab.tick: has no effect: timeouts = "matched" sets it to 300ms`,
+			`zab.tick has no effect: timeouts = "matched" sets it to 300ms`},
 		{"settings that all have an effect", "[raft]\nheartbeat = \"50ms\"\n", "", ""},
 	} {
 		all, err := Load([]string{writeScenario(t, minimalScenario+c.add)}, Options{})
@@ -39,16 +41,24 @@ func TestSettingsWithoutEffectCauseWarnings(t *testing.T) {
 	}
 }
 
-// A swept CPU limit gives one live cell for each value. It gives only one simulated cell, because the
-// simulation ignores the limit.
-func TestASweptQuotaIsForLiveRuns(t *testing.T) {
-	for mode, want := range map[string]int{"sim": 2, "live": 3} { // one cell comes from minimalScenario
-		text := minimalScenario + strings.Replace(runSectionFor("zab"), "sim", mode, 1) + "[sweep]\n\"cpu.quota\" = [0.2, 0.5]\n"
-		all, err := Load([]string{writeScenario(t, text)}, Options{})
-		if err != nil || len(all[0].Cells) != want {
-			t.Errorf("%s: %d cells, %v", mode, len(all[0].Cells), err)
+func TestASweptQuotaLimitsLiveServersAndSimulatedCosts(t *testing.T) {
+	for keys, want := range map[string][]float64{
+		live("zab"): {0.2, 0.5}, simulated("zab") + readers: {0.2, 0.5}, simulated("zab"): {0, 0},
+	} {
+		var got []float64
+		for _, c := range cellsOf(t, keys+"sweep.'cpu.quota' = [0.2, 0.5]", Options{}) {
+			got = append(got, c.Settings.CPU.Quota)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\nquotas = %v, want %v", keys, got, want)
 		}
 	}
+}
+
+func TestLiveZooKeeperKeepsItsSessionsMonotonic(t *testing.T) {
+	checkRemarks(t, []border{
+		{live("zookeeper") + readers + "workload.monotonic = §", "true", "false", "its servers decide this themselves"},
+	})
 }
 
 func TestFlagWithoutEffectCausesAWarning(t *testing.T) {

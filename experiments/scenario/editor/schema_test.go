@@ -95,6 +95,7 @@ func TestTheSchemaAcceptsTheScenariosOfTheRepository(t *testing.T) {
 
 // head is a valid scenario that ends within a [[run]].
 const head = `cluster = { voters = 3, regions = ["us", "us", "eu"] }
+link = [{ from = "us", to = ["eu"], both = true, delay = "9ms" }]
 fault = [
 	{ at = "2s", kind = "crash", target = "leader" },
 	{ at = "3s", kind = "partition", target = "leader", groups = [[1], [2, 3]] },
@@ -124,7 +125,9 @@ func TestTheSchemaAgreesWithCheck(t *testing.T) {
 		{"", "target", "traget"},
 		{"[etcd]\nprevote = true", "prevote", "prevot"},
 		{"[priorities]\nstep = \"1ms\"", "step", "stp"},
-		{"[[link]]\nfrom = \"us\"\nto = [\"eu\"]\nloss = 0.1", `["eu"]`, "3"},
+		{"", `["eu"]`, "true"},
+		{inCase + `"link[0].to" = 3`, `" = 3`, `" = 1.5`},
+		{inCase + `cluster.leader = 1`, "leader = 1", "leader = true"},
 		{inCase + `"network.loss" = 0.1`, "loss", "los"},
 		{inCase + `network.loss = 0.1`, "loss", "los"},
 		{inCase + `"network . loss" = 0.1`, " . ", " "},
@@ -177,7 +180,7 @@ func TestTheSchemaDescribesKeys(t *testing.T) {
 	}
 	for key, want := range map[string]string{
 		"seed":             `"default":1`,
-		"zab.tick":         `matched to Raft's timeout`,
+		"zab.tick":         `matched to raft.election_timeout`,
 		"clients.deadline": `"examples"`,
 		"figure.mark":      `plot type (raftzab manual figures)`,
 		"system":           `server program (raftzab manual programs)`,
