@@ -12,7 +12,7 @@ import (
 // byte.
 func TestEarlierResultsKeepTheirColumns(t *testing.T) {
 	t.Chdir(t.TempDir())
-	writeFile(t, "small.toml", minimalScenario)
+	writeFile(t, "small.toml", "observe = '0s'\n"+minimalScenario)
 	added := results.Added
 	t.Cleanup(func() { results.Added = added })
 	results.Added = nil // as in version 1.0

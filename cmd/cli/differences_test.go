@@ -48,7 +48,6 @@ func TestADifferenceIsNamedBesideTheNumbersUntilAKeyRemovesIt(t *testing.T) {
 		{equal + "node = [{id = [3], clock_drift = 0.1}]; ", latency, leader, "cluster.leader = 'node:1'"},
 		{matched + equal + "fault = [{at = '2s', kind = 'crash', target = 'node:3'}]; ", latency, leader, "cluster.leader_first = true"},
 		{given + "observe = '1s'; workload = {clients = 2, reads = 0.5, shuffle = false}; writers.attach = 'leader'; ", "mean(stale)", leader, "readers.attach = 'followers'"},
-		{given + crash, "mean(elect_ms)", "their timeouts (", matched},
 		{matched + crash + clients + "writers.attach = 'leader'; workload.reads = 0.5; ", "mean(stale)", "monotonic reads (", "workload.monotonic = false"},
 		{equal + "raft.election_timeout = '1s-2s'; warmup = '§'; ", "mean(writes_failed)", "began before every server", ""},
 	} {
@@ -88,8 +87,8 @@ func TestALatencyThatFallsOnAFailedRequestIsCensored(t *testing.T) {
 
 func TestFlagsCanNameARegionAndReplaceAWarning(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.toml")
-	writeFile(t, path, "observe = '1s'\nfigure = [{name = 'f', mark = 'dots', y = 'mean(writes)'}]\n"+minimalScenario+
-		"regions = ['a', 'a', 'b']\n[workload]\nclients = 1\n[writers]\nattach = 'followers'\n")
+	writeFile(t, path, "observe = '1s'\nnetwork.delay = '5ms'\nfigure = [{name = 'f', mark = 'dots', y = 'mean(writes)'}]\n"+
+		minimalScenario+"regions = ['a', 'a', 'b']\n[workload]\nclients = 1\n[writers]\nattach = 'followers'\n")
 	if code, _, errs := raftzab("check", path, "--set", "cluster.leader=b", "--set", "writers.attach=leader"); code != 0 || errs != "" {
 		t.Errorf("exit %d, want 0 and no warning:\n%s", code, errs)
 	}
@@ -104,7 +103,7 @@ func TestFlagsCanNameARegionAndReplaceAWarning(t *testing.T) {
 
 func TestACaptionNamesNoDifferenceThatCannotAffectItsFigure(t *testing.T) {
 	const (
-		given   = "conditions = 'given'; observe = '1s'; "
+		given   = "conditions = 'given'; observe = '1s'; cpu.costs = 'given'; "
 		clients = given + "workload = {clients = 3, reads = 0.5, rate = 100}; "
 	)
 	for _, c := range [][2]string{

@@ -71,7 +71,7 @@ func TestThePausesOfASlowDiskNeverBecomeUsual(t *testing.T) {
 func TestTheTerminalExplainsAnUnmeasuredElection(t *testing.T) {
 	writeSmallFile(t, `run = [{mode = "sim", systems = ["raft"], trials = 2}]
 cluster = {voters = 5, leader = "node:3"}
-raft.prevote = true
+raft = {election_timeout = "150ms-300ms", prevote = true}
 fault = [{at = "2s", kind = "isolate", target = [4, 5], for = "11s"}, {at = "3s", kind = "remove", target = "leader"}]
 `)
 	withoutLaTeX(t)

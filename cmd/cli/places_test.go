@@ -29,7 +29,11 @@ func runKeys(t *testing.T, system, keys string) (code int, printed, dir string) 
 const threeRegions = `observe = "8s"
 cluster.observers = 2
 cluster.regions = ["home", "home", "home", "near", "far"]
-link = [{from = "far", to = [1, 2, 3, 4], both = true, delay = "80ms"}]
+network.delay = "uniform(4ms, 6ms)"
+link = [
+  {from = "far", to = [1, 2, 3, 4], both = true, delay = "80ms"},
+  {from = "near", to = "home", both = true, delay = "uniform(4ms, 6ms)"},
+]
 workload = {clients = 6, rate = 100, reads = 0.8, keys = 5}
 readers.region = "far"
 `
@@ -43,6 +47,8 @@ func TestRunSaysWhereFaultsAndClientsWere(t *testing.T) {
 	}{
 		{"etcd", probes + `fault = [{at = "2s", kind = "disk", target = "leader", fsync = "20s"}]`, `mean election latency \S+ \d`, "no election", 0},
 		{"raft", probes + `limit = "9s"
+conditions = "given"
+raft.election_timeout = "150ms-300ms"
 fault = [{at = "2s", kind = "cut", from = "leader", to = "node:1"}]
 observe = "2s"`, "no fault.*: 2 of 10 ", "censored", 0},
 		{"raft", `fault = [{at = "2s", kind = "crash", target = "leader"}]
@@ -90,6 +96,7 @@ func TestEtcdForwardsAtFollowers(t *testing.T) {
 	_, printed, dir := runKeys(t, "etcd", `observe = "4s"
 network.delay = "5ms"
 clients.delay = "5ms"
+cpu.costs = "given"
 etcd = {forward = true, prevote = true, check_quorum = true}
 workload = {clients = 6, rate = 20, reads = 0.5, read_mode = "readindex", attach = "followers"}
 fault = [{at = "2s", kind = "isolate", target = "follower"}]`)

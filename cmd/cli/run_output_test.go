@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -26,17 +25,12 @@ func wantLines(t *testing.T, text string, lines ...string) {
 	}
 }
 
-func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
-	dir := t.TempDir()
-	text := minimalScenario + "[[fault]]\nat = \"2s\"\nkind = \"power-off\"\ntarget = \"leader\"\n"
-	for name, c := range map[string]struct {
-		text  string
-		warns bool
-	}{"given": {"timeouts = \"given\"\n" + text, true}, "matched": {text, false}} {
-		path := filepath.Join(dir, name+".toml")
-		writeFile(t, path, c.text)
-		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "their timeouts (150-300 ms in Raft, but 10 s in Zab)") != c.warns {
-			t.Errorf("with %s timeouts, want a warning about different timeouts: %t; the output is\n%s", name, c.warns, out)
+func TestTheTableShowsTimeoutsOnlyIfTheyDiffer(t *testing.T) {
+	for timeouts, differ := range map[string]bool{"given": true, "matched": false} {
+		file, dir := writeThreeServers(t, leaderFault("power-off")+"raft.election_timeout = '150ms-300ms'")
+		out := printedBy(t, "run", file, "--out", dir, "--set", "timeouts="+timeouts)
+		if strings.Contains(out, "timeout 150-300 ms 1.5 s") != differ || strings.Contains(out, "make the timeouts equal") != differ {
+			t.Errorf("with %s timeouts, want their row and the advice: %t; the output is\n%s", timeouts, differ, out)
 		}
 	}
 }

@@ -133,7 +133,8 @@ func TestFiguresShowWhatIsKnown(t *testing.T) {
 }
 
 func TestCompareHasARowForAClusterThatNeverRecovers(t *testing.T) {
-	const rest = "limit = '6s'\nfigure = [{name = 'f', mark = 'table', y = 'median(elect_ms)'}]"
+	const rest = "raft.election_timeout = '150ms-300ms'\nlimit = '6s'\n" +
+		"figure = [{name = 'f', mark = 'table', y = 'median(elect_ms)'}]"
 	_, _, a := runKeys(t, "raft", leaderCrashes+rest)
 	_, _, b := runKeys(t, "raft", oneIsLeft+rest)
 	wantText(t, "compare", mustRun(t, "compare", a, b), `10 \(10 censored\) ≥ 1200 unknown`)

@@ -14,6 +14,9 @@ const threeServers = `run = [{mode = "sim", systems = ["raft", "zab"], trials = 
 cluster.voters = 3
 `
 
+// unequalWriters lets Zab's clients write at all servers, and Raft's only at the leader.
+const unequalWriters = "conditions = 'given'\nobserve = '2s'\nworkload = {clients = 3, rate = 100}\n"
+
 func ownRule(holds string) string {
 	return "claims = ['H1']\nverdict = [{claim = 'H1', says = 'It is so.', n = 2, holds = '" + holds + "'}]\n"
 }
@@ -48,12 +51,11 @@ func TestCheckWarnsOnlyOfWhatTheScenarioWillShow(t *testing.T) {
 func TestOnlyAComparisonOfSystemsWarnsOfTheirDifferences(t *testing.T) {
 	t.Parallel()
 	const name = "systems-differ"
-	for rule, want := range map[string]bool{"min(raft.elect_ms) > 0": false, "min(raft.elect_ms) < min(zab.elect_ms)": true} {
-		file, out := writeThreeServers(t, "conditions = 'given'\n"+leaderFault("power-off")+ownRule(rule))
+	const raft = "min(raft.commit_p50_ms)"
+	for rule, want := range map[string]bool{raft + " > 0": false, raft + " < min(zab.commit_p50_ms)": true} {
+		file, out := writeThreeServers(t, unequalWriters+ownRule(rule))
 		dir := filepath.Join(out, "x")
-		if text := mustRun(t, "run", file, "--out", out); len(regexp.MustCompile(`(?m)\) +\d+\* +\d+\*( |$)`).FindAllString(text, -1)) != 2 {
-			t.Errorf("each number should have an asterisk: %s", text)
-		}
+		wantText(t, "run", printedBy(t, "run", file, "--out", out), `median write latency \(ms\) [\d.]+\* [\d.]+\* `)
 		if text := printedBy(t, "compare", dir, dir); strings.Contains(text, name) {
 			t.Errorf("compare warns of another system: %s", text)
 		}
@@ -107,7 +109,7 @@ figure = [{name = "f", mark = "table", y = "mean(write_latency_ms)"}]`)
 func TestAWarningAboutAShownNumberIsInEveryOutput(t *testing.T) {
 	t.Parallel()
 	const lease = `observe = "1s"
-raft = {check_quorum = true, clock_drift = 0.01}
+raft = {election_timeout = "150ms-300ms", check_quorum = true, clock_drift = 0.01}
 workload = {clients = 4, rate = 400, reads = 0.8, keys = 1, read_mode = "lease", timeout = "100ms"}
 fault = [{at = "2s", kind = "clock", target = "leader", drift = -0.9}, {at = "2s", kind = "isolate", target = "leader"}]
 `
@@ -115,7 +117,7 @@ fault = [{at = "2s", kind = "clock", target = "leader", drift = -0.9}, {at = "2s
 	for _, c := range []struct{ name, systems, column, keys string }{
 		{"broken-lease", `"raft"`, "reads_failed", lease},
 		{"short-election-timeout", `"raft"`, "elect_ms", "raft.election_timeout = '150ms-300ms'\nnetwork.delay = 'uniform(1ms, 160ms)'\n" + leaderFault("crash")},
-		{"systems-differ", `"raft", "zab"`, "elect_ms", "conditions = 'given'\n" + leaderFault("power-off")},
+		{"systems-differ", `"raft", "zab"`, "commit_p50_ms", unequalWriters},
 		{"unvalidated", `"raft"`, "follow_ms", "fault = [{at = '2s', kind = 'isolate', target = 'leader', for = '9s'}]\n"},
 	} {
 		file, out := filepath.Join(t.TempDir(), "x.toml"), t.TempDir()
