@@ -29,7 +29,8 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 		{"a phase after another fault", "raft", "", []string{blink, `{at = "3s", kind = "crash", target = "leader", phase = "heartbeat"}`}, causedBy(1)},
 		{"a hand-over soon after a harmless fault", "raft", "", []string{blink, `{at = "2.2s", kind = "transfer", target = "follower"}`}, causedBy(1)},
 		{"a hand-over to a random server", "raft", "cluster.observers = 2", []string{`{at = "2s", kind = "transfer", target = "random"}`}, causedBy(0)},
-		{"a second partition of another leader", "raft", "", []string{`{at = "2s", kind = "partition", target = "leader", groups = [[1], [2, 3]], for = "2s"}`,
+		{"a second partition of another leader", "raft", shortTimeouts, []string{
+			`{at = "2s", kind = "partition", target = "leader", groups = [[1], [2, 3]], for = "2s"}`,
 			`{at = "9s", kind = "partition", target = "leader", groups = [[1], [2, 3]], measure = true}`}, causedBy(1)},
 		{"a crash after the recovery", "raft", `columns = ["follow_ms"]`, []string{`{at = "2s", kind = "crash", target = "follower", for = "1s"}`, crashAt20s}, causedBy(1)},
 		{"a crash after a failed fsync", "raft", "", []string{`{at = "2s", kind = "disk", target = "node:1", fail = true}`,

@@ -14,8 +14,10 @@ func change(kind, target, keys string) string {
 const withSpares = withProbes + shortTimeouts + "timeouts = 'matched'\nobserve = '4s'\ncluster.spare = 2\n"
 
 func TestClientsAndTargetsFollowTheMembers(t *testing.T) {
+	// Zab's leader must leave last, because its successor refuses a change until the new voters follow it.
+	const keys = withSpares + "conditions = 'given'\nworkload = {clients = 6, rate = 100, reads = 0.5}"
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
-		rows := runFaults(t, system, 10, withSpares+"workload = {clients = 6, rate = 100, reads = 0.5}", change("add", "spare", ", ready = true"), change("add", "spare", ""),
+		rows := runFaults(t, system, 10, keys, change("add", "spare", ", ready = true"), change("add", "spare", ""),
 			change("remove", "node:1", ""), change("remove", "node:2", ""), change("remove", "node:3", ""), `{at = "4s", kind = "power-off", target = [1, 2, 3]}`)
 		for _, r := range rows {
 			isFresh := r.TimeMost < 1000 || system == "hashicorp" // it has no seed, and now and then a reader meets an empty newcomer

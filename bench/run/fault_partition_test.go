@@ -16,7 +16,7 @@ import (
 // cutTimes replays a trial of three servers. It returns when each direction was cut on its own.
 func cutTimes(t *testing.T, trial int, faults ...string) map[string]time.Duration {
 	t.Helper()
-	cell, cuts := &loadFaults(t, "raft", 1, `observe = "3s"`, faults...).Cells[0], map[string]time.Duration{}
+	cell, cuts := &loadFaults(t, "raft", 1, shortTimeouts+`observe = "3s"`, faults...).Cells[0], map[string]time.Duration{}
 	_, _, _, err := run.Replay(cell, trial, false, func(e *trace.Event) {
 		if rest, ok := strings.CutPrefix(e.Text, "cut "); ok && e.Kind == trace.Fault {
 			from, to, _ := strings.Cut(strings.NewReplacer("[", "", "]", "").Replace(rest), "->")

@@ -153,12 +153,13 @@ func TestATrialInWhichTheLeaderStaysIsNotCensored(t *testing.T) {
 
 func TestAShortFaultDoesNotEndALongOne(t *testing.T) {
 	const long = `{at = "5s", kind = %q, target = "leader", for = "20s"}`
+	const keys = "zab.tick = '2s'\nobserve = '30s'\nprobe.interval = '100ms'"
 	for kind, short := range map[string]string{
 		"pause":     `{at = "2s", kind = "stall", for = "28s", down = "10ms", up = "exponential(1s)"}`,
 		"isolate":   `{at = "6s", kind = "partition", groups = [[1], [2, 3]], for = "10ms"}`,
 		"power-off": `{at = "2s", kind = "stall", for = "28s", down = "10ms", up = "exponential(1s)"}`,
 	} {
-		for _, r := range runFaults(t, "zab", 10, "observe = \"30s\"\nprobe.interval = \"100ms\"", short, fmt.Sprintf(long, kind)) {
+		for _, r := range runFaults(t, "zab", 10, keys, short, fmt.Sprintf(long, kind)) {
 			if !(r.LeaderChanges >= 1) || !(r.DownMS > 5000) {
 				t.Errorf("%s: trial %d has %v leader changes, and %v ms without service", kind, r.Trial, r.LeaderChanges, r.DownMS)
 			}

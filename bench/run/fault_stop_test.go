@@ -8,7 +8,9 @@ import (
 
 func TestOnlyEtcdHandsOverAtAStop(t *testing.T) {
 	for system, limits := range map[string][2]float64{"etcd": {0, 40}, "raft": {100, 400}, "zab": {200, 400}, "zookeeper": {500, 900}} {
-		if took := medianFailover(runFaults(t, system, 5, noProbes, `{at = "3s", kind = "stop", target = "leader", for = "2s"}`)); !(took > limits[0] && took < limits[1]) {
+		keys := noProbes + map[string]string{"raft": shortTimeouts}[system]
+		rows := runFaults(t, system, 5, keys, `{at = "3s", kind = "stop", target = "leader", for = "2s"}`)
+		if took := medianFailover(rows); !(took > limits[0] && took < limits[1]) {
 			t.Errorf("%s has a new leader after %v ms", system, took)
 		}
 	}

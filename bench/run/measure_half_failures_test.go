@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	matched = "timeouts = 'matched'\n"
+	matched = shortTimeouts + "timeouts = 'matched'\n"
 	probing = matched + "probe.interval = '10ms'\n"
 	bridge  = `{at = "2s", kind = "partition", target = "leader", groups = [[1, 2], [2, 3]]}`
 	crash   = `{at = "uniform(2s, 3s)", kind = "crash", target = "leader"}`
@@ -80,7 +80,8 @@ func TestFailedPreVotesAreCounted(t *testing.T) {
 }
 
 func TestAWorkloadCanCountFromTheFault(t *testing.T) {
-	const keys = exactDelays + "observe = '1s'\nworkload = {clients = 2, rate = 100, arrivals = 'constant', attach = 'leader', from = "
+	const keys = exactDelays + "cpu.costs = 'given'\nobserve = '1s'\n" +
+		"workload = {clients = 2, rate = 100, arrivals = 'constant', attach = 'leader', from = "
 	const slow = `{at = "4s", kind = "link", from = "leader", delay = "30ms"}`
 	all, late := runFaults(t, "raft", 1, keys+"'warmup'}", slow)[0], runFaults(t, "raft", 1, keys+"'fault'}", slow)[0]
 	if all.Writes != 400 || !(all.CommitP50 < 21) || late.Writes != 100 || !(late.CommitP50 > 44) || !(late.Throughput > 95) {
@@ -90,7 +91,7 @@ func TestAWorkloadCanCountFromTheFault(t *testing.T) {
 }
 
 func TestATraceHasTheChangesOfTheMembers(t *testing.T) {
-	cell := &loadFaults(t, "raft", 1, "", change("remove", "node:2", "")).Cells[0]
+	cell := &loadFaults(t, "raft", 1, "conditions = 'given'", change("remove", "node:2", "")).Cells[0]
 	var faults []string
 	_, _, _, err := run.Replay(cell, 0, false, func(e *trace.Event) {
 		if e.Kind == trace.Fault {

@@ -31,7 +31,7 @@ func TestChecksSeeHashicorpApplyDifferentCommands(t *testing.T) {
 // A server misses several snapshots' worth of entries. Later it restarts from its own snapshot, which does not
 // count as an installation.
 func TestALaggingServerInstallsOneSnapshot(t *testing.T) {
-	const keys = withProbes + `observe = "9s"
+	const keys = withProbes + shortTimeouts + `observe = "9s"
 columns = ["snapshots_installed", "level"]
 cluster.absent = [3]
 cluster.snapshot_entries = 300

@@ -48,7 +48,7 @@ func TestTrialsWithALeaderInTimeAreThoseOfAnExplicitWarmUp(t *testing.T) {
 }
 
 func TestWaitingForALeaderEndsAtTheLimit(t *testing.T) {
-	for _, r := range runFaults(t, "raft", 2, shortTimeouts+steadyWrites+"network.delay = '400ms'\nlimit = '5s'") {
+	for _, r := range runFaults(t, "raft", 2, shortTimeouts+steadyWrites+"network.delay = '400ms'\nlimit = '7s'") {
 		if r.Outcome != results.Censored || r.Leader != 0 || !isEmpty(r.Throughput) {
 			t.Errorf("the trial is %s, with the leader %v and the throughput %v; want censored, 0 and none", r.Outcome, r.Leader, r.Throughput)
 		}
@@ -66,7 +66,8 @@ func TestOnlyAWarmUpThatIsTooShortIsMarked(t *testing.T) {
 		{"fault too early", "warmup = '1s'", []string{`{at = "1s", kind = "crash", target = "leader"}`}, 1},
 		{"long enough", "warmup = '9s'\n" + steadyWrites, nil, 0},
 		{"only probes are early", "warmup = '1s'\n" + withProbes, []string{crashAt20s}, 0},
-		{"first election", "warmup = '1s'", nil, results.None},
+		{"first election", "warmup = '1s'\nobserve = '0s'", nil, results.None},
+		{"observed too early", "warmup = '1s'", nil, 1},
 		{"no majority", "warmup = '1s'\ncluster.absent = [2, 3]", []string{lateStart}, results.None},
 	} {
 		for _, r := range runFaults(t, "raft", 3, longTimeouts+c.keys, c.faults...) {
@@ -92,14 +93,15 @@ func TestTheFirstElectionCountsFromTheStartThatGivesAMajority(t *testing.T) {
 }
 
 func TestEverySimulatedSystemHasTheSamePlacedLeader(t *testing.T) {
-	const far = "link = [{from = [1], to = [2, 3], both = true, delay = '300ms', loss = 0.05}]\nraft.election_timeout = '2s-4s'\n"
+	const far = "link = [{from = [1], to = [2, 3], both = true, delay = '300ms', loss = 0.05}]\n" +
+		"raft.election_timeout = '2s-4s'\nhashicorp.leader_lease_timeout = '1s'\n" // the default lease is shorter than the round trip
 	for keys, want := range map[string]string{
-		"cluster.leader = 'node:2'\nwarmup = '0s'":                 "222222",
-		"cluster.leader = 'node:1'\n" + far:                        "111111",
-		"cluster.leader = 'b'\ncluster.regions = ['b', 'a', 'a']":  "111111",
-		"cluster.leader = 'random'\ncluster.absent = [1]":          "",
-		"cluster.leader = 'a'\ncluster.regions = ['a', 'b', 'a']":  "",
-		"cluster.leader = 'node:1'\ncluster.observers = 2\n" + far: "111111",
+		"cluster.leader = 'node:2'\nwarmup = '0s'":                                       "222222",
+		"cluster.leader = 'node:1'\n" + far:                                              "111111",
+		"cluster.leader = 'b'\ncluster.regions = ['b', 'a', 'a']\nnetwork.delay = '5ms'": "111111",
+		"cluster.leader = 'random'\ncluster.absent = [1]":                                "",
+		"cluster.leader = 'a'\ncluster.regions = ['a', 'b', 'a']\nnetwork.delay = '5ms'": "",
+		"cluster.leader = 'node:1'\ncluster.observers = 2\n" + far:                       "111111",
 	} {
 		for _, system := range []string{"raft", "zab", "etcd", "zookeeper", "hashicorp"} {
 			if system == "hashicorp" && strings.Contains(keys, "observers") { // it has none
@@ -145,11 +147,12 @@ func TestAPostponedTrialHasItsTimeline(t *testing.T) {
 }
 
 const farObserver = exactDelays + "zab.init_limit = 10\ncpu.costs = 'given'\n" +
-	"timeouts = 'matched'\ncluster.observers = 1\nlink = [{from = [4], to = [1, 2, 3], both = true, delay = '250ms'}]\n"
+	matched + "cluster.observers = 1\nlink = [{from = [4], to = [1, 2, 3], both = true, delay = '250ms'}]\n"
 
 func TestATrialBeginsWithoutAServerThatCannotJoin(t *testing.T) {
+	const writer = "observe = '1s'\nworkload = {clients = 1, attach = 'leader', timeout = '1s'}\n"
 	for _, keys := range []string{"", "limit = '3100ms'", "cluster.leader = 'node:1'"} {
-		r := runFaults(t, "zab", 1, farObserver+"observe = '1s'\nworkload = {clients = 1, attach = 'leader'}\n"+keys)[0]
+		r := runFaults(t, "zab", 1, farObserver+writer+keys)[0]
 		if r.Outcome != results.OK || r.LateServers != "4" || !(math.Abs(float64(r.Throughput)-50) <= 1) {
 			t.Errorf("with %q the trial is %s, with %v writes per second and the late servers %q; want 50 and 4",
 				keys, r.Outcome, r.Throughput, r.LateServers)

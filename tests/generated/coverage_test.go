@@ -13,7 +13,7 @@ import (
 // notDrawn lists the keys that the generator leaves out, by reason. A name that ends with a dot stands for a
 // whole section.
 var notDrawn = map[string][]string{
-	"stands for other keys":   {"conditions"},
+	"stands for other keys":   {"conditions", "systems", "trials"},
 	"repeats a key of [raft]": {"node[0].disconnect_timeout"},
 	"is only for a model":     {"zab.shared_cores"},
 	"does not change a trial": {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
@@ -22,7 +22,8 @@ var notDrawn = map[string][]string{
 	"is for live products": {"clients.library", "clients.deadline", "clients.session_timeout",
 		"clients.keepalive", "clients.keepalive_timeout",
 		"workload.preload"},
-	"is for systems without replay": {"raft.commit_timeout", "etcd.commit_timeout", "hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
+	"is for systems without replay": {"raft.commit_timeout", "etcd.commit_timeout", "raft.leader_lease_timeout",
+		"etcd.leader_lease_timeout", "hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
 	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.max_stale", "etcd.caught_up", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
 }
 

@@ -125,6 +125,7 @@ func newGenerator(seed uint64) *generator {
 func generate(seed uint64) *generator {
 	g := newGenerator(seed)
 	top := g.find("")
+	top.set("conditions", "given") // the oracles would take the placement of the first leader for a fault
 	if g.chance(20) {
 		g.warmup = pick(g, 0, 500*ms, 2000*ms)
 		top.set("warmup", g.warmup)
@@ -158,7 +159,7 @@ func (g *generator) drawSwitches(hasWorkload bool) {
 		g.maybe(40, g.find("[cluster]"), "shuffle", true, true, false)
 	}
 	if hasWorkload {
-		for _, key := range []string{"shuffle", "return", "leave_dead"} {
+		for _, key := range []string{"shuffle", "return", "leave_dead", "rebalance"} {
 			g.maybe(50, g.find("[workload]"), key, true, false)
 		}
 	}
@@ -244,13 +245,13 @@ func (g *generator) drawTimeouts(top *section) {
 	if g.system == "etcd" && g.chance(40) {
 		s.header = "[etcd]"
 	}
-	if timeouts == "defaults" && g.system == "etcd" {
+	if timeouts == "defaults" {
 		g.timeout = 2 * time.Second
-	} else if timeouts != "defaults" {
-		if g.chance(40) || g.system == "etcd" { // etcd's own timeout makes trials long
+	} else { // the default timeout makes trials long
+		if g.chance(40) || g.system == "etcd" {
 			g.timeout = pick(g, 200*ms, 400*ms, 1000*ms)
-			s.set("election_timeout", fmt.Sprintf("%v-%v", g.timeout/2, g.timeout))
 		}
+		s.set("election_timeout", fmt.Sprintf("%v-%v", g.timeout/2, g.timeout))
 		g.maybe(40, s, "heartbeat", g.timeout/10, g.timeout/20)
 	}
 	g.maybe(30, s, "heartbeats", 2, 5)
@@ -289,8 +290,10 @@ func (g *generator) drawZab(timeouts string) {
 	if tick := pick(g, 50*ms, 100*ms, 200*ms); timeouts == "given" && g.chance(92) {
 		s.set("tick", tick)
 		g.timeout = tick * time.Duration(limit)
-	} else if timeouts != "matched" {
-		g.timeout = 2 * time.Second * time.Duration(limit)
+	} else if timeouts == "matched" {
+		g.timeout = 1500 * ms
+	} else {
+		g.timeout = 300 * ms * time.Duration(limit)
 	}
 	g.maybe(10, s, "min_notification_interval", 50*ms, 400*ms)
 	g.maybe(10, s, "max_notification_interval", 500*ms, 5000*ms)
@@ -312,8 +315,8 @@ func (g *generator) drawNetwork() {
 	g.drawQuality(s, 10)
 	g.maybe(10, s, "rto_min", 20*ms, 100*ms)
 	g.maybe(10, s, "rto_max", 400*ms, 2000*ms)
-	if g.hasRegions {
-		g.maybe(70, s, "rtt", "rtt.csv")
+	if g.hasRegions && !g.maybe(70, s, "rtt", "rtt.csv") && s.get("delay") == "" { // regions need a distance
+		s.set("delay", "uniform(4ms, 6ms)")
 	}
 	if g.servers > 1 && g.chance(15) {
 		s, ids := g.add("[[link]]"), g.someServers(pick(g, 2, 3))
@@ -409,6 +412,8 @@ func (g *generator) drawClients(hasWorkload bool) {
 	if g.timeout > time.Second || g.voters == 1 || g.chance(85) { // a closed loop is expensive to trace
 		s.set("rate", pick(g, 10.0, 40.0))
 		g.maybe(30, s, "arrivals", "poisson", "constant")
+		g.maybe(15, s, "read_rate", 5.0, 30.0)
+		g.maybe(15, s, "write_rate", 5.0, 30.0)
 	}
 	places := []any{"any", "leader", "followers", "nearest", "nearest-follower"}
 	if g.servers > g.voters {

@@ -102,6 +102,7 @@ run = [
 cluster.voters = 3
 network.delay = "uniform(4ms, 6ms)"
 clients.delay = "1ms"
+cpu.costs = "given" # the trace shows a request when the CPU takes it up
 workload = {clients = 4, keys = 10, reads = 0.5}
 writers.attach = "leader"
 readers.attach = "followers"
