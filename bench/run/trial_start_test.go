@@ -94,7 +94,7 @@ func TestTheFirstElectionCountsFromTheStartThatGivesAMajority(t *testing.T) {
 
 func TestEverySimulatedSystemHasTheSamePlacedLeader(t *testing.T) {
 	const far = "link = [{from = [1], to = [2, 3], both = true, delay = '300ms', loss = 0.05}]\n" +
-		"raft.election_timeout = '2s-4s'\nhashicorp.leader_lease_timeout = '1s'\n" // the default lease is shorter than the round trip
+		"raft.election_timeout = '2s-4s'\nhashicorp.leader_lease_timeout = '1s'\n" // the lease must cover a round trip
 	for keys, want := range map[string]string{
 		"cluster.leader = 'node:2'\nwarmup = '0s'":                                       "222222",
 		"cluster.leader = 'node:1'\n" + far:                                              "111111",
