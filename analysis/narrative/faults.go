@@ -18,6 +18,13 @@ func (t *teller) stateAt(at Time) *episode.Fault {
 	return &episode.Fault{}
 }
 
+// handsOver reports whether the last fault up to a time lets the leader choose a successor.
+func (t *teller) handsOver(at Time) bool {
+	f := t.stateAt(at)
+	hasExited := t.ExitsAtOnce && slices.Contains(f.Halted, f.Leader)
+	return f.HandsOver && !hasExited
+}
+
 func (t *teller) isStray(id NodeID, at Time) bool { return slices.Contains(t.stateAt(at).Strays, id) }
 
 // takesPart reports whether a server runs, and reaches a majority.

@@ -30,6 +30,8 @@ type Trial struct {
 	Protocol   string // "raft", "zab" or any other
 	Settings   *settings.Settings
 	IsReplayed bool // the episode has waits
+
+	ExitsAtOnce bool // a leader that is stopped chooses no successor
 }
 
 // A Story is an episode in words. Its times count from the beginning of the episode.

@@ -60,7 +60,7 @@ func (t *teller) claimRaft(period interval) {
 			fmt.Sprintf("server %d waited until a majority had its first entry", won.Node)})
 	}
 	campaigns := t.campaigns(period)
-	if t.stateAt(t.From).HandsOver && t.IsReplayed && len(campaigns) > 0 { // the path can begin with a write
+	if t.handsOver(t.From) && t.IsReplayed && len(campaigns) > 0 { // the path can begin with a write
 		t.claim(span{between(t.From, campaigns[0].At), Handover, "the leader was handing over"})
 	}
 	reportsTimeouts := len(campaigns) > 0 || t.Quantity == episode.StaleRead && t.Settings.Declared == nil
@@ -92,7 +92,7 @@ func (t *teller) claimTimeouts(period interval) {
 	finish := func(at Time) {
 		last.To = at
 		switch {
-		case last.cause == Detection && t.stateAt(last.From).HandsOver && last.Length() < t.Settings.Raft.ElectionTimeout.Min.Time():
+		case last.cause == Detection && t.handsOver(last.From) && last.Length() < t.Settings.Raft.ElectionTimeout.Min.Time():
 			last.cause, last.text = Handover, "the leader was handing over"
 		case last.cause == Detection:
 			last.span = t.blameSilence(last.span)

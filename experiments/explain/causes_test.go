@@ -58,6 +58,18 @@ func TestRemovingTheNamedCauseRemovesTheDelay(t *testing.T) {
 	}
 }
 
+// The followers notice the exit before any election timeout, as they would notice a handover.
+func TestALeaderThatExitsAtOnceHandsNothingOver(t *testing.T) {
+	cell := cellOf(t, "systems = ['raft']\nraft.disconnect_timeout = '50ms-150ms'\nfault = [{kind = 'stop', target = 'leader'}]")
+	x, err := Simulate(t.Context(), *cell, episode.Election, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if story := strings.Join(x.Lines(), "\n"); !strings.Contains(story, "detection") || strings.Contains(story, "handover") {
+		t.Errorf("want detection and no handover:\n%s", story)
+	}
+}
+
 func TestAnEndlessElectionIsToldFromItsBeginningAndEnd(t *testing.T) {
 	cell := cellOf(t, "run = [{mode = 'sim', systems = ['raft']}]\nlimit = '20s'\ncluster.voters = 7\nraft.election_timeout = '50ms-60ms'\n"+
 		"fault = [{at = '2s', kind = 'disk', target = 'all', fsync = '200ms'}, {at = '2.1s', kind = 'crash', target = 'leader'}]")

@@ -99,7 +99,9 @@ func (t *Trial) tell(row *results.Trial) (e *episode.Episode, story *narrative.S
 		return nil, nil, fmt.Errorf("%s %w: %s", t.name(), ErrNoStory, t.whyNoEvents(row))
 	}
 	protocol := declared.FactsOf(t.Cell.System, t.Cell.Settings.Declared).Protocol
-	return e, narrative.Tell(e, narrative.Trial{Protocol: protocol, Settings: &t.Cell.Settings, IsReplayed: t.CanReplay()}), nil
+	trial := narrative.Trial{Protocol: protocol, Settings: &t.Cell.Settings, IsReplayed: t.CanReplay(),
+		ExitsAtOnce: t.Cell.Settings.Declared == nil && !catalog.RunsEtcdRaft(t.Cell.System)}
+	return e, narrative.Tell(e, trial), nil
 }
 
 func (t *Trial) storedOf(row *results.Trial) *results.Episode {
