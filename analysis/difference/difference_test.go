@@ -131,7 +131,7 @@ func TestOtherConditionsAreTheKeysThatTheRowsDoNotShow(t *testing.T) {
 		"a default that follows the swept key": {func(a, _ *Side) {
 			a.Cell.Swept = []results.Setting{{Key: "workload.read_mode", Value: "leader"}}
 			a.Settings.Workload = settings.Workload{ReadMode: "leader", Attach: "leader"}
-		}, "workload.attach"},
+		}, "writers.attach"},
 		"a key of the other protocol": {func(a, _ *Side) { a.Settings.Zab.Tick = second }, ""},
 		"a key that one system lacks": {func(a, _ *Side) { a.Cell.System, a.Settings.Raft.Heartbeat = "etcd", second }, ""},
 		"a default of each system": {func(a, b *Side) {

@@ -56,6 +56,7 @@ func (s setting) simulate(t *testing.T, system string, trials int, keys string, 
 	x := &s.raft
 	text := fmt.Sprintf(`seed = %d
 timeouts = "matched"
+cpu.costs = "given" # the formulas have no CPU
 run = [{mode = "sim", systems = [%q], trials = %d}]
 cluster.voters = %d
 network.delay = "uniform(%fms, %fms)"

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	fast     = writes + "network.delay = '100us'; "
+	fast     = writes + "network.delay = '100us'; cpu.costs = 'given'; "
 	busy     = "observe = '300ms'; workload.clients = 4; workload.rate = 2000; "
 	learner  = "cluster.voters = 3; cluster.observers = 1; "
 	patient  = "raft.election_timeout = '5s-10s'; workload.timeout = '10s'; "
@@ -18,7 +18,7 @@ func slowLink(keys string) string { return "fault = [{at = '1s', kind = 'link', 
 func TestAWarningJudgesTheLinksAndServersThatMatter(t *testing.T) {
 	t.Parallel()
 	const far = "raft.election_timeout = '5s-10s'; cluster.regions = ['a', 'a', 'b']; " +
-		"cluster.leader = 'node:1'; clients.region = 'b'; "
+		"cluster.leader = 'node:1'; clients.region = 'b'; workload.timeout = '1s'; "
 	cutOff := func(target string) string {
 		return learner + "observe = '3s'; fault = [{at = '1s', for = '2900ms', " + target + "}]; "
 	}

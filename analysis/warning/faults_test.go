@@ -19,10 +19,11 @@ func TestAFaultedServerWithoutReadersWarns(t *testing.T) {
 	for keys, want := range map[string]bool{
 		zab + restart + leave: true,
 		raft + fault("pause", "follower", "for = '1.5s'") + leave: true,
-		raft + add("voter"): true,
+		raft + add("voter") + "workload.rebalance = false; ":      true,
 
-		zab + restart:                                                 false,
-		zab + restart + "workload.stay = true; ":                      false,
+		raft + add("voter"):                      false,
+		zab + restart:                            false,
+		zab + restart + "workload.stay = true; ": false,
 		raft + add("observer") + "readers.attach = 'observers'; ":     false,
 		raft + restart + leave + "workload.read_mode = 'readindex'; ": false,
 		raft + fault("crash", "follower"):                             false,

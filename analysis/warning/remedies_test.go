@@ -18,7 +18,8 @@ type remedyCase struct {
 
 var remedyCases = []remedyCase{
 	{"coordinated-omission", raft + "observe = '1s'; workload.clients = 2; " + fault("crash", "leader"), []string{"workload.rate=50"}},
-	{name: "short-request-timeout", keys: raft + "observe = '70s'; workload = {clients = 3, rate = 5}; clients.delay = '600ms'; "},
+	{name: "short-request-timeout", keys: raft + "observe = '70s'; workload = {clients = 3, rate = 5, timeout = '1s'}; " +
+		"clients.delay = '600ms'; "},
 	{name: "failed-requests", keys: raft + writes + "workload.timeout = '10ms'; "},
 	{"short-trial", raft + "observe = '500ms'; workload.clients = 3; clients.delay = '200ms'; ", []string{"observe=21s"}},
 	{"short-trial", raft + "limit = '34s'; raft.election_timeout = '10s-20s'; " +
@@ -28,7 +29,8 @@ var remedyCases = []remedyCase{
 		"network.bandwidth = 1.5e6; clients.delay = '1ms'; raft.election_timeout = '3s-4s'; ", []string{"workload.rate=50"}},
 	{"unread-servers", zab + manyReads + "workload.return = false; " + fault("crash", "follower", "for = '500ms'"),
 		[]string{"workload.stay=true"}},
-	{name: "broken-lease", keys: raft + "observe = '1s'; raft = {check_quorum = true, clock_drift = 0.01}; network.delay = '2ms'; " +
+	{name: "broken-lease", keys: raft + "observe = '1s'; network.delay = '2ms'; " +
+		"raft = {election_timeout = '150ms-300ms', check_quorum = true, clock_drift = 0.01}; " +
 		"workload = {clients = 4, rate = 400, reads = 0.8, keys = 1, read_mode = 'lease', timeout = '100ms'}; " +
 		"fault = [{at = '2s', kind = 'clock', target = 'leader', drift = -0.9}, {at = '2s', kind = 'isolate', target = 'leader'}]; "},
 	{"no-leader", raft + fault("crash", "leader") + "raft.election_timeout = '150ms-300ms'; network.delay = '200ms'; limit = '30s'; ",
@@ -36,7 +38,7 @@ var remedyCases = []remedyCase{
 	{"short-election-timeout", raft + "raft.election_timeout = '80ms-160ms'; network.delay = 'uniform(1ms, 90ms)'; ",
 		[]string{"raft.election_timeout=1s-2s"}},
 	{"rounded-timeout", etcdOnly + "raft.election_timeout = '150ms-300ms'; raft.heartbeat = '20ms'; ", []string{"raft.heartbeat=15ms"}},
-	{"late-servers", raft + writes + "warmup = '100ms'; ", []string{"warmup=2s"}},
+	{"late-servers", raft + writes + "warmup = '100ms'; ", []string{"warmup=5s"}},
 	{"probes-change-outcome", raft + probes + "limit = '5s'; await_recovery = false; raft = {check_quorum = true, heartbeats = 2}; " +
 		"fault = [{at = '1s', kind = 'link', from = 'leader', bandwidth = 10000}]; ", []string{"observe=3s"}},
 }

@@ -147,10 +147,8 @@ func TestOneWarningNamesAllDifferencesBetweenSystems(t *testing.T) {
 		twoRuns    = "run = [{systems = ['raft'], trials = 1}, {systems = ['zab'], trials = 1, set.disk.fsync = '§'}]; disk.fsync = '1ms'; "
 	)
 	for _, c := range []struct{ column, keys, want string }{
-		{"elect_ms", both + silent + given, "their timeouts (150-300 ms in Raft, but 10 s in Zab)"},
-		{"elect_ms", both + silent + "zab.tick = '1s'; raft.election_timeout = '1s-2s'; ", "their timeouts (1-2 s in Raft, but 5 s in Zab)"},
-		{"elect_ms", both + silent + "zab.tick = '300ms'; raft.election_timeout = '1s-2s'; ", ""},
-		{"elect_ms", both + silent + given + "timeouts = 'defaults'; ", ""},
+		{"elect_ms", both + silent + given, ""},
+		{"elect_ms", both + silent + "zab.tick = '1s'; raft.election_timeout = '1s-2s'; ", ""}, // the table shows timeouts
 		{"commit_p50_ms", both + writes + "workload.attach = 'followers'; ", "where clients write (the leader in Raft, but all followers in Zab)"},
 		{"commit_p50_ms", both + writes + farOne + "zab.first_leader = 'node:1'; ", "the first leader (any server in Raft, but node:1 in Zab)"},
 		{"stale", both + reads + farOne + given + fault("crash", "leader"), "in Zab) and monotonic reads (off in Raft, but on in Zab)"},

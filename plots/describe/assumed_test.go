@@ -9,11 +9,12 @@ import (
 
 func TestOnlyUnwrittenKeysAreAssumed(t *testing.T) {
 	for _, c := range []struct{ text, want, unwanted string }{
-		{"", `raft.election_timeout = "1s-2s"`, "cluster.voters"},
-		{"hashicorp.prevote = false", "raft.prevote = false # our Raft", "prevote = true"},
+		{"", `# raft.election_timeout = "1s-2s" for our Raft`, "cluster.voters"},
+		{"", "\nhashicorp.election_timeout = \"1s-2s\"\n", "\nraft.election_timeout"},
+		{"hashicorp.prevote = false", "\nraft.prevote = false\n", "prevote = true"},
 		{"fault = [{kind = 'crash', target = 'leader', at = '2s'}, {kind = 'crash', target = 'leader'}]", "fault[1].at = ", "fault[0]"},
 		{"sweep.'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s', '4s-8s']",
-			`zab.tick = "300ms" # and 3 other values, such as "1.2s"`, "election_timeout"},
+			`# zab.tick = "300ms" and 3 other values, such as "1.2s"`, "election_timeout"},
 	} {
 		got := strings.Join(setupOf(t, c.text).Assumed(), "\n")
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.unwanted) {

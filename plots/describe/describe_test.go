@@ -37,7 +37,9 @@ func TestRowsAndNotesSayWhichCellsHaveAValue(t *testing.T) {
 	for text, parts := range map[string][]string{ // A part that begins with ! must be absent.
 		"": {"{voters 5}", "{setting all cluster.voters = 5}", "!{warm-up", "!{Raft: window", "!heartbeat = 0s"},
 
-		"warmup = '1s'\nconditions = 'equal'": {"{warm-up 1 s}", "{conditions equal}", "{timeouts matched}"},
+		"warmup = '1s'\nconditions = 'equal'": {"{warm-up 1 s}", "{conditions equal}", "{timeouts given}"},
+
+		"raft.election_timeout = '2s-4s'": {"matched (our Zab)}", "{Zab: tick 600 ms}"},
 
 		"raft.prevote = true\nhashicorp.prevote = false": {"on (our Raft); off (hashicorp/raft)", "hashicorp raft.prevote = false"},
 

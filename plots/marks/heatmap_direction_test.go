@@ -33,6 +33,7 @@ func TestTheCaptionOfAHeatMapSaysWhyADifferenceCanMislead(t *testing.T) {
 	const text = `run = [{mode = "sim", systems = ["raft"], trials = 6}]
 observe = "2s"
 cluster.voters = 3
+raft.election_timeout = "150ms-300ms"
 workload = {clients = 2, rate = 100}
 case = [{name = "a"}, {name = "b", CHANGE}]
 figure = [{name = "f", mark = "heatmap", y = 'mean(where(commit_p50_ms, case == "a")) / mean(where(commit_p50_ms, case == "b"))'}]`

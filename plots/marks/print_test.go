@@ -20,7 +20,8 @@ const twoRegions = `observe = "1s"
 conditions = "equal"
 run = [{mode = "sim", systems = ["raft", "zab"], trials = 6}]
 cluster = {voters = 3, regions = ["Oslo", "Oslo", "Rome"], leader = "Rome"}
-link = [{from = "Oslo", to = "Rome", delay = "uniform(4ms, 6ms)"}]
+link = [{from = "Oslo", to = "Rome", both = true, delay = "uniform(4ms, 6ms)"}]
+cpu.costs = "given"
 workload = {clients = 2, rate = 100, reads = 0.5, window = "10ms"}
 sweep."workload.clients" = [1, 2]
 [[figure]]

@@ -20,7 +20,7 @@ const slowSecond = `observe = "4s"
 run = [{mode = "sim", systems = ["raft"], trials = 2}]
 cluster.voters = 3
 network.delay = "5ms"
-disk.fsync = "0ms"
+cpu.costs = "given"
 clients.delay = "0ms"
 workload = {clients = 2, rate = 100, window = "500ms"}
 fault = [{at = "2s", kind = "link", from = "leader", both = true, delay = "20ms", for = "1s"}, {at = "4s", kind = "crash", target = [1, 2, 3]}]

@@ -22,7 +22,8 @@ const (
 )
 
 // From 1.5 s on, server 1 learns of each write 100 ms after its client. Nothing else takes noticeable time.
-const slowFollower = `observe = "1500ms"
+const slowFollower = `zab.first_leader = "node:3"
+observe = "1500ms"
 run = [{mode = "sim", systems = ["zab"], trials = 1}]
 cluster = {voters = 3, observers = 1}
 network.delay = "1us"

@@ -15,6 +15,7 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		isolation = "fault = [{at = 'uniform(2s, 2.5s)', kind = 'isolate', target = 'leader'}]; "
 		workload  = jitter + "observe = '1s'; workload = {clients = 3, keys = 2, "
 		reads     = workload + "reads = 0.5, rate = 200}; "
+		quick     = "raft.election_timeout = '150ms-300ms'; " // for an election within the observed time
 
 		election = `\w+ election latency.*\n.*more than one round.*\n(  \(%\)\n)?`
 		window   = `mean staleness window.*\n`
@@ -25,14 +26,14 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		"failed pre-votes":      {far + crash + probes + "raft.prevote = true; raft.election_timeout = '150ms-300ms'; sweep = {'cluster.voters' = [7]}", "", "^" + election + "(?s).*failed pre-vote", ""},
 		"a leader that stops":   {far + crash + probes, "", "^" + election + ".*longest write stall", ""},
 		"a leader that runs on": {far + isolation + probes + "observe = '2s'", "", "^" + election + ".*longest write stall", ""},
-		"rejected candidates": {jitter + probes + "observe = '4s'; " +
+		"rejected candidates": {jitter + quick + probes + "observe = '4s'; " +
 			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "", election + "(?s).*split vote", ""},
 		"another figure":              {far + crash, "mean(votes)", "^" + election + "mean votes", ""},
 		"a figure of a phase":         {crash, "mean(detect_ms)", "^" + election + "mean time to detect", ""},
 		"reads at followers":          {reads, "", "^" + window, "election|needs"},
 		"reads and a figure":          {reads, "median(read_p50_ms)", "^" + window + ".*maximum staleness.*\\nmedian read latency", ""},
 		"a requested column":          {reads + "columns = ['read_hops']", "mean(stale)", "hops per read", "also shows"},
-		"reads under a fault":         {reads + crash, "", "^" + election + ".*maximum staleness", "window"},
+		"reads under a fault":         {reads + quick + crash, "", "^" + election + ".*maximum staleness", "window"},
 		"reads at the leader":         {workload + "reads = 0.5, rate = 200, attach = 'leader'}", "", "read latency", "window"},
 		"reads in a closed loop":      {workload + "reads = 0.5}", "", "window needs reads at random times", "mean staleness"},
 		"reads without writes":        {workload + "reads = 1, rate = 200}", "", "^mean maximum staleness", "window"},
@@ -74,8 +75,8 @@ func TestANamedChangeTimeStaysInTheTable(t *testing.T) {
 func TestTheTableNamesTheWinner(t *testing.T) {
 	const keys = "cluster.leader = 'node:3'; columns = ['leader']; " + crash
 	wantText(t, printCells("", simulate(t, 1, 6, "'zab'", keys)...), "new leader server 2 in 100%")
-	wantText(t, printCells(figureOf("mean(leader)"), simulate(t, 1, 6, "'zab'", keys+"cluster.regions = ['a', 'Tokyo', 'c']; cluster.shuffle = false")...),
-		"new leader Tokyo in 100%")
+	const regions = jitter + "cluster.regions = ['a', 'Tokyo', 'c']; cluster.shuffle = false"
+	wantText(t, printCells(figureOf("mean(leader)"), simulate(t, 1, 6, "'zab'", keys+regions)...), "new leader Tokyo in 100%")
 }
 
 func TestTheTableShowsTheReplyToEachRequest(t *testing.T) {
@@ -88,7 +89,7 @@ func TestTheTableShowsTheReplyToEachRequest(t *testing.T) {
 }
 
 func TestRequestsShowTheirMedianAndTheirTailOnce(t *testing.T) {
-	const keys = "observe = '2s'; workload = {clients = 6, rate = 1000, reads = 0.5, read_mode = 'sync'}; " +
+	const keys = "observe = '2s'; workload = {clients = 6, rate = 1000, reads = 0.5, read_mode = 'sync'}; cpu.costs = 'given'; " +
 		"fault = [{at = '2s', kind = 'link', from = 'leader', to = 'follower', delay = '200ms'}]"
 	text := printCells(figureOf("median(read_p50_ms)"), simulate(t, 1, 6, "'zab'", keys)...)
 	want := regexp.MustCompile(`median read latency \(ms\) 1?\d\b.* p99 read latency \(ms\) \d{3} .* median write latency .* p99 write latency`)

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -9,9 +10,11 @@ import (
 
 func TestTheHeadingStatesTheConditions(t *testing.T) {
 	for _, c := range []struct{ systems, keys, want, unwanted string }{
-		{raftAndZab, crash, "3 servers, 4-6 ms apart; timeout 150-300 ms (Zab 225 ms); Raft without PreVote or CheckQuorum", "heartbeat"},
+		{raftAndZab, crash, "3 servers, 4-6 ms apart; timeout 1-2 s (Zab 1.5 s); Raft without PreVote or CheckQuorum",
+			"heartbeat"},
 		{"'etcd-server'", crash, "timeout 1-2 s; etcd model with PreVote and CheckQuorum", "heartbeat"},
-		{raftAndZab, crash + "raft.heartbeats = 2", "heartbeat: Raft 75 ms", "Zab 22.5"},
+		{raftAndZab, crash + "raft.heartbeats = 2", "heartbeat: Raft 500 ms", "Zab 150"},
+		{raftAndZab, "", "first election, then observed for 30 s", "operations/s"},
 		{raftAndZab, crash + "sweep = {'network.delay' = ['1ms', '2ms']}", "3 servers; timeout", "apart"},
 		{"'raft'", crash + "sweep = {'raft.prevote' = [false, true]}", "Raft without CheckQuorum", "PreVote"},
 		{raftAndZab, crash + "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s']}", "timeout varies", "timeout 1"},
@@ -32,19 +35,38 @@ func TestTheHeadingStatesTheConditions(t *testing.T) {
 }
 
 func TestALongHeadingEndsAfterTwoLines(t *testing.T) {
-	cells := simulate(t, 1, 1, "'raft', 'zab', 'etcd', 'etcd-server', 'zookeeper'", "timeouts = 'defaults'; etcd.prevote = true; "+crash)
+	cells := simulate(t, 1, 1, "'raft', 'zab', 'etcd', 'etcd-server', 'zookeeper'",
+		"etcd.prevote = true; workload.rate = 10; "+crash)
 	lines := newSummary(newEstimator(measurementOf("", cells...)), Options{}).setupLines()
 	if len(lines) != 2 || terminal.Widest(lines) > terminal.Width {
 		t.Errorf("want two lines of at most %d columns, got %q", terminal.Width, lines)
 	}
-	wantText(t, strings.Join(lines, " "), "150-300 ms", "10 s", "1-2 s", "more in raftzab check")
+	wantText(t, strings.Join(lines, " "), "1.5 s", "10 s", "1-2 s", "more in raftzab check")
+}
+
+func TestUnequalTimeoutsGetARowAndARemedy(t *testing.T) {
+	const withEtcd, withZooKeeper = "'raft', 'etcd-server'", "'raft', 'zookeeper'"
+	for _, c := range []struct{ systems, keys, row string }{
+		{withZooKeeper, "", "timeout 1-2 s 10 s"},
+		{raftAndZab, "zab.tick = '1s'", "timeout 1-2 s 5 s"},
+		{withZooKeeper, "raft.election_timeout = '1s-2s'", ""},
+		{raftAndZab, "", ""},
+		{withEtcd, "", ""},
+		{"'raft'", "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s']}", ""},
+	} {
+		text := printCells("", simulate(t, 1, 6, c.systems, crash+c.keys)...)
+		row := flat(regexp.MustCompile(`(?m)^timeout  .*`).FindString(text))
+		if row != c.row || strings.Contains(flat(text), howToMatch) != (c.row != "") {
+			t.Errorf("%s: want the row %q, and the remedy only with a row, got%s", c.keys, c.row, text)
+		}
+	}
 }
 
 func TestTheTableSaysWhatLimitsTheThroughput(t *testing.T) {
 	const fast = "network.delay = '100us'; workload.clients = 32; "
 	for _, c := range []struct{ keys, y, want, unwanted string }{
 		{"workload.clients = 4", "", "the clients limit the throughput; to saturate the servers, raise workload.clients", noCPU},
-		{"workload.clients = 4; cpu.costs = 'given'", "", "the clients limit", noCPU},
+		{"workload.clients = 4; cpu.costs = 'given'", "", "median write latency (ms) " + noCPU, "clients limit"},
 		{"workload.rate = 500", "mean(throughput_ops_s)", "raise workload.rate", noCPU},
 		{fast, "", "operations per second 10", "limit"},
 		{fast + "cpu.costs = 'given'", "", "operations per second " + noCPU, "clients limit"},
