@@ -220,8 +220,8 @@ func (c *cell) faultTime(warmup time.Duration) string {
 	return fmt.Sprintf("uniform(%v, %v)", warmup+faultAfter, warmup+faultAfter+c.timeout/2)
 }
 
-// heartbeats returns the line of [raft] that gives our Raft the heartbeat of its live trials, and hashicorp/raft their lease.
-func (c *cell) heartbeats() string {
+// ownTiming returns the line of [raft] that gives our Raft the heartbeat of its live trials, and hashicorp/raft their lease.
+func (c *cell) ownTiming() string {
 	return map[string]string{"raft": "heartbeats       = 2\n", "hashicorp": "leader_lease_timeout = \"0s\"\n"}[c.system]
 }
 
@@ -308,6 +308,6 @@ election_timeout = "%[13]v-%[14]v"
 %[19]s
 %[15]s%[16]s`, c.name, c.quantity, liveWarmup, limit, c.top, c.system, c.set.trials, c.voters,
 		c.delay-spread, c.delay+spread, c.loss, c.bandwidth*1_000_000, c.timeout, 2*c.timeout, c.clients, fault, c.set.boots,
-		c.nearClients, c.heartbeats())
+		c.nearClients, c.ownTiming())
 	return []byte(strings.ReplaceAll(text, "µs", "us"))
 }

@@ -91,7 +91,7 @@ loopback = true
 
 [raft]
 election_timeout = "500ms-1s"
-%[10]s`, c.name, liveWarmup, c.voters, quota, c.load.size, c.load.clients, rate, c.system, c.set.trials, c.heartbeats())
+%[10]s`, c.name, liveWarmup, c.voters, quota, c.load.size, c.load.clients, rate, c.system, c.set.trials, c.ownTiming())
 }
 
 // simulatedLoad returns the scenario of a cell with a load, for both modes.
