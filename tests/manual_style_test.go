@@ -27,7 +27,7 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 	clitest.MustRun(t, "run", "mine.toml", "--trials", "20")
 	run := read(t, "results/mine/run.json")
 
-	clitest.WriteFile(t, "mine.toml", scenario+strings.Replace(style, "y_max   = 1200", "y_max = 300", 1))
+	clitest.WriteFile(t, "mine.toml", scenario+strings.Replace(style, "y_max   = 2400", "y_max = 300", 1))
 	code, _, errs := clitest.Run(t, "run", "mine.toml", "--trials", "20")
 	if code != exit.OK || !strings.Contains(errs, "redrawn") || !strings.Contains(errs, "figure failover: y_max = 300 hides") {
 		t.Errorf("run after a change of the style: %s", errs)

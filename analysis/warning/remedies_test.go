@@ -37,8 +37,11 @@ var remedyCases = []remedyCase{
 		[]string{"raft.election_timeout=4s-8s"}},
 	{"short-election-timeout", raft + "raft.election_timeout = '80ms-160ms'; network.delay = 'uniform(1ms, 90ms)'; ",
 		[]string{"raft.election_timeout=1s-2s"}},
+	{"short-election-timeout", "systems = ['hashicorp']; observe = '0s'; raft.election_timeout = '5s-10s'; network.delay = '300ms'; ",
+		[]string{"raft.leader_lease_timeout=3s"}},
 	{"rounded-timeout", etcdOnly + "raft.election_timeout = '150ms-300ms'; raft.heartbeat = '20ms'; ", []string{"raft.heartbeat=15ms"}},
 	{"late-servers", raft + writes + "warmup = '100ms'; ", []string{"warmup=5s"}},
+	{"late-servers", raft + "warmup = '100ms'; ", []string{"warmup=5s"}},
 	{"probes-change-outcome", raft + probes + "limit = '5s'; await_recovery = false; raft = {check_quorum = true, heartbeats = 2}; " +
 		"fault = [{at = '1s', kind = 'link', from = 'leader', bandwidth = 10000}]; ", []string{"observe=3s"}},
 }

@@ -22,7 +22,7 @@ var tightTimeout = &kind{
 		return g.example("can time out after", "The timeout is too short for the network")
 	},
 	remedy:    "Use a longer timeout, of at least ten round trips",
-	remedyFor: func(g groups) string { return "Raise " + prose.List(distinct(g.all(), (*cell).timeoutKey)) },
+	remedyFor: func(g groups) string { return "Raise " + prose.List(distinct(g.all(), (*cell).keyToRaise)) },
 }
 
 func (c *cell) whyTimeoutIsTight() string {
@@ -38,12 +38,27 @@ func (c *cell) whyTimeoutIsTight() string {
 	switch {
 	case rtt > timeout:
 		return fmt.Sprintf("%v, but a round trip to a majority takes %v, so candidates can give up too early", timeout, rtt.Round(step))
+	case c.leaseIsTooShort():
+		return fmt.Sprintf("%v as the leader, but a round trip to a majority takes %v", c.Raft.LeaderLease, rtt.Round(step))
 	case heartbeat+jitter > timeout:
 		return fmt.Sprintf(deposes, timeout, heartbeat.Round(step), "can be late by", jitter.Round(step))
 	case worst.Loss > 0 && c.Network.Channel != settings.Datagram && heartbeat+repair > timeout:
 		return fmt.Sprintf(deposes, timeout, heartbeat.Round(step), "a lost packet delays one by", repair.Round(step))
 	}
 	return ""
+}
+
+// leaseIsTooShort reports whether a leader of hashicorp/raft steps down before a majority can answer it.
+func (c *cell) leaseIsTooShort() bool {
+	return c.Raft.LeaderLease > 0 && c.slowestRoundTrip() > time.Duration(c.Raft.LeaderLease)
+}
+
+// keyToRaise names the key of the shortest timeout. By default, a lease grows with an election timeout that is as short.
+func (c *cell) keyToRaise() string {
+	if c.leaseIsTooShort() && c.Raft.LeaderLease < c.Raft.ElectionTimeout.Min {
+		return "raft.leader_lease_timeout"
+	}
+	return c.timeoutKey()
 }
 
 // delaySpread returns the difference between the longest and the shortest of about 1000 random delays.

@@ -79,7 +79,7 @@ var lateServers = &kind{
 	name:    "late-servers",
 	when:    "Clients or faults [began before all servers followed a leader](../measurement.md#the-start-of-a-trial).",
 	columns: allColumns,
-	class:   where(func(c *cell) bool { return !settings.IsUndisturbed(c.Settings) && c.hasRow(hasLateServers) }),
+	class:   where((*cell).beganTooEarly),
 	count:   trialsWith(hasLateServers),
 	counted: func(g groups, n int) string {
 		return fmt.Sprintf("%s of %s began before every server had joined the leader", trials(n), g.names(g[0].class))
@@ -87,9 +87,14 @@ var lateServers = &kind{
 	remedy: "Check the links and the timeouts, including zab.init_limit for Zab, and remove warmup if the file has one",
 }
 
-func hasLateServers(t *results.Trial) bool {
-	return t.LateServers != "" || t.WarmupShort == 1 && t.LeftOut() == ""
+// beganTooEarly excuses a late server in an undisturbed cluster, but not a first election that counts as a change of leader.
+func (c *cell) beganTooEarly() bool {
+	return c.hasRow(hasShortWarmup) || !settings.IsUndisturbed(c.Settings) && c.hasRow(hasLateServers)
 }
+
+func hasLateServers(t *results.Trial) bool { return t.LateServers != "" || hasShortWarmup(t) }
+
+func hasShortWarmup(t *results.Trial) bool { return t.WarmupShort == 1 && t.LeftOut() == "" }
 
 var idleFaults = &kind{
 	name:    "idle-fault",

@@ -17,8 +17,7 @@ import (
 const (
 	defaultClients = 10
 	defaultRate    = 1000
-	defaultReads   = 0.5  // if the cell asks for reads
-	leaseDrift     = 0.01 // the bound that a lease assumes
+	defaultReads   = 0.5 // if the cell asks for reads
 )
 
 // nearby is the delay within a region, and between a client and its server.
@@ -27,7 +26,8 @@ var nearby = random.Always(settings.Duration(200 * time.Microsecond).Time())
 // assumeWorkload gives a workload its clients. It prefers an open loop, because clients that wait would hide an outage.
 func (dr *draft) assumeWorkload() {
 	w := &dr.Workload
-	if dr.requests("workload", "writers", "readers") {
+	placesIdleClients := dr.Clients.Region != "" && len(dr.Faults)+len(dr.Requests) == 0 && dr.Probe.Interval == 0
+	if dr.requests("workload", "writers", "readers") || placesIdleClients {
 		if dr.requests("workload.read_mode", "workload.read_rate", "readers") {
 			assume(dr, "workload.reads", &w.Reads, defaultReads)
 		}
@@ -61,7 +61,7 @@ func (dr *draft) combineRates() {
 // assumeLease adds what makes a lease safe. The products have no leases here, and reject the read mode.
 func (dr *draft) assumeLease() {
 	if dr.facts.Product == nil && dr.Declared == nil {
-		assume(dr, "raft.clock_drift", &dr.Raft.ClockDrift, leaseDrift)
+		assume(dr, "raft.clock_drift", &dr.Raft.ClockDrift, settings.DriftBound(&dr.Settings))
 		assume(dr, "raft.check_quorum", &dr.Raft.CheckQuorum, new(true))
 	}
 }

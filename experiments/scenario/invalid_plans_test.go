@@ -81,7 +81,7 @@ at = "2s"
 kind = "restart"
 target = "leader"
 `,
-		`x.toml:13: fault[0].target: leader is a running server, but kind = "restart" needs a stopped one; use "node:1", or set a duration ("for") on the earlier fault`},
+		`x.toml:13: fault[0].target: leader is a running server, but kind = "restart" needs a stopped one; use a "crash" or "pause" with for = "2s" instead`},
 	{`a restart of a server that restarts by itself`, `[[fault]]
 at = "2s"
 kind = "crash"

@@ -246,7 +246,8 @@ func (v *validator) checkTargets(path string, p *settings.FaultSpec) {
 		case t.name == "target" && t.Who != fault.Nobody && p.Kind == fault.Start:
 			v.fail(here, "%s is a running server, but kind = \"start\" needs one of cluster.absent; try \"node:%d\"", t.Target, n)
 		case t.name == "target" && t.Who != fault.Nobody && (p.Kind == fault.Restart || p.Kind == fault.Resume):
-			v.fail(here, "%s is a running server, but kind = \"%s\" needs a stopped one; use \"node:1\", or set a duration (\"for\") on the earlier fault", t.Target, p.Kind)
+			v.fail(here, `%s is a running server, but kind = %q needs a stopped one; use a "crash" or "pause" with for = "2s" instead`,
+				t.Target, p.Kind)
 		}
 	}
 	key, from := "from", p.From

@@ -173,7 +173,7 @@ func (c *cell) undisturbedPeriod() string {
 	if c.settings.Observe == 0 || !settings.IsUndisturbed(c.settings) {
 		return ""
 	}
-	return "first election, then observed for " + number.Duration(time.Duration(c.settings.Observe))
+	return "first election, then observed for " + number.Duration(time.Duration(c.settings.Observe)) + " without clients"
 }
 
 // monotonic matters only if a fault can move a reader to another server.
@@ -234,6 +234,9 @@ func optionsOf(cells []*cell) string {
 			off = append(off, nameOf(key))
 		}
 	}
+	if !slices.ContainsFunc(cells, func(c *cell) bool { return !c.restartsWithoutHandover() }) {
+		off = append(off, "handover")
+	}
 	var with, without string
 	if on != nil {
 		with = "with " + list(on, "and")
@@ -246,6 +249,12 @@ func optionsOf(cells []*cell) string {
 		without += ", so a leader without a majority stays"
 	}
 	return join(" but ", with, without)
+}
+
+// restartsWithoutHandover reports whether a rolling restart costs an election timeout. etcd hands over by itself.
+func (c *cell) restartsWithoutHandover() bool {
+	isPlain := func(f settings.FaultSpec) bool { return f.Kind == fault.Rolling && !f.Handover }
+	return !catalog.RunsEtcdRaft(c.System) && slices.ContainsFunc(c.settings.Faults, isPlain)
 }
 
 // mayCutOffLeader reports whether a fault can leave the leader without a majority.
@@ -268,7 +277,7 @@ func clientsOf(cells []*cell, distance string) string {
 		if c.settings.Workload.Reads == 0 {
 			return "writes only"
 		}
-		return c.text("workload.reads") + " reads"
+		return number.Share(c.settings.Workload.Reads) + " reads"
 	})
 	return join(", ", join(" ", who, distance), load, mix)
 }

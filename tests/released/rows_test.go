@@ -52,7 +52,8 @@ func TestReleasedReplacedAttemptsStay(t *testing.T) {
 		}
 		dir := r.copyFolder(t, "results")
 		r.mustStillRun(t, "run", r.path(t, "scenarios/live.toml"), "--keep-live", "--force", "--out", dir,
-			"--set", "conditions=given", "--set", "raft.heartbeats=2") // the changelog's keys for the former defaults
+			"--set", "conditions=given", "--set", "raft.heartbeats=2", // the upgrade guide's keys for the former defaults
+			"--set", "timeouts=given", "--set", "raft.election_timeout=150ms-300ms", "--set", "zab.tick=2s")
 		after := clitest.Load(t, filepath.Join(dir, "live"))
 		if fmt.Sprint(after.Replaced) != fmt.Sprint(before.Replaced) || len(after.Trials) != len(before.Trials) {
 			r.reportBreak(t, "run --keep-live leaves %d trials and %d replaced attempts, want the stored %d and %d, unchanged",

@@ -19,6 +19,7 @@ func TestTheHeadingStatesTheConditions(t *testing.T) {
 		{"'raft'", crash + "sweep = {'raft.prevote' = [false, true]}", "Raft without CheckQuorum", "PreVote"},
 		{raftAndZab, crash + "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s']}", "timeout varies", "timeout 1"},
 		{"'raft'", "fault = [{kind = 'isolate', target = 'leader'}]", "so a leader without a majority stays", "Zab"},
+		{"'raft'", "fault = [{kind = 'rolling-restart'}]", "without PreVote, CheckQuorum or handover", "majority"},
 		{"'raft'", "fault = [{kind = 'isolate', target = 'follower'}]", "without PreVote or CheckQuorum", "majority"},
 		{raftAndZab, crash + "link = [{from = [1], to = [2], delay = '30ms'}]", "first leader drawn in each trial", "majority"},
 		{raftAndZab, "observe = '100ms'; workload.clients = 2", "writes only; equal CPU costs", "operations/s"},
