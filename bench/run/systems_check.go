@@ -152,8 +152,15 @@ func (s *System) checkWorkload(mode Mode, x *settings.Settings) (unsupported []U
 	if why := s.checkReadMode(mode, w.ReadMode); why != "" {
 		unsupported = append(unsupported, Unsupported{"workload.read_mode", why})
 	} else if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
+		drift := 0.01 // a bound below the scenario's own drifts would break the lease
+		for _, n := range x.Nodes {
+			drift = max(drift, n.ClockDrift, -n.ClockDrift)
+		}
+		for _, f := range x.Faults {
+			drift = max(drift, f.Drift, -f.Drift)
+		}
 		unsupported = append(unsupported, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; " +
-			fmt.Sprintf("use clock_drift = %g and check_quorum = true in [raft]", settings.DriftBound(x))})
+			fmt.Sprintf("use clock_drift = %g and check_quorum = true in [raft]", drift)})
 	}
 	return unsupported
 }

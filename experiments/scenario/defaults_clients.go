@@ -17,7 +17,8 @@ import (
 const (
 	defaultClients = 10
 	defaultRate    = 1000
-	defaultReads   = 0.5 // if the cell asks for reads
+	defaultReads   = 0.5  // if the cell asks for reads
+	leaseDrift     = 0.01 // a constant, because a bound that grew with an injected drift would hide its effect
 )
 
 // nearby is the delay within a region, and between a client and its server.
@@ -61,7 +62,7 @@ func (dr *draft) combineRates() {
 // assumeLease adds what makes a lease safe. The products have no leases here, and reject the read mode.
 func (dr *draft) assumeLease() {
 	if dr.facts.Product == nil && dr.Declared == nil {
-		assume(dr, "raft.clock_drift", &dr.Raft.ClockDrift, settings.DriftBound(&dr.Settings))
+		assume(dr, "raft.clock_drift", &dr.Raft.ClockDrift, leaseDrift)
 		assume(dr, "raft.check_quorum", &dr.Raft.CheckQuorum, new(true))
 	}
 }

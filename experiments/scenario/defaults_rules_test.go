@@ -128,8 +128,8 @@ var clientRules = []defaultRule{
 	{"a read mode asks for reads", simulated("zab") + "workload.read_mode = 'sync'", "workload.reads", "0.5"},
 	{"so do readers", "readers.attach = 'followers'", "workload.reads", "0.5 0.5"},
 	{"a lease gets a bound on the drift", simulated("raft") + "workload.read_mode = 'lease'", "raft.clock_drift", "0.01"},
-	{"the bound covers the drifts", simulated("raft") + "workload.read_mode = 'lease'\nnode = [{id = [1], clock_drift = -0.05}]",
-		"raft.clock_drift", "0.05"},
+	{"the bound ignores the drifts", simulated("raft") + "workload.read_mode = 'lease'\nnode = [{id = [1], clock_drift = -0.05}]",
+		"raft.clock_drift", "0.01"},
 	{"a region of idle clients asks for a workload", simulated("raft") +
 		"cluster.regions = ['a', 'a', 'a']\nclients.region = 'a'", "workload.clients", "10"},
 	{"and CheckQuorum", simulated("raft") + "sweep.'workload.read_mode' = ['local', 'lease']", "raft.check_quorum", "false true"},

@@ -139,18 +139,6 @@ func Heartbeat(s *Settings, protocol string) time.Duration {
 	return time.Duration(s.Raft.Heartbeat)
 }
 
-// DriftBound returns a value of raft.clock_drift with which the cell's own drifts do not break a lease.
-func DriftBound(s *Settings) float64 {
-	bound := 0.01
-	for _, n := range s.Nodes {
-		bound = max(bound, math.Abs(n.ClockDrift))
-	}
-	for _, f := range s.Faults {
-		bound = max(bound, math.Abs(f.Drift))
-	}
-	return bound
-}
-
 // ExceedsClockBound reports whether a [[node]] or a fault of kind clock breaks what leases assume: that no clock jumps, or
 // drifts by more than raft.clock_drift.
 func ExceedsClockBound(s *Settings) bool {
