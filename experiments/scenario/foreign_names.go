@@ -76,7 +76,7 @@ var foreignKeys = []foreignName{
 	{"", "heartbeatInterval heartbeatTick heartbeatTicks heartbeatRTT", "raft.heartbeat", "as a duration"},
 	{"", "electionTick electionTicks electionRTT electionTimeoutMin electionTimeoutMax minElectionTimeout maxElectionTimeout", "raft.election_timeout", `as a range such as "1s-2s"`},
 	{"", "heartbeatTimeout", "raft.election_timeout", `where HeartbeatTimeout = 1s of hashicorp/raft is "1s-2s"`},
-	{"", "raftMultiplier performance", "raft.election_timeout", `where Consul's raft_multiplier = 5 is "5s-10s"`},
+	{"", "raftMultiplier multiplier performance", "raft.election_timeout", `where Consul's raft_multiplier = 5 is "5s-10s"`},
 	{"", "leaderLeaseTimeout leaderLease", "raft.leader_lease_timeout", "for hashicorp; in our Raft, raft.check_quorum makes a leader without a majority step down"},
 	{"", "freshness maxStale maxStaleness discoveryMaxStale", "raft.max_stale", ""},
 	{"", "commitTimeout", "raft.commit_timeout", ""},

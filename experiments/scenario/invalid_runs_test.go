@@ -151,7 +151,7 @@ target = "leader"
 	{`a list without a place`, `[sweep]
 "fault.kind" = ["crash"]
 `,
-		`x.toml:11: sweep."fault.kind"[0]: fault is a list of sections; try fault[0].at`},
+		`x.toml:11: sweep."fault.kind"[0]: fault is a list of sections; try fault[0].kind`},
 	{`what a case sets too`, `[[case]]
 name = "a"
 "network.loss" = 0.1

@@ -186,7 +186,11 @@ func fieldAt(t reflect.Type, path []step) (field, error) {
 		section, sectionPath = join(section, st.name), join(sectionPath, st.name)
 		switch {
 		case isList(f.typ) && len(st.indexes) != 1:
-			return f, fmt.Errorf("%s is a list of sections; try %s[0]%s", st.name, st.name, firstKey(f.typ.Elem()))
+			key := firstKey(f.typ.Elem())
+			if !last {
+				key = "." + path[i+1].name
+			}
+			return f, fmt.Errorf("%s is a list of sections; try %s[0]%s", st.name, st.name, key)
 		case !isList(f.typ) && st.indexes != nil:
 			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.name, st.indexes[0])
 		case isList(f.typ) && !last:
