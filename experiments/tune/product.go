@@ -8,7 +8,6 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
-	"raftzab/raft"
 )
 
 // A product is a value of the flag --for.
@@ -66,8 +65,7 @@ func (p *product) defaultSetting() setting {
 		d = catalog.Of("zookeeper").Defaults
 		return zabSetting(d.Tick, d.SyncLimit, d.InitLimit)
 	case p.name == "raft":
-		c := raft.Default()
-		return setting{timeout: time.Duration(c.ElectionTimeout.Min), heartbeat: time.Duration(c.Heartbeat)}
+		return setting{timeout: 150 * ms, heartbeat: 75 * ms} // as in raft.Default
 	default:
 		return setting{timeout: d.ElectionMin, heartbeat: d.Heartbeat}
 	}
