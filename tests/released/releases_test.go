@@ -76,7 +76,7 @@ var releases = []release{
 		folders:  8,
 		measures: map[string]string{"interrupted": "change_ms"},
 		stories:  3,
-		traced:   []string{"members.toml", "--from", "1s"},
+		traced:   []string{"members.toml", "--from", "1s", "--set", formerTimeout},
 		shards:   true,
 		earlier:  1,
 		lists:    10,
@@ -166,7 +166,7 @@ var releases = []release{
 		files:     535,
 		unchanged: []string{"defaults", "equal", "flags", "kinds", "labels", "plain", "samples", "servers"},
 		folders:   14,
-		traced:    []string{"servers.toml", "--from", "1s"},
+		traced:    []string{"servers.toml", "--from", "1s", "--set", formerTimeout},
 		shards:    true,
 		tunings:   []tuning{{"etcd", "--config etcd.yml --ping ping.txt --fsync metrics.txt --pauses 20ms --pauses-complete --elections 6/day"}},
 		redrawn: []string{
@@ -197,3 +197,6 @@ var releases = []release{
 		},
 	},
 }
+
+// formerTimeout is the upgrade guide's key for scenarios whose faults are too short for today's default timeout.
+const formerTimeout = "raft.election_timeout=150ms-300ms"
