@@ -56,7 +56,8 @@ func TestOnlyASafeRunRulesOutALoss(t *testing.T) {
 	}
 }
 
-// isolatedLeader is a scenario in which clients keep reading at an isolated leader.
+// isolatedLeader is a scenario in which clients keep reading at an isolated leader. The short timeout lets a new leader accept
+// writes early in the observation, because only these make the reads stale.
 const isolatedLeader = `title = "Isolated leader"
 question = "Are its reads linearizable?"
 seed = 1
@@ -70,6 +71,8 @@ trials = 1
 voters = 3
 [network]
 delay = "constant(1ms)"
+[raft]
+election_timeout = "150ms-300ms"
 [workload]
 clients = 4
 rate = 200
