@@ -38,8 +38,10 @@ func (s Side) uses(key string) bool {
 func valuesOf(s *settings.Settings) map[string]any {
 	rest := *s
 	rest.Limit, rest.Columns = 0, nil
-	rest.Workload.Return, rest.Workload.LeaveDead, rest.Workload.Rebalance = false, false, false // they come with the faults
-	rest.Readers.Attach, rest.Writers.Attach, rest.Workload.Attach = settings.ReadersAttach(s), settings.WritersAttach(s), ""
+	rest.Workload.Return, rest.Workload.LeaveDead = false, false // these three come with the faults
+	rest.Workload.Rebalance = false
+	rest.Readers.Attach, rest.Writers.Attach = settings.ReadersAttach(s), settings.WritersAttach(s)
+	rest.Workload.Attach = ""
 	rest.Workload.From = cmp.Or(s.Workload.From, "warmup") // a default that manifests do not spell out
 	if s.Workload.Reads == 0 {
 		rest.Workload.Monotonic, rest.Readers.Attach = nil, ""

@@ -113,7 +113,8 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 func (s Side) dependsOnLength(measure *expression.Tree) bool {
 	return slices.ContainsFunc(measure.Columns(), func(name string) bool {
 		c := expression.FactsOf(name)
-		coversPeriod := c.Group == "observe" || c.Group == "workload" || c.Family == column.Staleness || c.Name == "" // the last has its own file
+		hasOwnFile := c.Name == ""
+		coversPeriod := c.Group == "observe" || c.Group == "workload" || c.Family == column.Staleness || hasOwnFile
 		accumulates := c.Kind == column.Count && c.Unit == "" || c.Bursts || strings.HasSuffix(name, "_max_ms")
 		return coversPeriod && (accumulates || len(s.Settings.Faults) > 0)
 	})

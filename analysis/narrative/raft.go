@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/internal/episode"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
 	"raftzab/protocols"
@@ -133,9 +134,7 @@ func (t *teller) claimTimeouts(period interval) {
 func (t *teller) timeouts(isFirst bool) string {
 	var ranges []string
 	for id := range NodeID(t.Settings.Cluster.Voters) {
-		if text := settings.ElectionTimeout(t.Settings, id+1).String(); !slices.Contains(ranges, text) {
-			ranges = append(ranges, text)
-		}
+		ranges = lists.AppendNew(ranges, settings.ElectionTimeout(t.Settings, id+1).String())
 	}
 	text := strings.Join(ranges, " or ")
 	if isFirst {

@@ -160,6 +160,7 @@ func removeAdded(tree, base map[string]any, names []string) {
 // withoutSample removes the keys that choose the trials, and not their settings.
 func withoutSample(tree map[string]any) map[string]any {
 	delete(tree, "seed")
+	delete(tree, "trials")
 	runs, _ := tree["run"].([]map[string]any)
 	for _, r := range runs {
 		delete(r, "trials")
@@ -246,7 +247,7 @@ func HasOneSystem(text string) bool {
 	return len(slices.Compact(names)) == 1
 }
 
-// RunsLive reports whether a scenario has a live [[run]] of a system.
+// RunsLive reports whether a scenario has a live [[run]] that names a system.
 func RunsLive(text, system string) bool {
 	for _, r := range runsIn(text) {
 		if r.Mode == "live" && slices.Contains(r.Systems, system) {

@@ -27,3 +27,9 @@ func TestOnlyTheNewerTextNeedsTheOptionalKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestTrialsAtTheTopOfAFileOnlyChooseTheSample(t *testing.T) {
+	if tree := withoutSample(definitionOf([]byte("trials = 5"))); tree["trials"] != nil {
+		t.Errorf("the settings still contain the number of trials: %v", tree)
+	}
+}

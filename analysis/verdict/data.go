@@ -7,6 +7,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -180,9 +181,7 @@ func (d *Data) Distinct(c *Cell, column string, reads bool) (values []string) {
 		if x, ok := v.(results.Number); ok && x != x {
 			continue
 		}
-		if text := fmt.Sprint(v); !slices.Contains(values, text) {
-			values = append(values, text)
-		}
+		values = lists.AppendNew(values, fmt.Sprint(v))
 	}
 	slices.Sort(values)
 	return values

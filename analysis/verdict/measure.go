@@ -14,6 +14,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 )
@@ -127,9 +128,7 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 // systemsOf returns the systems of a scope. A model counts as a system of its own.
 func systemsOf(s Scope) (names []string) {
 	for _, c := range s.index.kinds {
-		if name := catalog.NameIn(c.System, c.Mode); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, catalog.NameIn(c.System, c.Mode))
 	}
 	return names
 }

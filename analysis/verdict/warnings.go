@@ -5,6 +5,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
+	"raftzab/internal/lists"
 )
 
 // A source has the cells and columns from which a sample was collected.
@@ -29,7 +30,7 @@ func (s Statistic) warnings(sheet *warning.Sheet) string {
 	}
 	for _, from := range s.e.sources {
 		for _, c := range from.cells {
-			names = warning.Union(names, add(analysis.ID(*c), s.warning, from.columns...))
+			names = lists.AppendNew(names, add(analysis.ID(*c), s.warning, from.columns...)...)
 		}
 	}
 	return strings.Join(names, " ")

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
@@ -23,7 +24,7 @@ var heldPolicy = &kind{
 	count:   trialsWith(hasHeldTimeouts),
 	counted: func(g groups, n int) string {
 		return fmt.Sprintf("The timeout policy of %s was held back in %s, because voters still refused candidates",
-			g.names(g[0].class), trials(n))
+			g.names(g[0].class), prose.Counted(n, "trial"))
 	},
 	remedy: "Let a RefusalPolicy return the shortest timeout. Leases ignore it, and need a shorter raft.election_timeout instead",
 }
@@ -46,7 +47,7 @@ var noLeader = &kind{
 	class:   (*cell).whyNoLeader,
 	count:   func(c *cell) int { return c.trials.Count(c.lacksLeader) },
 	counted: func(g groups, n int) string {
-		text, causes := trials(n)+" had no stable initial leader", distinct(g.all(), (*cell).whyNoLeader)
+		text, causes := prose.Counted(n, "trial")+" had no stable initial leader", lists.Distinct(g.all(), (*cell).whyNoLeader)
 		switch i := slices.Index(causes, otherCause); {
 		case i < 0:
 			return text + " because " + prose.List(causes)
@@ -57,7 +58,7 @@ var noLeader = &kind{
 	},
 	remedy: "Use longer or wider timeouts, less load or a longer limit. The terminal says which of these applies",
 	remedyFor: func(g groups) string {
-		return "Use " + prose.List(distinct(g.all(), (*cell).settingForLeader))
+		return "Use " + prose.List(lists.Distinct(g.all(), (*cell).settingForLeader))
 	},
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/text/prose"
 )
 
@@ -58,7 +59,7 @@ func (g groups) most(value func(*cell) float64) (x float64) {
 
 // names returns the systems of a class, as in "Raft and etcd/raft".
 func (g groups) names(class string) string {
-	return prose.List(distinct(g.cells(class), (*cell).Title))
+	return prose.List(lists.Distinct(g.cells(class), (*cell).Title))
 }
 
 // String lists each class with its systems, as in "1s-2s in Raft, but 10s in Zab".
@@ -73,20 +74,8 @@ func (g groups) String() string {
 // example returns a sentence about the first cell, which ends with its class. If there are other classes, a summary precedes it.
 func (g groups) example(verb, summary string) string {
 	text := g.first().Title() + " " + verb + " " + g[0].class
-	if len(g) > 1 || len(distinct(g.all(), (*cell).Title)) > 1 {
+	if len(g) > 1 || len(lists.Distinct(g.all(), (*cell).Title)) > 1 {
 		return summary + ": for example, " + text
 	}
 	return text
-}
-
-// distinct returns the different texts of some cells.
-func distinct(cells []*cell, textOf func(*cell) string) (texts []string) {
-	seen := map[string]bool{}
-	for _, c := range cells {
-		if text := textOf(c); !seen[text] {
-			seen[text] = true
-			texts = append(texts, text)
-		}
-	}
-	return texts
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
@@ -71,7 +72,7 @@ var failedRequests = &kind{
 		if len(unstable) == 0 {
 			return forClients
 		}
-		forServers := "The leader changed, so " + prose.List(distinct(unstable, (*cell).howToKeepLeader))
+		forServers := "The leader changed, so " + prose.List(lists.Distinct(unstable, (*cell).howToKeepLeader))
 		if len(unstable) == len(g.all()) {
 			return forServers + ", or lower the load"
 		}

@@ -7,6 +7,7 @@ import (
 	"raftzab/internal/model/faultstate"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // These notes say which election a trial has measured.
@@ -53,7 +54,8 @@ var unmeasuredElection = &kind{
 	class:   where(func(c *cell) bool { return c.hasRow(MissesElection) }),
 	count:   trialsWith(MissesElection),
 	counted: func(_ groups, n int) string {
-		return "In " + trials(n) + ", the leader was replaced too long after a fault, so the election was not measured"
+		return "In " + prose.Counted(n, "trial") +
+			", the leader was replaced too long after a fault, so the election was not measured"
 	},
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/analysis"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 )
@@ -113,9 +114,9 @@ func mostAffectedPair(cells []*cell) (a, b *cell) {
 func placeOf(cells ...*cell) string {
 	var values []string
 	for _, c := range cells {
-		values = Union(values, []string{c.Case})
+		values = lists.AppendNew(values, c.Case)
 		for _, s := range c.Swept {
-			values = Union(values, []string{s.Value})
+			values = lists.AppendNew(values, s.Value)
 		}
 	}
 	values = slices.DeleteFunc(values, func(v string) bool { return v == "" })

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
@@ -22,7 +23,7 @@ var tightTimeout = &kind{
 		return g.example("can time out after", "The timeout is too short for the network")
 	},
 	remedy:    "Use a longer timeout, of at least ten round trips",
-	remedyFor: func(g groups) string { return "Raise " + prose.List(distinct(g.all(), (*cell).keyToRaise)) },
+	remedyFor: func(g groups) string { return "Raise " + prose.List(lists.Distinct(g.all(), (*cell).keyToRaise)) },
 }
 
 func (c *cell) whyTimeoutIsTight() string {

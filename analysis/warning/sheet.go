@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"raftzab/analysis"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/prose"
 )
@@ -101,7 +102,7 @@ func (s *Sheet) record(k *kind, c *cell, isShown bool, columns []string) {
 		s.hits[k] = h
 	}
 	h.cells[c] = h.cells[c] || isShown
-	h.columns = Union(h.columns, columns)
+	h.columns = lists.AppendNew(h.columns, columns...)
 }
 
 // AddEmpty records why a requested column of a cell has no value, if a warning explains that. A nil Sheet records nothing.
@@ -214,7 +215,7 @@ func (s *Sheet) describe(k *kind, found []*kind) Warning {
 		if leaf.remedyFor != nil {
 			w.Remedy = cmp.Or(leaf.remedyFor(g), w.Remedy)
 		}
-		sentences, w.Columns = Union(sentences, []string{w.Text}), Union(w.Columns, h.columns)
+		sentences, w.Columns = lists.AppendNew(sentences, w.Text), lists.AppendNew(w.Columns, h.columns...)
 		w.ofAllColumns = w.ofAllColumns || leaf.columns.isAll()
 	}
 	if k.join != nil {
@@ -243,7 +244,7 @@ func (w *Warning) setScope(affected, shown []*cell) {
 	const mostValues = 4
 	var parts []string
 	narrow := func(key string, valueOf func(*cell) string) {
-		values := distinct(affected, valueOf)
+		values := lists.Distinct(affected, valueOf)
 		if len(values) > mostValues || slices.Contains(values, "") {
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"raftzab/internal/column/states"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // readAges has the columns that say how far the stale reads were behind.
@@ -16,7 +17,7 @@ var unreadServers = &kind{
 	class:   where(func(c *cell) bool { return c.hasRow(hasUnreadServer) }),
 	count:   trialsWith(hasUnreadServer),
 	counted: func(_ groups, n int) string {
-		return "In " + trials(n) + ", a server had no readers after a fault affected it, " +
+		return "In " + prose.Counted(n, "trial") + ", a server had no readers after a fault affected it, " +
 			"so the numbers may miss the stalest data"
 	},
 	remedy: "Set workload.stay = true instead of attach and find_leader, or add a new server as the only observer and read there",

@@ -9,9 +9,11 @@ import (
 	"raftzab/analysis"
 	"raftzab/internal/column/states"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // The names of the warnings that some outputs show in their own way.
@@ -32,7 +34,7 @@ var disturbed = &kind{
 	class:   where(func(c *cell) bool { return c.trials.Disturbed > 0 }),
 	count:   func(c *cell) int { return c.trials.Disturbed },
 	counted: func(g groups, n int) string {
-		which := fmt.Sprintf("%s of %s (%s)", trials(n), g.names(g[0].class), number.DisturbedSign)
+		which := fmt.Sprintf("%s of %s (%s)", prose.Counted(n, "trial"), g.names(g[0].class), number.DisturbedSign)
 		switch cause, _ := g.hostProblem(); {
 		case cause == "":
 			return "Background load on the host disturbed " + which + ", which may inflate the times"
@@ -82,12 +84,14 @@ var lateServers = &kind{
 	class:   where((*cell).beganTooEarly),
 	count:   trialsWith(hasLateServers),
 	counted: func(g groups, n int) string {
-		return fmt.Sprintf("%s of %s began before every server had joined the leader", trials(n), g.names(g[0].class))
+		return fmt.Sprintf("%s of %s began before every server had joined the leader",
+			prose.Counted(n, "trial"), g.names(g[0].class))
 	},
 	remedy: "Check the links and the timeouts, including zab.init_limit for Zab, and remove warmup if the file has one",
 }
 
-// beganTooEarly excuses a late server in an undisturbed cluster, but not a first election that counts as a change of leader.
+// beganTooEarly ignores late servers in an undisturbed cluster. It always reports a short warm-up, because the first election
+// then counts as a leader change.
 func (c *cell) beganTooEarly() bool {
 	return c.hasRow(hasShortWarmup) || !settings.IsUndisturbed(c.Settings) && c.hasRow(hasLateServers)
 }
@@ -104,7 +108,7 @@ var idleFaults = &kind{
 	count:   trialsWith(hasIdleFault),
 	counted: func(g groups, n int) string {
 		return fmt.Sprintf("A fault had no effect in %s of %s",
-			number.Count(n), trials(g.sum(func(c *cell) int { return c.trials.Trials() })))
+			number.Count(n), prose.Counted(g.sum(func(c *cell) int { return c.trials.Trials() }), "trial"))
 	},
 	remedy: "Check the faults in the column idle_faults",
 	remedyFor: func(g groups) string {
@@ -116,7 +120,7 @@ var idleFaults = &kind{
 			}
 			for _, t := range c.trials.Rows {
 				if hasIdleFault(t) {
-					faults = Union(faults, strings.Fields(t.IdleFaults))
+					faults = lists.AppendNew(faults, strings.Fields(t.IdleFaults)...)
 				}
 			}
 		}
@@ -156,7 +160,7 @@ var notRecovered = &kind{
 	count: func(c *cell) int { return c.trials.Count(c.hadNotRecovered) },
 	counted: func(_ groups, n int) string {
 		return fmt.Sprintf("The cluster had not recovered when the observation ended in %s, "+
-			"so these values depend on its length and give no ratio", trials(n))
+			"so these values depend on its length and give no ratio", prose.Counted(n, "trial"))
 	},
 	remedy: `Compare share(settled == "stable"), which needs probes, or use a longer observe if a majority is left`,
 }
@@ -190,11 +194,4 @@ var sparseWindows = &kind{
 	statistic: analysis.SparseWindow,
 	sentence:  says("In some windows, the percentile depends on very few requests"),
 	remedy:    "Run more trials, or increase workload.window",
-}
-
-func trials(n int) string {
-	if n == 1 {
-		return "1 trial"
-	}
-	return number.Count(n) + " trials"
 }

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -19,7 +20,7 @@ var systemsDiffer = &kind{
 		"the first leader among unlike servers, monotonic reads, the cap on TCP's back-off, or a key that only one `[[run]]` sets.",
 	parts: []*kind{writers, firstLeader, sessions, retransmission, keysOfRuns},
 	join: func(keys []string) string {
-		return "The systems differ in " + prose.List(Union(nil, strings.Split(strings.Join(keys, keySeparator), keySeparator)))
+		return "The systems differ in " + prose.List(lists.Unique(strings.Split(strings.Join(keys, keySeparator), keySeparator)))
 	},
 	remedy: "Unless that is the question, give them the same values",
 }
@@ -152,7 +153,7 @@ func (c *cell) sessionRule() string {
 	return "off"
 }
 
-// addsMonotonic reports whether the sessions of a cell are monotonic, although they are not those of a product that has this rule.
+// addsMonotonic reports whether a cell enables monotonic sessions in a system that does not ship with them.
 func (c *cell) addsMonotonic() bool {
 	isProductsOwn := c.isZab() && (c.Declared != nil || catalog.RunsZooKeeper(c.System))
 	return settings.IsTrue(c.Workload.Monotonic) && !isProductsOwn
@@ -188,7 +189,7 @@ var keysOfRuns = &kind{
 		var keys []string
 		for _, a := range g.all() {
 			for _, b := range otherSystems(a.scenario, a) {
-				keys = Union(keys, differingKeys(a, b))
+				keys = lists.AppendNew(keys, differingKeys(a, b)...)
 			}
 		}
 		return strings.Join(keys, keySeparator)
@@ -202,7 +203,7 @@ func differingKeys(a, b *cell) (keys []string) {
 	}
 	for _, key := range slices.Concat(a.keysOfRun(), b.keysOfRun()) {
 		if !reflect.DeepEqual(a.value(key), b.value(key)) {
-			keys = Union(keys, []string{key})
+			keys = lists.AppendNew(keys, key)
 		}
 	}
 	return keys

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/analysis/expression"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -22,7 +23,7 @@ func (f *Finder) sheetOf(numbers []results.Evidence) *Sheet {
 	var expressions []string
 	for _, n := range numbers {
 		_, expression := splitEvidence(n.Of)
-		expressions = Union(expressions, []string{expression})
+		expressions = lists.AppendNew(expressions, expression)
 	}
 	used, cellsOf := f.Among(nil), map[string][]*cell{}
 	for _, c := range f.cells {

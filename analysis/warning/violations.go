@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/column/loss"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // Violated is the name of the warning about a safety violation, which precedes all others.
@@ -19,7 +20,7 @@ var violated = &kind{
 	class:   where(func(c *cell) bool { return c.trials.IsViolated() }),
 	count:   func(c *cell) int { return c.trials.ViolatedTrials() },
 	counted: func(g groups, n int) string {
-		count := trials(n)
+		count := prose.Counted(n, "trial")
 		if slices.ContainsFunc(g.all(), func(c *cell) bool { return !c.hasRow(isViolated) }) { // run.json has only examples
 			count = "at least " + count
 		}

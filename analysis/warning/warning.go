@@ -55,13 +55,3 @@ func withDetails(text string, details ...string) string {
 	}
 	return text + " (" + strings.Join(details, "; ") + ")"
 }
-
-// Union appends the names that a list lacks.
-func Union(names, more []string) []string {
-	for _, name := range more {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/internal/traffic"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/catalog/effective"
+	"raftzab/internal/lists"
 	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/results"
 )
@@ -60,9 +61,7 @@ func (t *liveStats) countDisturbed(rule disturbance.Rule, row *results.Trial, re
 
 func (t *liveStats) addNote(note string) {
 	t.update(func() {
-		if !slices.Contains(t.notes, note) {
-			t.notes = append(t.notes, note)
-		}
+		t.notes = lists.AppendNew(t.notes, note)
 	})
 }
 

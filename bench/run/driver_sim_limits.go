@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // A guard stops a simulated trial that is interrupted or has too much work.
@@ -61,7 +61,7 @@ func (g *guard) check(now Time, events uint64) error {
 		return fmt.Errorf("%w; %s", err, g.cell.lessWork())
 	case s.Workload.Clients > 0 && s.Workload.Rate == 0:
 		return fmt.Errorf("%w; operations take no time, and each client starts the next one at once; "+
-			"set workload.rate, or set %s above 0s", err, joinKeys(clientDelayKeys(s)))
+			"set workload.rate, or set %s above 0s", err, prose.Join(clientDelayKeys(s), "or"))
 	}
 	return fmt.Errorf("%w; the servers answer each other in no time; set network.delay and the delay of each link above 0s", err)
 }
@@ -127,9 +127,9 @@ func (c *Cell) lessWork() string {
 		reduce = append(reduce, "fault.at")
 	}
 	if len(increase) == 0 {
-		return "reduce " + joinKeys(reduce)
+		return "reduce " + prose.Join(reduce, "or")
 	}
-	return fmt.Sprintf("reduce %s, or increase %s", joinKeys(reduce), joinKeys(increase))
+	return fmt.Sprintf("reduce %s, or increase %s", prose.Join(reduce, "or"), prose.Join(increase, "or"))
 }
 
 // memoryError adds the cell and the keys to change to an error of limit.WatchMemory. The argument jobs is the
@@ -143,13 +143,4 @@ func (r *runner) memoryError(err error, jobs int) error {
 		advice += ", or use fewer --jobs"
 	}
 	return fmt.Errorf("%s: %w; %s", r.cell, err, advice)
-}
-
-// joinKeys joins keys, as in "a, b or c".
-func joinKeys(keys []string) string {
-	last := len(keys) - 1
-	if last == 0 {
-		return keys[0]
-	}
-	return strings.Join(keys[:last], ", ") + " or " + keys[last]
 }

@@ -56,7 +56,7 @@ func checkHashicorp(_ Mode, s *settings.Settings) (unsupported []Unsupported) {
 			"hashicorp/raft always draws from T to 2T; try \"" +
 				upToTwice(r.Min) + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	if least := settings.Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a lease below 5ms, and it can be T/2
+	if least := settings.Duration(10 * time.Millisecond); r.Min < least { // the lease can be half of it
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout",
 			"hashicorp/raft accepts no T below 10ms; try \"" + upToTwice(least) + "\""})
 	}
@@ -64,9 +64,11 @@ func checkHashicorp(_ Mode, s *settings.Settings) (unsupported []Unsupported) {
 		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; try \"" +
 			upToTwice(least) + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	if lease, least := s.Raft.LeaderLease, settings.Duration(5*time.Millisecond); lease != 0 && r.Min >= 2*least && (lease < least || lease > r.Min) {
-		unsupported = append(unsupported, Unsupported{"raft.leader_lease_timeout",
-			fmt.Sprintf("hashicorp/raft needs a lease from %v up to the minimum election timeout; try \"%v\"", least, min(max(lease, least), r.Min))})
+	const shortest = settings.Duration(5 * time.Millisecond) // limit in the library's ValidateConfig
+	if lease := s.Raft.LeaderLease; lease != 0 && r.Min >= 2*shortest && (lease < shortest || lease > r.Min) {
+		unsupported = append(unsupported, Unsupported{"raft.leader_lease_timeout", fmt.Sprintf(
+			`hashicorp/raft needs a lease from %v up to the minimum election timeout; try "%v"`,
+			shortest, min(max(lease, shortest), r.Min))})
 	}
 	const most = 1024 // limit in the library's ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {

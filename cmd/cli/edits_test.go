@@ -173,7 +173,7 @@ func describeCells(s *scenario.Scenario) (all []string) {
 
 var linesOfProgress = regexp.MustCompile(`(?m)^(why:|figures:|.* left$|.* rows in |warning: \S+\.toml:\d+).*\n`)
 
-// output runs a scenario, and returns its table, its warnings and its trials.
+// output runs a scenario, and returns its table, its warnings, its caption and its trials.
 func (s sketch) output(t *testing.T, sets ...string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -184,7 +184,7 @@ func (s sketch) output(t *testing.T, sets ...string) string {
 	}
 	_, out, errs := clitest.Run(t, args...)
 	text := linesOfProgress.ReplaceAllString(out+errs, "")
-	for _, file := range glob.In(filepath.Join(dir, "x"), "trials-*.csv") {
+	for _, file := range append(glob.In(dir, "x/figures/f.txt"), glob.In(dir, "x/trials-*.csv")...) {
 		text += string(clitest.Read(t, file))
 	}
 	return strings.ReplaceAll(text, dir, "")

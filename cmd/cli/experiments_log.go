@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/runner"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
@@ -24,7 +25,7 @@ func (p sentencePrinter) Measured(m *runner.Measurement) {
 	p.resultPrinter.Measured(m)
 	if n := belowQuota(m, p.budget); n > 0 {
 		fmt.Fprintf(&p.before, "note: %s did not fit into the time budget; run the same command again for the rest\n",
-			runner.FormatTrials(n))
+			prose.Counted(n, "trial"))
 	}
 }
 

@@ -86,13 +86,13 @@ func commandGroups(root *cobra.Command) string {
 	return b.String()
 }
 
-// prose matches consecutive lines that are not indented.
-var prose = regexp.MustCompile(`(?m)^\S.*(\n\S.*)*`)
+// plainText matches consecutive lines that are not indented.
+var plainText = regexp.MustCompile(`(?m)^\S.*(\n\S.*)*`)
 
 // wrapProse wraps the paragraphs of a help text at helpWidth.
 func wrapProse(help string) string {
 	help = strings.ReplaceAll(strings.TrimSpace(help), "\t", "  ") // cobra's own texts indent with tabs
-	return prose.ReplaceAllStringFunc(help, func(paragraph string) string {
+	return plainText.ReplaceAllStringFunc(help, func(paragraph string) string {
 		return strings.Join(terminal.Wrap("", "", paragraph, helpWidth), "\n")
 	})
 }

@@ -3,12 +3,12 @@ package cli
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"raftzab/experiments/scenario"
+	"raftzab/internal/lists"
 	"raftzab/internal/measured"
 )
 
@@ -42,9 +42,7 @@ func notesOf(in scenario.Input) []string {
 func serversByRegion(regionOf []string) (regions []string, servers map[string][]string) {
 	servers = map[string][]string{}
 	for i, r := range regionOf {
-		if !slices.Contains(regions, r) {
-			regions = append(regions, r)
-		}
+		regions = lists.AppendNew(regions, r)
 		servers[r] = append(servers[r], fmt.Sprint(i+1))
 	}
 	return regions, servers

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftzab/experiments/exit"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/manual"
 	"raftzab/internal/text/spelling"
 	"raftzab/internal/text/terminal"
@@ -135,9 +136,7 @@ func pagesOf(hits []manual.Hit) string {
 	const most = 4
 	var names []string
 	for _, hit := range hits {
-		if !slices.Contains(names, hit.Page) {
-			names = append(names, hit.Page)
-		}
+		names = lists.AppendNew(names, hit.Page)
 	}
 	if len(names) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)

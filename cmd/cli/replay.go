@@ -25,6 +25,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/textfile"
@@ -263,9 +264,7 @@ func (r *replayer) chooseSystems(cmd *cobra.Command, files []string) ([]string, 
 	}
 	var present []string
 	for _, c := range all[0].Cells {
-		if !slices.Contains(present, c.System) {
-			present = append(present, c.System)
-		}
+		present = lists.AppendNew(present, c.System)
 	}
 	for _, name := range chosen {
 		if slices.Contains(present, name) || isRegistered(name) {

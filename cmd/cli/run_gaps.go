@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/experiments/runner"
 	"raftzab/experiments/store"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 )
 
@@ -59,10 +60,10 @@ func printLiveGaps(out io.Writer, dirs map[string]string, wasForced bool) {
 	}
 	var parts []string
 	if g.deferred > 0 {
-		parts = append(parts, runner.FormatTrials(g.deferred)+" on real servers")
+		parts = append(parts, prose.Counted(g.deferred, "trial")+" on real servers")
 	}
 	if g.unrepeated > 0 {
-		parts = append(parts, "the repetition of "+runner.FormatTrials(g.unrepeated)+" that other work disturbed")
+		parts = append(parts, "the repetition of "+prose.Counted(g.unrepeated, "trial")+" that other work disturbed")
 	}
 	if parts != nil {
 		text := fmt.Sprintf("Did not fit into the time budget: %s, in %s. To add more, run %s.",
@@ -83,9 +84,7 @@ func printLiveGaps(out io.Writer, dirs map[string]string, wasForced bool) {
 func printSkipped(out io.Writer, label string, skipped []results.LeftOut) {
 	systems := map[string][]string{} // by reason
 	for _, l := range skipped {
-		if !slices.Contains(systems[l.Reason], l.System) {
-			systems[l.Reason] = append(systems[l.Reason], l.System)
-		}
+		systems[l.Reason] = lists.AppendNew(systems[l.Reason], l.System)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(systems)) {
 		fmt.Fprintf(out, "%s live cells of %s: %s\n", label, strings.Join(systems[reason], ", "), escape.Line(reason))

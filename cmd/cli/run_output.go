@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 	"raftzab/plots/figure"
 )
@@ -153,7 +154,7 @@ func formatOneLine(m *runner.Measurement) string {
 	case m.Deferred > 0 && !ranLive:
 		notes = append(notes, "no time for real servers")
 	case m.Deferred > 0:
-		notes = append(notes, "no time for "+runner.FormatTrials(m.Deferred))
+		notes = append(notes, "no time for "+prose.Counted(m.Deferred, "trial"))
 	case len(m.Cells) == 0:
 		notes = append(notes, "no trial ran")
 	case scenario.IsLiveOnlyInFullTier(m.Scenario):

@@ -16,6 +16,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 )
 
@@ -60,7 +61,7 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 	}
 	for _, r := range uncheckedReasons {
 		if i := slices.IndexFunc(cells, func(c *analysis.Cell) bool { return analysis.SafetyOf(c).Trials[r.value] > 0 }); i >= 0 {
-			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for example in %s: %s. See the safety column", runner.FormatTrials(sum.Trials[r.value]), cells[i].ID, r.why))
+			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for example in %s: %s. See the safety column", prose.Counted(sum.Trials[r.value], "trial"), cells[i].ID, r.why))
 		}
 	}
 }
@@ -90,10 +91,10 @@ func formatSafety(sum analysis.Safety, total int, hasUncheckedReads bool) string
 		return text + " (linearizable, no write lost)"
 	}
 	if n := sum.Trials[analysis.Violated]; n > 0 {
-		text += "; VIOLATED in " + runner.FormatTrials(n)
+		text += "; VIOLATED in " + prose.Counted(n, "trial")
 	}
 	if n := sum.Trials[results.Lost]; n > 0 {
-		text += "; a lost write was detected in " + runner.FormatTrials(n) + " (this scenario measures write loss)"
+		text += "; a lost write was detected in " + prose.Counted(n, "trial") + " (this scenario measures write loss)"
 	}
 	if n := sum.Trials[analysis.Suspect]; n > 0 {
 		text += fmt.Sprintf("; %d more may be affected", n)

@@ -19,6 +19,7 @@ import (
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/terminal"
 )
@@ -127,9 +128,7 @@ func printBriefVerdicts(out io.Writer, all []results.Verdict) {
 		text := fmt.Sprintf("%s %s: %s", v.Claim, analysis.Warned(v.Verdict, analysis.Omissions(v.Numbers)), v.Says)
 		switch {
 		case analysis.LacksTrials(&v):
-			if !slices.Contains(needTrials, v.Claim) {
-				needTrials = append(needTrials, v.Claim)
-			}
+			needTrials = lists.AppendNew(needTrials, v.Claim)
 			continue
 		case v.Limit != "":
 			text += " Limit: " + v.Limit

@@ -11,10 +11,10 @@ import (
 
 // verdictText returns a verdict with its limit or reason.
 func verdictText(v *results.Verdict) string {
-	text := `\textbf{` + prose(v.Verdict) + "}"
+	text := `\textbf{` + asTeX(v.Verdict) + "}"
 	for _, s := range []string{v.Limit, v.Reason} {
 		if s != "" {
-			text += ": " + prose(s)
+			text += ": " + asTeX(s)
 		}
 	}
 	return text
@@ -26,10 +26,10 @@ func allClaims(all []*scenario) string {
 	b.WriteString("\\begin{longtable}{" + claimColumns(all) + "}\nclaim & scenario & what the data say \\\\ \\hline\n\\endhead\n")
 	for _, s := range all {
 		for i, v := range s.verdicts() {
-			fmt.Fprintf(&b, `%s & %s & %s %s.\newline\footnotesize Rule: \texttt{%s}.`, prose(v.Claim), prose(s.name), prose(v.Says), verdictText(&v), prose(v.Rule))
+			fmt.Fprintf(&b, `%s & %s & %s %s.\newline\footnotesize Rule: \texttt{%s}.`, asTeX(v.Claim), asTeX(s.name), asTeX(v.Says), verdictText(&v), asTeX(v.Rule))
 			b.WriteString(s.warningsOfVerdict(i))
 			for _, n := range v.Numbers { // Each number has its own row, so a page can break between them.
-				fmt.Fprintf(&b, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", prose(n.Of), texNumber(estimate.OfEvidence(&n).Describe()))
+				fmt.Fprintf(&b, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", asTeX(n.Of), texNumber(estimate.OfEvidence(&n).Describe()))
 			}
 			b.WriteString(" \\\\[3pt]\n")
 		}
@@ -55,10 +55,10 @@ func allNotes(all []*scenario) string {
 		if s.notes == nil {
 			continue
 		}
-		fmt.Fprintf(&b, "\\paragraph{%s}", prose(s.name))
+		fmt.Fprintf(&b, "\\paragraph{%s}", asTeX(s.name))
 		for _, row := range s.notes[1:] {
 			if len(row) == 3 && row[0] != "setting" {
-				fmt.Fprintf(&b, "\n%s (%s): %s.", prose(row[0]), prose(row[1]), prose(strings.TrimSuffix(row[2], ".")))
+				fmt.Fprintf(&b, "\n%s (%s): %s.", asTeX(row[0]), asTeX(row[1]), asTeX(strings.TrimSuffix(row[2], ".")))
 			}
 		}
 		b.WriteString("\n\n")

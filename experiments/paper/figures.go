@@ -122,7 +122,7 @@ func (f *figureFiles) bodies() []string {
 	width := f.width * f.scale()
 	switch pgf := fmt.Sprintf(`{\figurefont\input{%s}}`, f.imageName); {
 	case f.scale() < minScale:
-		return []string{"This figure is too large for a page. Its file is " + prose(f.imageName) + "."}
+		return []string{"This figure is too large for a page. Its file is " + asTeX(f.imageName) + "."}
 	case strings.HasSuffix(f.imageName, ".png"):
 		return []string{fmt.Sprintf(`\includegraphics[width=%.2fin]{%s}`, width, f.imageName)}
 	case f.scale() < 1:
@@ -134,7 +134,7 @@ func (f *figureFiles) bodies() []string {
 
 // floats returns the figure in the given environment, with its caption and label.
 func (f *figureFiles) floats(environment, placement string) (tex string) {
-	caption := fmt.Sprintf(`\caption{%s}\label{fig:%s}`, prose(f.caption), f.label)
+	caption := fmt.Sprintf(`\caption{%s}\label{fig:%s}`, asTeX(f.caption), f.label)
 	for _, body := range f.bodies() {
 		tex += fmt.Sprintf("\\begin{%s}%s\n\\centering\n%s\n%s\n\\end{%[1]s}\n\n", environment, placement, body, caption)
 		caption = fmt.Sprintf(`\par Figure~\ref{fig:%s}, continued.`, f.label)
@@ -146,9 +146,9 @@ func (f *figureFiles) floats(environment, placement string) (tex string) {
 func allFigures(all []*scenario) string {
 	var b strings.Builder
 	for _, s := range all {
-		fmt.Fprintf(&b, "\\section{%s}\n", prose(s.title))
+		fmt.Fprintf(&b, "\\section{%s}\n", asTeX(s.title))
 		if s.question != "" {
-			fmt.Fprintf(&b, "%s\n\n\\nopagebreak\n\n", prose(s.question)) // The question stays with the first figure.
+			fmt.Fprintf(&b, "%s\n\n\\nopagebreak\n\n", asTeX(s.question)) // The question stays with the first figure.
 		}
 		for _, f := range s.figures {
 			b.WriteString(f.floats("figure", ""))
@@ -215,7 +215,7 @@ func (t table) pages() (pages []string) {
 	line := func(row []string) string {
 		cells := make([]string, len(row))
 		for i := range row {
-			cells[i] = prose(row[i])
+			cells[i] = asTeX(row[i])
 		}
 		return strings.Join(cells, " & ") + " \\\\\n"
 	}

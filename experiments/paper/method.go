@@ -9,8 +9,10 @@ import (
 	"raftzab/analysis"
 	"raftzab/experiments/store"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/describe"
 	"raftzab/plots/figure"
 )
@@ -91,20 +93,20 @@ func writeSystems(b *strings.Builder, main []*scenario) {
 	var measured []figure.Measured
 	for _, s := range main {
 		for _, c := range s.data.Manifest.Cells {
-			titles[c.Mode] = appendNew(titles[c.Mode], titleOf(&c))
+			titles[c.Mode] = lists.AppendNew(titles[c.Mode], titleOf(&c))
 			if results.RepeatOf(c.Mode, c.System) == results.Distribution {
-				unseeded = appendNew(unseeded, titleOf(&c))
+				unseeded = lists.AppendNew(unseeded, titleOf(&c))
 			}
 		}
 		for _, c := range s.data.Run.Cells {
 			if origin := s.data.OriginOf(&c); c.Mode == "live" && origin.Hosts == nil {
-				machines = appendNew(machines, describeMachine(origin.Machine))
+				machines = lists.AppendNew(machines, describeMachine(origin.Machine))
 			}
 		}
 		if where := analysis.HostsOf(s.data, nil); where != nil {
 			var kinds []string
 			for _, m := range where.Machines {
-				kinds = appendNew(kinds, describeMachine(m))
+				kinds = lists.AppendNew(kinds, describeMachine(m))
 			}
 			onHosts = append(onHosts, fmt.Sprintf("In %s, %s. Each host ran one server (%s), "+
 				"and their packets passed through a user-space tunnel.",
@@ -113,30 +115,30 @@ func writeSystems(b *strings.Builder, main []*scenario) {
 		measured = append(measured, figure.MeasuredIn(s.data, nil)...)
 	}
 	if sim := titles["sim"]; sim != nil {
-		fmt.Fprintf(b, "\\paragraph{Simulation.} We ran %s in virtual time, with models of the network, the disks and the processors. ", prose(andList(sim)))
+		fmt.Fprintf(b, "\\paragraph{Simulation.} We ran %s in virtual time, with models of the network, the disks and the processors. ", asTeX(prose.List(sim)))
 		if unseeded == nil {
 			b.WriteString("The simulation is deterministic for a given seed.\n\n")
 		} else {
 			fmt.Fprintf(b, "A seed drives these models, but trials of %s also depend on the Go scheduler, "+
-				"so only their distribution is reproducible.\n\n", prose(andList(unseeded)))
+				"so only their distribution is reproducible.\n\n", asTeX(prose.List(unseeded)))
 		}
 	}
 	if live := titles["live"]; live != nil {
-		fmt.Fprintf(b, "\\paragraph{Real processes.} We ran %s as real processes.", prose(andList(live)))
+		fmt.Fprintf(b, "\\paragraph{Real processes.} We ran %s as real processes.", asTeX(prose.List(live)))
 		all := " All"
 		for _, sentences := range onHosts {
-			b.WriteString(" " + prose(sentences))
+			b.WriteString(" " + asTeX(sentences))
 			all = " Otherwise, all"
 		}
 		if machines != nil {
-			fmt.Fprintf(b, "%s servers and clients of a trial shared one machine (%s).", all, prose(strings.Join(machines, "; or ")))
+			fmt.Fprintf(b, "%s servers and clients of a trial shared one machine (%s).", all, asTeX(strings.Join(machines, "; or ")))
 		}
 		if who := figure.OnRelay(measured); who != "" {
 			fmt.Fprintf(b, " For %s, a user-space TCP relay injected the delays and network faults, and emulated "+
-				"TCP's congestion window and retransmission timers.", prose(who))
+				"TCP's congestion window and retransmission timers.", asTeX(who))
 		}
 		if versions := figure.Products(measured); versions != nil {
-			fmt.Fprintf(b, " We measured %s.", prose(andList(versions)))
+			fmt.Fprintf(b, " We measured %s.", asTeX(prose.List(versions)))
 		}
 		b.WriteString("\n\n")
 	}
@@ -156,7 +158,7 @@ func titleOf(c *results.Cell) string {
 // writeSettings writes a paragraph with the trials, the settings and the command of a scenario.
 func (s *scenario) writeSettings(b *strings.Builder) {
 	m := &s.data.Manifest
-	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.)", prose(s.title), s.key)
+	fmt.Fprintf(b, "\\paragraph{%s}(Section~\\ref{sec:%s}.)", asTeX(s.title), s.key)
 	if m.Shard != "" {
 		b.WriteString(" Only one shard of the trials ran.")
 	}
@@ -171,7 +173,7 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 		if slices.ContainsFunc(s.data.Run.Cells, func(c results.CellRun) bool { return c.Mode == l.Mode && c.System == l.System }) {
 			who = "some settings of " + who
 		}
-		notRun = appendNew(notRun, " "+prose(fmt.Sprintf("Not run: %s (%s).", who, l.Mode)))
+		notRun = lists.AppendNew(notRun, " "+asTeX(fmt.Sprintf("Not run: %s (%s).", who, l.Mode)))
 	}
 	b.WriteString(strings.Join(notRun, ""))
 	b.WriteString("\n\n{\\footnotesize\\raggedright\\leftskip=1.15in\\smallskip\n")
@@ -181,14 +183,14 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 			row.What = ""
 			b.WriteString(`\vskip2pt`)
 		}
-		b.WriteString(settingLine(row.What, prose(row.Is)))
+		b.WriteString(settingLine(row.What, asTeX(row.Is)))
 	}
-	b.WriteString(settingLine("seed and commit", prose(fmt.Sprintf("%d; %.12s", m.Seed, m.Commit))))
-	b.WriteString(settingLine("command", `\texttt{`+prose(store.Command(s.data))+"}") + "}\n\n")
+	b.WriteString(settingLine("seed and commit", asTeX(fmt.Sprintf("%d; %.12s", m.Seed, m.Commit))))
+	b.WriteString(settingLine("command", `\texttt{`+asTeX(store.Command(s.data))+"}") + "}\n\n")
 }
 
 // settingLine returns a line of the list of settings. Unlike a table, the list can continue in the next column. A label
 // that is wider than its column pushes the text to the right.
 func settingLine(name, tex string) string {
-	return `\noindent\hskip-1.15in\sbox0{\emph{` + prose(name) + `}\enspace}\ifdim\wd0<1.15in\wd0=1.15in\fi\box0{}` + tex + "\\par\n"
+	return `\noindent\hskip-1.15in\sbox0{\emph{` + asTeX(name) + `}\enspace}\ifdim\wd0<1.15in\wd0=1.15in\fi\box0{}` + tex + "\\par\n"
 }

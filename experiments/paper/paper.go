@@ -148,8 +148,8 @@ func (s *scenario) verdicts() []results.Verdict {
 // longWord is the number of characters from which a word can be too wide for a column.
 const longWord = 24
 
-// prose escapes text for LaTeX. It allows line breaks within long words, preferably after punctuation.
-func prose(text string) string {
+// asTeX escapes text for LaTeX. It allows line breaks within long words, preferably after punctuation.
+func asTeX(text string) string {
 	var b strings.Builder
 	for word := range strings.FieldsSeq(escape.Line(text)) {
 		runes, start := []rune(word), 0
@@ -170,12 +170,4 @@ func shortList(items []string, most int) string {
 		return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
 	}
 	return strings.Join(items, ", ")
-}
-
-// appendNew appends an item to a list, unless the list has it.
-func appendNew(list []string, item string) []string {
-	if slices.Contains(list, item) {
-		return list
-	}
-	return append(list, item)
 }

@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis/headline"
 	"raftzab/internal/results"
 	"raftzab/internal/text/printable"
+	"raftzab/internal/text/prose"
 )
 
 // These limits keep the paper below eight pages. The appendix has no limits.
@@ -74,9 +75,9 @@ func resultsOf(main []*scenario) string {
 	b.WriteString(generatedNote + "\\section{Results}\n\n")
 	chosen := mainFigures(main)
 	for _, s := range main {
-		fmt.Fprintf(&b, "\\subsection{%s}\\label{sec:%s}\n", prose(s.title), s.key)
+		fmt.Fprintf(&b, "\\subsection{%s}\\label{sec:%s}\n", asTeX(s.title), s.key)
 		for _, w := range s.violations {
-			fmt.Fprintf(&b, "\\textbf{%s.}\n", prose(w.Sentence()))
+			fmt.Fprintf(&b, "\\textbf{%s.}\n", asTeX(w.Sentence()))
 		}
 		var references []string
 		for _, f := range s.figures {
@@ -89,9 +90,9 @@ func resultsOf(main []*scenario) string {
 			references = append(references, "the appendix")
 		}
 		if s.question != "" {
-			b.WriteString(prose(s.question) + " ")
+			b.WriteString(asTeX(s.question) + " ")
 		}
-		fmt.Fprintf(&b, "See %s.\n\n", andList(references))
+		fmt.Fprintf(&b, "See %s.\n\n", prose.List(references))
 		s.writeVerdicts(&b)
 	}
 	return b.String()
@@ -107,23 +108,15 @@ func (s *scenario) writeVerdicts(b *strings.Builder) {
 			continue
 		}
 		written++
-		fmt.Fprintf(b, "\\emph{Claim:} %s \\emph{Verdict:} %s", prose(v.Says),
+		fmt.Fprintf(b, "\\emph{Claim:} %s \\emph{Verdict:} %s", asTeX(v.Says),
 			analysis.Warned(verdictText(&v), analysis.Omissions(v.Numbers)))
 		if v.Number != "" && len(v.Numbers) > 0 {
 			deciding := slices.IndexFunc(s.verdictNumbers[i], func(n results.Evidence) bool { return n.Of == v.Numbers[0].Of })
-			fmt.Fprintf(b, " (%s: %s)", prose(v.Number), verdictKey(&v, i, deciding).call(s.key, "value"))
+			fmt.Fprintf(b, " (%s: %s)", asTeX(v.Number), verdictKey(&v, i, deciding).call(s.key, "value"))
 		}
 		b.WriteString("." + s.warningsOfVerdict(i) + "\n\n")
 	}
 	if written < len(all) {
 		fmt.Fprintf(b, "The appendix has all verdicts of this scenario, with their rules.\n\n")
 	}
-}
-
-// andList joins items as in "a, b and c".
-func andList(items []string) string {
-	if n := len(items); n > 1 {
-		return strings.Join(items[:n-1], ", ") + " and " + items[n-1]
-	}
-	return strings.Join(items, "")
 }

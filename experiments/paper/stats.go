@@ -140,7 +140,7 @@ func allMedians(all []*scenario) string {
 				continue
 			}
 			if x.cell != last.cell || x.system != last.system { // Write a heading row for the cell, and forbid a page break after it.
-				fmt.Fprintf(&rows, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", prose(x.system), prose(x.cell))
+				fmt.Fprintf(&rows, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", asTeX(x.system), asTeX(x.cell))
 			}
 			last = x.macroKey
 			median := number.Texts{Value: x.value("median"), Low: x.value("low"), High: x.value("high")}
@@ -148,17 +148,17 @@ func allMedians(all []*scenario) string {
 			if leftOut := x.value("left_out"); leftOut != "" {
 				n += " (" + leftOut + " left out)"
 			}
-			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", analysis.Warned(prose(x.measure), x.value("warnings")),
+			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", analysis.Warned(asTeX(x.measure), x.value("warnings")),
 				n, x.value("censored"), median, x.value("p5"), x.value("p95"))
 		}
 		if rows.Len() > 0 {
-			fmt.Fprintf(&b, "\\subsection*{%s}\nSeed %d; commit %s.\n\n", prose(s.name), s.data.Manifest.Seed, prose(fmt.Sprintf("%.12s", s.data.Manifest.Commit)))
+			fmt.Fprintf(&b, "\\subsection*{%s}\nSeed %d; commit %s.\n\n", asTeX(s.name), s.data.Manifest.Seed, asTeX(fmt.Sprintf("%.12s", s.data.Manifest.Commit)))
 			fmt.Fprintf(&b, "{\\footnotesize\\begin{longtable}{@{}p{2.4in}rrrrr@{}}\nmeasure & n & censored & median [95\\,\\%%] & p5 & p95 \\\\ \\hline\n\\endhead\n%s\\end{longtable}}\n\n", &rows)
 			for _, note := range s.tableNotes {
-				fmt.Fprintf(&b, "\\noindent %s\n\n", prose(note))
+				fmt.Fprintf(&b, "\\noindent %s\n\n", asTeX(note))
 			}
 			for _, w := range s.warnings {
-				fmt.Fprintf(&b, "\\noindent\\textbf{%s:} %s.\n\n", w.Name, prose(w.Sentence()))
+				fmt.Fprintf(&b, "\\noindent\\textbf{%s:} %s.\n\n", w.Name, asTeX(w.Sentence()))
 			}
 		}
 	}

@@ -45,7 +45,7 @@ func (s *scenario) findWarnings(dir string, d *results.Data, stats [][]stat, isO
 // warningsOfVerdict returns the sentences that follow verdict i.
 func (s *scenario) warningsOfVerdict(i int) (text string) {
 	for _, w := range s.verdictWarnings[i] {
-		text += " " + prose(w.Sentence()) + "."
+		text += " " + asTeX(w.Sentence()) + "."
 	}
 	return text
 }

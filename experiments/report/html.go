@@ -13,6 +13,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
@@ -218,9 +219,7 @@ func (s *Scenario) Files() []results.File { return s.Data.Files() }
 func (s *Scenario) Notes() (all []string) {
 	for _, c := range s.Data.Manifest.Cells {
 		for _, n := range c.Notes {
-			if text := catalog.NameIn(c.System, c.Mode) + " (" + c.Mode + "): " + n; !slices.Contains(all, text) {
-				all = append(all, text)
-			}
+			all = lists.AppendNew(all, catalog.NameIn(c.System, c.Mode)+" ("+c.Mode+"): "+n)
 		}
 	}
 	return all

@@ -1,10 +1,10 @@
 package report
 
 import (
-	"slices"
 	"strings"
 
 	"raftzab/analysis/outline"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/escape"
 )
 
@@ -47,9 +47,7 @@ func (c *Claim) statement() string {
 	}
 	var sentences []string
 	for _, p := range decidingParts(parts) {
-		if !slices.Contains(sentences, p.Says) {
-			sentences = append(sentences, p.Says)
-		}
+		sentences = lists.AppendNew(sentences, p.Says)
 	}
 	return strings.Join(sentences, " ")
 }

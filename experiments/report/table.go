@@ -12,6 +12,7 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/expression"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
@@ -109,9 +110,7 @@ func titleOf(f *Figure) string {
 func (s *Scenario) sweptKeys() (keys []string) {
 	for _, c := range s.Data.Manifest.Cells {
 		for _, x := range c.Swept {
-			if !slices.Contains(keys, x.Key) {
-				keys = append(keys, x.Key)
-			}
+			keys = lists.AppendNew(keys, x.Key)
 		}
 	}
 	return keys

@@ -11,6 +11,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/experiments/store"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/stamp"
 	"raftzab/plots/contents"
@@ -48,9 +49,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 			id.Hosts = c.Hosts()
 		}
 		for _, v := range run.InstalledFor(&c) {
-			if !slices.Contains(id.Versions, v) {
-				id.Versions = append(id.Versions, v)
-			}
+			id.Versions = lists.AppendNew(id.Versions, v)
 		}
 	}
 	return id.asJournaled(j.dirOf(s))

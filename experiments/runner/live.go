@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -102,9 +103,7 @@ var ErrNothingRuns = errors.New("none of the trials can run here")
 func nothingRuns(left []results.LeftOut) error {
 	var lines []string
 	for _, l := range left {
-		if line := l.System + ": " + l.Reason; !slices.Contains(lines, line) {
-			lines = append(lines, line)
-		}
+		lines = lists.AppendNew(lines, l.System+": "+l.Reason)
 	}
 	if lines == nil {
 		return nil

@@ -15,6 +15,7 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // The memory of a simulated trial, in bytes. The figures include the spare room of tables that grow.
@@ -194,7 +195,8 @@ func ReserveMemory(scenarios []*scenario.Scenario, jobs int, shard [2]int) error
 			need := trialMemory(cell) * float64(n)
 			if need > available {
 				return exit.Errorf(exit.Environment, "%s: %s needs about %s of memory for %s at a time, but only %s is available; %s",
-					s.Path, cell, limit.FormatBytes(need), FormatTrials(n), limit.FormatBytes(available), smallerTrials(cell, n))
+					s.Path, cell, limit.FormatBytes(need), prose.Counted(n, "trial"), limit.FormatBytes(available),
+					smallerTrials(cell, n))
 			}
 			maxNeed = max(maxNeed, need)
 		}

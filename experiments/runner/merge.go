@@ -18,6 +18,7 @@ import (
 	"raftzab/experiments/exit"
 	"raftzab/experiments/store"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -328,9 +329,7 @@ func mergeRuns(info *results.Run, shards []shard) {
 		info.Dirty = info.Dirty || r.Dirty
 		info.Resumed, info.Observed, info.Warnings = append(info.Resumed, r.Resumed...), append(info.Observed, r.Observed...), append(info.Warnings, r.Warnings...)
 		for _, l := range r.LeftOut {
-			if !slices.Contains(info.LeftOut, l) {
-				info.LeftOut = append(info.LeftOut, l)
-			}
+			info.LeftOut = lists.AppendNew(info.LeftOut, l)
 		}
 	}
 }

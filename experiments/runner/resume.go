@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/store"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // finishedTrials holds the trials of a cell that do not need to run again. They come from a journal, from
@@ -45,7 +46,7 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && UnavailableReason(&sr.s.Cells[index]) != ""
 	}
 	if final+provisional > 0 && !wasDeferred {
-		kept := FormatTrials(final) + " already finished"
+		kept := prose.Counted(final, "trial") + " already finished"
 		if provisional > 0 {
 			kept += fmt.Sprintf(", %d disturbed and to be repeated", provisional)
 		}
@@ -211,12 +212,4 @@ func newSession(sum *run.Summary, origin *results.Origin) results.Session {
 // again.
 func trialFailed(result *run.TrialResult) bool {
 	return slices.ContainsFunc(result.Rows, func(row results.Trial) bool { return row.Outcome == results.Failed })
-}
-
-// FormatTrials formats a number of trials, as in "1 trial" or "3 trials".
-func FormatTrials(n int) string {
-	if n == 1 {
-		return "1 trial"
-	}
-	return fmt.Sprintf("%d trials", n)
 }

@@ -9,6 +9,7 @@ import (
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/warning"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -77,9 +78,7 @@ func differInIntervals(before, now []results.Evidence) bool {
 // explainMethod adds the message about a changed method, once for a folder.
 func (v *verifier) explainMethod(dir, change string, verdictDiffers bool) {
 	text := dir + ": the data are intact, but " + change
-	if !slices.Contains(v.Corrected, text) {
-		v.Corrected = append(v.Corrected, text)
-	}
+	v.Corrected = lists.AppendNew(v.Corrected, text)
 	if verdictDiffers {
 		v.Explained++
 	}

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
@@ -206,9 +207,7 @@ func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, path strin
 			continue
 		}
 		k := results.Skipped{Mode: e.Mode, Case: cell.Case, System: s.Name, Reason: u.Key + ": " + u.Reason}
-		if !slices.Contains(x.f.scenario.skipped, k) {
-			x.f.scenario.skipped = append(x.f.scenario.skipped, k)
-		}
+		x.f.scenario.skipped = lists.AppendNew(x.f.scenario.skipped, k)
 	}
 }
 

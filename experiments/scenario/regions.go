@@ -121,8 +121,8 @@ func keepingDelays(links []settings.Link) (all []settings.Link) {
 				delays[d] = l.Delay
 			} else if delays[d] != nil {
 				one := l
-				one.From, one.To, one.Both = d[:1], d[1:], false
-				one.Delay = delays[d]
+				one.From, one.To = d[:1], d[1:]
+				one.Both, one.Delay = false, delays[d]
 				all = append(all, one)
 			}
 		}

@@ -18,6 +18,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/tomltree"
 )
@@ -89,9 +90,7 @@ func (s *Scenario) Asked() (names []string) {
 	}
 	for i := range s.Cells {
 		for _, name := range s.Cells[i].TypeColumns() {
-			if !slices.Contains(names, name) {
-				names = append(names, name)
-			}
+			names = lists.AppendNew(names, name)
 		}
 	}
 	return append(names, Counters(s)...)

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/column"
 	"raftzab/internal/column/states"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -128,9 +129,7 @@ func (x *expansion) noteRequests(cell *run.Cell, names []string, at origin) {
 			s.Named = append(s.Named, name)
 		}
 		r := columnRequest{name, at, string(cell.Mode) + " " + cell.System, lacking(cell, name)}
-		if !slices.Contains(x.requests, r) {
-			x.requests = append(x.requests, r)
-		}
+		x.requests = lists.AppendNew(x.requests, r)
 	}
 }
 
@@ -176,9 +175,7 @@ func (x *expansion) describeUnmeasured(name string) string {
 		if systems[reason] == nil {
 			reasons = append(reasons, reason)
 		}
-		if !slices.Contains(systems[reason], system) {
-			systems[reason] = append(systems[reason], system)
-		}
+		systems[reason] = lists.AppendNew(systems[reason], system)
 	}
 	for i, reason := range reasons {
 		reasons[i] = strings.Join(systems[reason], ", ") + ": " + reason

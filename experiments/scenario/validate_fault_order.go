@@ -3,10 +3,10 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/text/prose"
 	"raftzab/protocols"
 )
 
@@ -115,8 +115,7 @@ func healableKinds() string {
 	for _, k := range fault.Cuts.Kinds() {
 		names = append(names, k.String())
 	}
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " or " + names[last]
+	return prose.Join(names, "or")
 }
 
 // checkAllStarted checks that all absent servers start before a fault that needs the whole cluster.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/measured"
 )
 
@@ -49,9 +50,7 @@ func (e entry) number() (int, error) {
 
 // ignore records a setting that matters but is not used.
 func (c *config) ignore(key string) {
-	if !slices.Contains(c.unused, key) {
-		c.unused = append(c.unused, key)
-	}
+	c.unused = lists.AppendNew(c.unused, key)
 }
 
 // expect records those of the keys that the file lacks.

@@ -86,7 +86,7 @@ func TestAShorterTimeoutNeedsACompleteRecord(t *testing.T) {
 func TestExtrapolatedStallsAreNotMeasured(t *testing.T) {
 	need.Slow(t)
 	r := advise(t, "fsync @fio.txt")
-	mustContain(t, r.Inputs, "10000 times")
+	mustContain(t, r.Inputs, "10,000 times")
 	mustContain(t, r.Warnings, "no sync above 25 ms")
 	if disk := r.Diagnosis.Causes[byDisk]; disk.Measured != 0 || disk.Assumed == 0 || r.Diagnosis.Text != "" || !r.Recommended().Present {
 		t.Errorf("advice = %q with the diagnosis %+v, want the present setting, only assumed disk stalls, and no text",

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/text/number"
 )
 
@@ -50,9 +51,7 @@ func (c *conditions) derive(flag, format string, args ...any) {
 }
 
 func (c *conditions) warnf(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(c.warnings, text) {
-		c.warnings = append(c.warnings, text)
-	}
+	c.warnings = lists.AppendNew(c.warnings, fmt.Sprintf(format, args...))
 }
 
 func (c *conditions) notef(format string, args ...any) {

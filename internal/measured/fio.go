@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"raftzab/internal/lists"
 )
 
 var (
@@ -278,7 +280,7 @@ func (f *file) chooseFio(format string, results []*fioResult, names []string, p 
 	if p == Fsync && operation != "sync" && !slices.Contains(names, operation) && !slices.Contains(names, used[0]) {
 		f.warn("has no latency of sync, so that of %s is used, which includes no fsync unless fio ran with --sync=1; use the normal output of fio 3.5 or later with --fdatasync=1", operation)
 	}
-	if others := distinct(append(slices.Clone(used), namesOf(all, nameOf)...))[len(used):]; len(others) > 0 {
+	if others := lists.Unique(append(slices.Clone(used), namesOf(all, nameOf)...))[len(used):]; len(others) > 0 {
 		f.note("not used: %s", list(others))
 	}
 	if len(chosen) > 1 {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftzab/internal/lists"
 )
 
 // Each of these patterns matches the line of one event. One of its groups has the length of the event.
@@ -106,7 +108,7 @@ func readZooKeeperLog(f *file, names []string, _ Purpose) (reading, error) {
 	if damaged.n > 0 {
 		f.warn("has slow syncs without a time, which are not used: %v", damaged)
 	}
-	if len(distinct(syncThread.FindAllString(f.text, -1))) > 1 { // the thread is named after the server's ID
+	if len(lists.Unique(syncThread.FindAllString(f.text, -1))) > 1 { // the thread is named after the server's ID
 		f.warn("has the slow syncs of several servers, which count as one disk; save the log of each server in its own file")
 	}
 	return f.readLog(reading{format: formatZooKeeperLog, name: "slow syncs", unit: "ms"}, slowLogWrite, names)

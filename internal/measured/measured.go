@@ -36,6 +36,7 @@ import (
 	"time"
 
 	"raftzab/internal/random"
+	"raftzab/internal/text/prose"
 )
 
 // A Purpose says what the times in a file are needed for. It selects among the metrics of a file.
@@ -177,7 +178,7 @@ func (s *Samples) String() string {
 		parts = append(parts, s.Name)
 	}
 	if s.Count > 0 {
-		parts = append(parts, plural(s.Count, "time")+" in "+s.Unit)
+		parts = append(parts, prose.Counted(int(s.Count), "time")+" in "+s.Unit)
 	} else {
 		parts = append(parts, "times in "+s.Unit)
 	}
@@ -197,11 +198,4 @@ func Milliseconds(d time.Duration) string {
 func Significant(x float64, digits int) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
 	return x
-}
-
-func plural[T int | int64](n T, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

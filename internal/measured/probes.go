@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"raftzab/internal/text/prose"
 )
 
 // This file turns the runs of ping or mtr into times and a loss.
@@ -75,7 +77,7 @@ func (p *pingParser) addRun(x *reading, r *pingRun) {
 		return
 	}
 	if r.replies() != received {
-		p.warn("has the lines of %s, but its summary counts %d; only the lines give times", plural(r.replies(), "answer"), received)
+		p.warn("has the lines of %s, but its summary counts %d; only the lines give times", prose.Counted(int(r.replies()), "answer"), received)
 	}
 	for _, t := range r.times {
 		x.spans = append(x.spans, span{t, t, 1})

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftzab/internal/lists"
 )
 
 // A Reference names a file in a scenario, as in "samples(pings.csv, rtt_ms, count)/2".
@@ -109,18 +111,6 @@ func list(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// distinct returns the names without repetitions, in the order of their first occurrence.
-func distinct(names []string) (result []string) {
-	seen := map[string]bool{}
-	for _, name := range names {
-		if !seen[name] {
-			seen[name] = true
-			result = append(result, name)
-		}
-	}
-	return result
-}
-
 // filter returns the elements of s for which keep returns true.
 func filter[T any](s []T, keep func(T) bool) (kept []T) {
 	for _, x := range s {
@@ -137,5 +127,5 @@ func namesOf[T any](s []T, name func(T) string) []string {
 	for i, x := range s {
 		names[i] = name(x)
 	}
-	return distinct(names)
+	return lists.Unique(names)
 }

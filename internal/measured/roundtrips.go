@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
+	"raftzab/internal/text/prose"
 	"raftzab/internal/text/spelling"
 )
 
@@ -30,7 +32,7 @@ func (t *RoundTrips) Between(from, to string) (rtt time.Duration, ok bool) {
 
 // String describes t in one line.
 func (t *RoundTrips) String() string {
-	return fmt.Sprintf("%s: %s, %s in %s", t.File, t.Format, plural(t.Count, "time"), t.Unit)
+	return fmt.Sprintf("%s: %s, %s in %s", t.File, t.Format, prose.Counted(t.Count, "time"), t.Unit)
 }
 
 // A link is the cell of a table for two regions, which have the names of the table.
@@ -57,7 +59,7 @@ func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
 		return nil, err
 	}
 	f.warnOfPeerProbes(f.stamped)
-	regions = distinct(regions)
+	regions = lists.Unique(regions)
 	format := "list of pairs"
 	wanted := func(name string) bool {
 		return slices.ContainsFunc(regions, func(r string) bool { return strings.EqualFold(r, name) })
@@ -247,7 +249,7 @@ func (t *table) namesFor(region string, sides [2][]string) (names []string, err 
 			return nil, t.errorf(0, "has several regions that match %q; use one of %s", region, list(found))
 		}
 	}
-	names = distinct(names)
+	names = lists.Unique(names)
 	if long := filter(names, func(name string) bool { return !same(name) }); long != nil {
 		t.note("%s is %s", region, strings.Join(long, " and "))
 	}

@@ -45,8 +45,8 @@ var columnExamples = []example{
 	{name: "declared mark", text: "# decimal point\ndelay_us\n1,500\n", want: "table, delay_us, 1 time in µs, median 1.5 ms, 99th percentile 1.5 ms"},
 	{name: "point beside large numbers", text: "delay_ms\n980\n1.500\n1.500\n", want: "table, delay_ms, 3 times in ms, median 1.5 ms, 99th percentile 980 ms", warning: "its mark counts as a decimal mark"},
 
-	{name: "counts", text: "delay_ms,count\n10,1000000\n200,1\n", reference: "samples(x, delay_ms)", want: "histogram, delay_ms, 1000001 times in ms, median 10 ms, 99th percentile 10 ms"},
-	{name: "grouped counts", text: "Anzahl;Dauer in ms\n1.000;10\n1;200\n", want: "histogram, Dauer in ms, 1001 times in ms, median 10 ms, 99th percentile 10 ms"},
+	{name: "counts", text: "delay_ms,count\n10,1000000\n200,1\n", reference: "samples(x, delay_ms)", want: "histogram, delay_ms, 1,000,001 times in ms, median 10 ms, 99th percentile 10 ms"},
+	{name: "grouped counts", text: "Anzahl;Dauer in ms\n1.000;10\n1;200\n", want: "histogram, Dauer in ms, 1,001 times in ms, median 10 ms, 99th percentile 10 ms"},
 	{name: "shares", text: "delay_ms,percent\n10,99.5%\n200,0.5%\n", want: "histogram, delay_ms, times in ms, median 10 ms, 99th percentile 10 ms"},
 	{name: "le", text: "le_ms,count\n1,20\n2,80\n4,99\n8,100\n", want: "cumulative histogram, le_ms, " + buckets},
 	{name: "le, not cumulative", text: "le_ms,count\n1,20\n2,60\n4,19\n8,1\n", want: "histogram, le_ms, " + buckets, warning: "counts that fall"},

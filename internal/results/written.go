@@ -70,7 +70,7 @@ func (w Writing) KeysOf(c *Cell) Keys {
 // runsOf returns the [[run]] of a cell, or all candidates if the spelling of their swept values leaves that open.
 func (w Writing) runsOf(c *Cell) (candidates []map[string]any) {
 	for _, section := range w.Sections("run") {
-		keys := Keys{}
+		keys := Keys{"systems": w.tree["systems"]}
 		addKeys(keys, "", section)
 		has := func(key, value string) bool {
 			list, isList := keys[key].([]any)

@@ -22,6 +22,7 @@ import (
 	"raftzab/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
@@ -144,7 +145,7 @@ func parse(text []byte) (a Answer) {
 		a.Label = row[0]
 		a.Rows = append(a.Rows, Row{Name: row[1], Estimate: row[2], Disturbed: row[3] != "0"})
 		if row[4] != "" {
-			a.Warnings = warning.Union(a.Warnings, strings.Split(row[4], separator))
+			a.Warnings = lists.AppendNew(a.Warnings, strings.Split(row[4], separator)...)
 		}
 	}
 	return a

@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/describe"
 	"raftzab/plots/figure"
 	"raftzab/protocols"
@@ -74,8 +75,8 @@ func (c *draft) quantities() string {
 		shown.add(unitOfAxis.ReplaceAllString(cmp.Or(p.FullAxis, p.Axis), ""))
 	}
 	text := strings.Join(shown, " and ")
-	if last := len(shown) - 1; last > 1 && c.Figure.Mark == figure.Rate {
-		text = strings.Join(shown[:last], ", ") + " and " + shown[last]
+	if c.Figure.Mark == figure.Rate {
+		text = prose.List(shown)
 	}
 	isInTitle := strings.Contains(strings.ToLower(c.Figure.Title), strings.ToLower(text))
 	switch mark := c.Figure.Mark; {
@@ -201,7 +202,7 @@ func (c *draft) timeouts() string {
 	}
 }
 
-// isOption selects the keys that a caption names if the user has set them. The costs in [cpu] are too many for that.
+// isOption selects the keys that a caption names if they are unusual. The costs in [cpu] are too many for that.
 func (c *draft) isOption(k settings.Key) bool {
 	switch k.Name {
 	case "raft.election_timeout", "zab.tick", "zab.sync_limit", "zab.init_limit", "zab.jvm", "zab.jvm_warmup", "zab.shared_cores",

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
 )
 
@@ -29,15 +28,8 @@ func (c *draft) addDrawing() {
 	c.addScales()
 	c.addIf(r.MovedMarkers, movedMarkers)
 	c.addIf(r.Rims, paleRims)
-	c.addIf(r.PublishedBeyond != nil, "Not drawn: "+publishedValues(len(r.PublishedBeyond))+" beyond the axes")
-	c.addIf(r.PublishedOfOthers > 0, "Not drawn: "+publishedValues(r.PublishedOfOthers)+" of other series")
-}
-
-func publishedValues(n int) string {
-	if n == 1 {
-		return "1 published value"
-	}
-	return number.Count(n) + " published values"
+	c.addIf(r.PublishedBeyond != nil, "Not drawn: "+prose.Counted(len(r.PublishedBeyond), "published value")+" beyond the axes")
+	c.addIf(r.PublishedOfOthers > 0, "Not drawn: "+prose.Counted(r.PublishedOfOthers, "published value")+" of other series")
 }
 
 // drawingInShort returns the lines of the footer that explain marks which no legend has.

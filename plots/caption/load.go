@@ -80,7 +80,7 @@ func (c *draft) clientDelays() (parts []string) {
 	return parts
 }
 
-// requestTimeout names a timeout that the user has set, or that a warning refers to.
+// requestTimeout names a timeout that is unusual, or that a warning refers to.
 func (c *draft) requestTimeout() []string {
 	if c.hasWarning(warning.ShortRequestTimeout) {
 		return []string{c.phrase("workload.timeout", "request timeout %s")}

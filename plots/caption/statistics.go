@@ -1,6 +1,7 @@
 package caption
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 
@@ -151,14 +153,7 @@ func statisticsOf(f *figure.Figure) string {
 			kinds = append(kinds, kind)
 		}
 	}
-	switch last := len(kinds) - 1; last {
-	case -1:
-		return "values"
-	case 0:
-		return kinds[0]
-	default:
-		return strings.Join(kinds[:last], ", ") + " and " + kinds[last]
-	}
+	return cmp.Or(prose.List(kinds), "values")
 }
 
 // kindOf names the values of one expression, or returns "". The name of a statistic would misdescribe arithmetic on several.

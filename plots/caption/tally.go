@@ -3,10 +3,10 @@ package caption
 import (
 	"cmp"
 	"math"
-	"slices"
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -124,9 +124,7 @@ func lastMeasured(values []verdict.Value) (last verdict.Value) {
 type labels []string
 
 func (l *labels) add(label string) {
-	if !slices.Contains(*l, label) {
-		*l = append(*l, label)
-	}
+	*l = lists.AppendNew(*l, label)
 }
 
 // A trialCount holds, for each mode, the smallest and the largest number of trials in a point or sample.

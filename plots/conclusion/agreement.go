@@ -8,6 +8,7 @@ import (
 	"raftzab/analysis/published"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/metric"
+	"raftzab/internal/text/prose"
 )
 
 // Intervals cover only the variation between trials, so a comparison with another machine needs a margin. ZooKeeper's failover
@@ -67,7 +68,7 @@ func describeAgreement(answers []*Answer) Fact {
 		}
 	}
 	f := Fact{Label: "Reference", IsAlarm: differences != nil}
-	compared := counted(count[agreeing]+count[differing], "value")
+	compared := prose.Counted(count[agreeing]+count[differing], "value")
 	switch {
 	case f.IsAlarm:
 		f.Text = fmt.Sprintf("This run DIFFERS from the reference in %d of %s. %s",

@@ -8,7 +8,6 @@ import (
 
 	"raftzab/analysis/headline"
 	"raftzab/internal/results"
-	"raftzab/internal/text/number"
 )
 
 // A Scenario is what a conclusion needs of the results of a built-in scenario.
@@ -46,14 +45,6 @@ func Of(scenarios []Scenario, claims []Claim) *Conclusion {
 		[]Fact{describeAgreement(c.Answers), describeClaims(claims), describeSafety(scenarios)})
 	c.Details = slices.Concat([]string{agreementRule, ListClaims(claims)}, describeGaps(scenarios))
 	return c
-}
-
-// counted returns words such as "1 trial" or "1,200 trials".
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return number.Count(n) + " " + noun
 }
 
 // groupBy returns the elements with equal keys, in the order of each key's first element.

@@ -8,6 +8,7 @@ import (
 	"raftzab/analysis/headline"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 
@@ -76,7 +77,7 @@ func (p *Panel) formatReal(point *figure.Point) string {
 	case !isFew(point), v.Bounds != nil, v.N == 1 && p.Milliseconds:
 		return fmt.Sprintf("%s n=%d", p.Format(point), v.N)
 	case !p.Milliseconds:
-		return fmt.Sprintf("%.0f of %s%s", v.X*float64(v.N), counted(v.N, "trial"), signsOf(point))
+		return fmt.Sprintf("%.0f of %s%s", v.X*float64(v.N), prose.Counted(v.N, "trial"), signsOf(point))
 	}
 	var values []string
 	for _, x := range point.Trials {

@@ -32,7 +32,7 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 		paragraphs = append(paragraphs, "Real servers ran over the TCP relay, which needs no privileges.")
 	}
 	if n := len(needSwitch); n > 0 {
-		paragraphs = append(paragraphs, "Skipped in "+counted(n, "scenario")+": live cells that need the packet switch; see raftzab doctor.")
+		paragraphs = append(paragraphs, "Skipped in "+prose.Counted(n, "scenario")+": live cells that need the packet switch; see raftzab doctor.")
 	}
 	for _, group := range groupBy(needed, func(l results.LeftOut) string { return l.Reason }) {
 		who := "real " + prose.List(titlesOf(group))

@@ -75,9 +75,10 @@ func (n Safety) IsViolated() bool { return n.violated > 0 }
 func (n Safety) Alarm() string {
 	switch {
 	case n.violated > 0:
-		return "SAFETY WAS VIOLATED in " + counted(n.violated, "trial") + "." + n.knownBugs
+		return "SAFETY WAS VIOLATED in " + prose.Counted(n.violated, "trial") + "." + n.knownBugs
 	case n.lost > 0:
-		return "Acknowledged writes were lost in " + counted(n.lost, "trial") + ", which this scenario measures." + n.knownBugs
+		return "Acknowledged writes were lost in " + prose.Counted(n.lost, "trial") + ", which this scenario measures." +
+			n.knownBugs
 	}
 	return ""
 }
@@ -93,11 +94,11 @@ func describeSafety(scenarios []Scenario) Fact {
 		sum.idle += n.idle
 		sum.incomplete += n.incomplete
 		if n.violated > 0 {
-			violated = append(violated, counted(n.violated, "trial")+of)
+			violated = append(violated, prose.Counted(n.violated, "trial")+of)
 			sum.knownBugs = cmp.Or(sum.knownBugs, n.knownBugs)
 		}
 		if n.lost > 0 {
-			lost = append(lost, counted(n.lost, "trial")+of)
+			lost = append(lost, prose.Counted(n.lost, "trial")+of)
 		}
 	}
 	held := "Held"
@@ -111,7 +112,7 @@ func describeSafety(scenarios []Scenario) Fact {
 	if text != "" {
 		held = "Otherwise safety held"
 	}
-	text += fmt.Sprintf("%s in %s simulated and %s", held, number.Count(sum.simulated), counted(sum.passed, "real trial"))
+	text += fmt.Sprintf("%s in %s simulated and %s", held, number.Count(sum.simulated), prose.Counted(sum.passed, "real trial"))
 	if sum.idle > 0 {
 		text += fmt.Sprintf("; %s more had no clients, and so no history to check", number.Count(sum.idle))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -132,7 +133,7 @@ func (s *Setup) Assumed() (lines []string) {
 	const mostValues, longestScope = 3, 50
 	for _, key := range s.assumedKeys() {
 		lineOf := func(c *cell) string { return c.assumption(key) }
-		names, cellsOf := groupBy(s.cellsWith(key), func(c *cell) string { return c.ownName(key) })
+		names, cellsOf := lists.GroupBy(s.cellsWith(key), func(c *cell) string { return c.ownName(key) })
 		for _, name := range names {
 			all := distinct(cellsOf[name], lineOf)
 			switch {
@@ -184,7 +185,7 @@ func Changes(before, after []results.Cell) string {
 	keyOf := func(c *cell) string {
 		return analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}.Key()
 	}
-	_, earlier := groupBy(Of(&results.Manifest{}, before).cells, keyOf)
+	_, earlier := lists.GroupBy(Of(&results.Manifest{}, before).cells, keyOf)
 	changes := map[string][]string{}
 	for _, now := range Of(&results.Manifest{}, after).cells {
 		for _, was := range earlier[keyOf(now)] {

@@ -14,10 +14,12 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -103,23 +105,33 @@ func (c *cell) followsSweep(key string) bool {
 	return swept != "" && (c.values[key] == nil || format(key, swept) == c.text(key))
 }
 
-// tuning lists the keys that every system fills in with a default of its own, which no tag records.
-var tuning = []string{"raft.backtrack", "raft.window", "raft.max_entries", "raft.chunk_size", "raft.trailing",
-	"raft.commit_notice", "zab.committed_log", "zab.sync", "zab.last_counter", "workload.find_leader"}
+// ownDefaults has the defaults that no tag records, because the systems fill them in. A product's own key takes precedence.
+var ownDefaults = map[string]string{
+	"raft.prevote": "false", "hashicorp.prevote": "true", "etcd-server.prevote": "true",
+	"raft.check_quorum": "false", "hashicorp.check_quorum": "true", "etcd-server.check_quorum": "true",
+	"consul-server.check_quorum": "true", "etcd.ticks": "true", "hashicorp.leader_lease_timeout": "500ms",
+	"raft.window": "64", "etcd.window": "512", "hashicorp.window": "2", "raft.max_entries": "1024", "hashicorp.max_entries": "64",
+	"raft.backtrack": "term", "raft.chunk_size": "65536", "raft.trailing": "1024", "raft.commit_notice": "heartbeat",
+	"zab.committed_log": "500", "zab.sync": "zookeeper", "zab.last_counter": "4294967295", "mixed.ours": "1",
+	"workload.find_leader": "known", "workload.timeout": "1s", "network.loss": "0",
+}
 
-// isChosen reports whether the user wrote a key, or its value differs from the default.
-func (c *cell) isChosen(key string) bool {
-	switch v, usual := c.values[key], settings.DefaultOf(key); {
-	case v == nil:
+// usual returns the default of a key in the cell's system, or "" if there is none or it follows from other keys.
+func (c *cell) usual(key string) string {
+	return cmp.Or(ownDefaults[c.ownName(key)], ownDefaults[key], settings.DefaultOf(key))
+}
+
+// isUnusual reports whether a key switches something on, or has another value than usual.
+func (c *cell) isUnusual(key string) bool {
+	switch {
+	case c.values[key] == nil:
 		return false
-	case c.written[key] != nil:
-		return true
-	case usual != "":
-		return c.text(key) != format(key, usual)
-	case key == "network.loss":
-		return !settings.IsZero(fmt.Sprint(v))
+	case key == "raft.heartbeat":
+		return c.unusualHeartbeat() != ""
+	case c.usual(key) != "":
+		return c.text(key) != format(key, c.usual(key))
 	}
-	return !slices.Contains(tuning, key)
+	return !settings.IsZero(fmt.Sprint(c.values[key]))
 }
 
 func (s *Setup) cellsWith(key string) []*cell {
@@ -141,21 +153,20 @@ func (s *Setup) IsZero(key string) bool {
 	return value == format(key, 0) || value == noTime
 }
 
-// Options returns a phrase such as "PreVote on" for each selected key that the user wrote, if each system has one value.
+// Options returns a phrase such as "PreVote on" for each selected key with an unusual value, if each system has one value.
 func (s *Setup) Options(selects func(settings.Key) bool) (phrases []string) {
 	for _, k := range settings.Keys {
-		isWritten := slices.ContainsFunc(s.cells, func(c *cell) bool { return c.written[k.Name] != nil })
-		if !isWritten || !selects(k) {
+		cells := s.cellsWith(k.Name)
+		if !selects(k) || !slices.ContainsFunc(cells, func(c *cell) bool { return c.isUnusual(k.Name) }) {
 			continue
 		}
-		cells := s.cellsWith(k.Name)
-		values, groups := groupBy(cells, func(c *cell) string { return brief(c.text(k.Name)) })
+		values, groups := lists.GroupBy(cells, func(c *cell) string { return brief(c.text(k.Name)) })
 		if !separates([]string{"system"}, groups) {
 			continue
 		}
 		text := list(distinct(values, func(value string) string {
 			switch {
-			case value == "", len(values) == 1 && value == format(k.Name, settings.DefaultOf(k.Name)):
+			case value == "":
 				return ""
 			case len(values) == 1:
 				return value
@@ -176,18 +187,5 @@ func (s *Setup) IsScenarioTitle(title string) bool {
 
 // distinct returns the non-empty texts of some items, in the order of their first occurrence.
 func distinct[T any](items []T, textOf func(T) string) []string {
-	texts, _ := groupBy(items, textOf)
-	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-}
-
-func groupBy[T any](items []T, textOf func(T) string) (texts []string, groups map[string][]T) {
-	groups = map[string][]T{}
-	for _, item := range items {
-		text := textOf(item)
-		if groups[text] == nil {
-			texts = append(texts, text)
-		}
-		groups[text] = append(groups[text], item)
-	}
-	return texts, groups
+	return slices.DeleteFunc(lists.Distinct(items, textOf), func(text string) bool { return text == "" })
 }

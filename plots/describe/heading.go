@@ -10,8 +10,10 @@ import (
 	"raftzab/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 
@@ -19,7 +21,7 @@ import (
 // the rows, except for the timeouts, because no timeout is neutral. The hosts are nil if all servers shared a machine.
 func (s *Setup) Heading(hosts *analysis.HostSummary) []string {
 	cells := slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return c.values == nil || c.settings.Cluster.Voters == 0 })
-	size := cmp.Or(common(cells, (*cell).size), common(cells, func(c *cell) string { return counted(c.settings.Cluster.Voters, "voter") }))
+	size := cmp.Or(common(cells, (*cell).size), common(cells, func(c *cell) string { return prose.Counted(c.settings.Cluster.Voters, "voter") }))
 	distance, clients := common(cells, (*cell).distance), common(cells, (*cell).clientDistance)
 	if hosts != nil {
 		isAlone := !hosts.Others && !slices.ContainsFunc(cells, func(c *cell) bool { return c.Mode != "live" })
@@ -56,7 +58,7 @@ func withHosts(servers, clients string, hosts *analysis.HostSummary, isAlone boo
 
 // common returns the text that all cells have, or "".
 func common(cells []*cell, textOf func(*cell) string) string {
-	if texts, _ := groupBy(cells, textOf); len(texts) == 1 {
+	if texts := lists.Distinct(cells, textOf); len(texts) == 1 {
 		return texts[0]
 	}
 	return ""
@@ -64,9 +66,9 @@ func common(cells []*cell, textOf func(*cell) string) string {
 
 // bySystem returns a clause such as "timeout 1-2 s (Zab 1.5 s)". The value of the first system needs no name if all have one.
 func bySystem(cells []*cell, what string, textOf func(*cell) string) string {
-	titles, cellsOf := groupBy(cells, (*cell).Title)
-	values, systems := groupBy(titles, func(title string) string {
-		switch texts, _ := groupBy(cellsOf[title], textOf); {
+	titles, cellsOf := lists.GroupBy(cells, (*cell).Title)
+	values, systems := lists.GroupBy(titles, func(title string) string {
+		switch texts := lists.Distinct(cellsOf[title], textOf); {
 		case len(texts) == 1, len(texts) == 2 && !slices.Contains(texts, ""):
 			return Alternatives(texts)
 		}
@@ -89,19 +91,12 @@ func bySystem(cells []*cell, what string, textOf func(*cell) string) string {
 	return what + " " + values[0] + " (" + strings.Join(parts[1:], ", ") + ")"
 }
 
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return number.Count(n) + " " + noun
-}
-
 func (c *cell) size() string {
 	cluster := &c.settings.Cluster
 	if cluster.Observers > 0 {
-		return counted(cluster.Voters, "voter") + " and " + counted(cluster.Observers, "observer")
+		return prose.Counted(cluster.Voters, "voter") + " and " + prose.Counted(cluster.Observers, "observer")
 	}
-	return counted(cluster.Voters, "server")
+	return prose.Counted(cluster.Voters, "server")
 }
 
 // distance words the one-way delay between the servers.
@@ -214,8 +209,8 @@ func (c *cell) unusualHeartbeat() string {
 // them too, so its settings do not tell.
 func electionOptions(cells []*cell) (clauses []string) {
 	cells = slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return c.Protocol() != "raft" || !catalog.BuiltIn(c.System) })
-	titles, cellsOf := groupBy(cells, (*cell).Title)
-	texts, systems := groupBy(titles, func(title string) string { return optionsOf(cellsOf[title]) })
+	titles, cellsOf := lists.GroupBy(cells, (*cell).Title)
+	texts, systems := lists.GroupBy(titles, func(title string) string { return optionsOf(cellsOf[title]) })
 	for _, text := range texts {
 		if text != "" {
 			clauses = append(clauses, list(systems[text], "and")+" "+text)
@@ -266,7 +261,7 @@ func clientsOf(cells []*cell, distance string) string {
 	if len(cells) == 0 || slices.ContainsFunc(cells, func(c *cell) bool { return c.settings.Workload.Clients == 0 }) {
 		return ""
 	}
-	who := cmp.Or(common(cells, func(c *cell) string { return counted(c.settings.Workload.Clients, "client") }), "clients")
+	who := cmp.Or(common(cells, func(c *cell) string { return prose.Counted(c.settings.Workload.Clients, "client") }), "clients")
 	load := common(cells, func(c *cell) string {
 		if settings.HasClosedLoop(c.settings) {
 			return "closed loop"

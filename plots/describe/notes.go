@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 )
 
@@ -58,7 +59,7 @@ func notesOf(key string, cells []*cell, zeros bool) (all []Note) {
 		}
 	}
 	for _, groupOf := range groupings {
-		names, groups := groupBy(cells, groupOf)
+		names, groups := lists.GroupBy(cells, groupOf)
 		if slices.ContainsFunc(cells, func(c *cell) bool { return lines[c] != lines[groups[groupOf(c)][0]] }) {
 			continue
 		}

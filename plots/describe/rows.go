@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -17,14 +18,17 @@ type Row struct{ What, Is string }
 
 // basics lists the keys that get a row even if they have their default.
 var basics = []string{"cluster.voters", "network.delay", "network.channel", "disk.fsync", "timeouts", "raft.election_timeout",
-	"zab.tick", "zab.sync_limit", "zab.finalize_wait", "limit"}
+	"raft.prevote", "raft.check_quorum", "zab.tick", "zab.sync_limit", "zab.finalize_wait", "limit", "workload.timeout"}
 
 // Rows describes what ran, the basic settings, every other key that differs from its default, and the faults.
 func (s *Setup) Rows() []Row {
 	rows := s.design()
 	for _, key := range s.keys() {
 		cells := s.cellsWith(key)
-		isShown := func(c *cell) bool { return c.isChosen(key) || c.values[key] != nil && slices.Contains(basics, key) }
+		isShown := func(c *cell) bool {
+			isRequested := key == "warmup" && c.written[key] != nil // a fixed start, even at the usual time
+			return c.values[key] != nil && (c.usual(key) == "" || c.isUnusual(key) || slices.Contains(basics, key) || isRequested)
+		}
 		if !keyInList.MatchString(key) && slices.ContainsFunc(cells, isShown) {
 			rows = append(rows, Row{labelOf(key), s.setting(key, cells) + qualifier(key, cells)})
 		}
@@ -83,7 +87,7 @@ func (s *Setup) design() (rows []Row) {
 		values := sweptValues(s.cells, key, "and")
 		add("varied", key+" = "+cmp.Or(values, "no value that affects these systems"))
 	}
-	counts, groups := groupBy(s.cells, func(c *cell) string { return number.Count(c.Trials) + " " + c.coordinate("mode") })
+	counts, groups := lists.GroupBy(s.cells, func(c *cell) string { return number.Count(c.Trials) + " " + c.coordinate("mode") })
 	dimensions := s.dimensions()
 	for _, count := range counts {
 		for _, box := range boxes(groups[count], dimensions) {
@@ -131,7 +135,7 @@ func (s *Setup) setting(key string, cells []*cell) string {
 		swept = "varied as above"
 	}
 	all := s.variants(cells, func(c *cell) string {
-		raft, isDerived := &c.settings.Raft, c.written[key] == nil && c.followsSweep(timeout)
+		raft, isDerived := &c.settings.Raft, c.followsSweep(timeout)
 		isMatched := c.settings.Timeouts == "matched" && c.settings.Zab.Tick == settings.MatchedTick(c.settings)
 		switch {
 		case c.followsSweep(key):

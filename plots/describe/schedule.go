@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
@@ -117,7 +118,7 @@ func (s *Setup) Faults() Summary {
 			all = append(all, one)
 		}
 	}
-	shapes, groups := groupBy(all, schedule.shape)
+	shapes, groups := lists.GroupBy(all, schedule.shape)
 	for _, shape := range shapes {
 		merged = append(merged, merge(groups[shape]))
 	}
@@ -238,9 +239,9 @@ func either(all []schedule) Summary {
 		delete(one[0].words, "handover")
 		clauses = append(clauses, one[0].clause())
 	}
-	subjects, bySubject := groupBy(clauses, func(c clause) string { return c.subject })
-	predicates, byPredicate := groupBy(subjects, func(subject string) string {
-		endings, byEnding := groupBy(bySubject[subject], func(c clause) string { return c.ending })
+	subjects, bySubject := lists.GroupBy(clauses, func(c clause) string { return c.subject })
+	predicates, byPredicate := lists.GroupBy(subjects, func(subject string) string {
+		endings, byEnding := lists.GroupBy(bySubject[subject], func(c clause) string { return c.ending })
 		return strings.Join(distinct(endings, func(ending string) string {
 			return join(" ", Alternatives(distinct(byEnding[ending], func(c clause) string { return c.predicate })), ending)
 		}), ", or ")
@@ -339,7 +340,7 @@ func (all schedule) series() (text string, n int) {
 	if n == 1 {
 		return text, n
 	}
-	switch gaps, _ := groupBy(all[1:n], func(e event) string { return e.words["at"] }); {
+	switch gaps := lists.Distinct(all[1:n], func(e event) string { return e.words["at"] }); {
 	case len(gaps) > 1 || gaps[0] == "":
 	case gaps[0] == noTime:
 		count = join(" ", count, "at once")

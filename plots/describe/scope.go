@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftzab/internal/lists"
 )
 
 // A dimension is "system", "mode", "case" or a swept key.
@@ -46,9 +48,7 @@ func (c *cell) position(dimensions []string) (text string) {
 func (s *Setup) sweptKeys() (keys []string) {
 	for _, c := range s.cells {
 		for _, x := range c.Swept {
-			if !slices.Contains(keys, x.Key) {
-				keys = append(keys, x.Key)
-			}
+			keys = lists.AppendNew(keys, x.Key)
 		}
 	}
 	return keys
@@ -59,7 +59,7 @@ func (s *Setup) dimensions() []string {
 }
 
 func coordinates(cells []*cell, dimension string) []string {
-	values, _ := groupBy(cells, func(c *cell) string { return c.coordinate(dimension) })
+	values := lists.Distinct(cells, func(c *cell) string { return c.coordinate(dimension) })
 	return values
 }
 
@@ -81,7 +81,7 @@ type variant struct{ text, scope string }
 
 // variants groups cells by a text, and names each group with as few dimensions as tell the groups apart.
 func (s *Setup) variants(cells []*cell, textOf func(*cell) string) (all []variant) {
-	texts, groups := groupBy(cells, textOf)
+	texts, groups := lists.GroupBy(cells, textOf)
 	if len(texts) == 1 {
 		return []variant{{text: texts[0]}}
 	}
@@ -121,7 +121,7 @@ func boxes(cells []*cell, dimensions []string) (all [][]*cell) {
 		all = append(all, []*cell{c})
 	}
 	for _, along := range slices.Backward(dimensions) {
-		sides, groups := groupBy(all, func(box []*cell) (side string) {
+		sides, groups := lists.GroupBy(all, func(box []*cell) (side string) {
 			for _, d := range dimensions {
 				if d != along {
 					side += fmt.Sprintf("%q", slices.Sorted(slices.Values(coordinates(box, d))))

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
 )
@@ -118,7 +119,7 @@ func (s section) request() string {
 
 // Exceptions describes the [[node]] sections for a caption, if all cells share them and they are few.
 func (s *Setup) Exceptions() string {
-	texts, _ := groupBy(s.cells, func(c *cell) string {
+	texts := lists.Distinct(s.cells, func(c *cell) string {
 		nodes := c.sections("node")
 		if len(nodes) == 1 && len(nodes[0]) == 2 && nodes[0]["election_timeout"] == times(settings.UsualTimeout(c.settings).String()) {
 			return "" // the caption already has the timeout of most servers

@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
 )
 
@@ -245,7 +246,7 @@ func list(texts []string, conjunction string) string {
 			others[i] = strings.TrimSuffix(others[i], m[1])
 		}
 	}
-	return strings.Join(others, ", ") + " " + conjunction + " " + texts[last]
+	return prose.Join(append(others, texts[last]), conjunction)
 }
 
 // join joins the non-empty texts.

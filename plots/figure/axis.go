@@ -12,6 +12,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -148,7 +149,7 @@ func axisOfKey(key string, values []string) axis {
 	var minima []float64 // of the ranges that have a width
 	for _, p := range positions {
 		if p.statistic != "" {
-			statistics = appendNew(statistics, p.statistic)
+			statistics = lists.AppendNew(statistics, p.statistic)
 		}
 		if p.width > 0 {
 			minima = append(minima, p.at)

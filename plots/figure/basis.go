@@ -9,6 +9,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/warning"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/prose"
 )
 
@@ -68,17 +69,17 @@ func describeRuns(all []reading) string {
 	var quantities, runs, parts []string
 	for _, r := range all {
 		if r.matters {
-			quantities = appendNew(quantities, r.quantity)
+			quantities = lists.AppendNew(quantities, r.quantity)
 		}
 	}
 	own := slices.DeleteFunc(slices.Clone(all), func(r reading) bool { return !slices.Contains(quantities, r.quantity) })
 	for _, r := range own {
-		runs = appendNew(runs, r.run)
+		runs = lists.AppendNew(runs, r.run)
 	}
 	if len(runs) > 1 {
 		nameOf, names := namingOf(own), map[string][]string{}
 		for _, r := range own {
-			names[r.run] = appendNew(names[r.run], nameOf(r))
+			names[r.run] = lists.AppendNew(names[r.run], nameOf(r))
 		}
 		slices.Sort(runs) // The first is the run with probes, if there is one.
 		for _, run := range runs[1:] {

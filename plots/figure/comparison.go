@@ -8,6 +8,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -78,16 +79,16 @@ func (s *Source) compare(operands []verdict.Operand) comparison {
 		if !slices.ContainsFunc(operands, func(o verdict.Operand) bool { return o.Fixed["system"] == system }) {
 			continue
 		}
-		modes[cell.Mode] = appendNew(modes[cell.Mode], system)
+		modes[cell.Mode] = lists.AppendNew(modes[cell.Mode], system)
 		for _, x := range cell.Swept {
 			if x.Value != "" && c.shows(cell) {
-				c.swept[x.Key] = appendNew(c.swept[x.Key], x.Value)
+				c.swept[x.Key] = lists.AppendNew(c.swept[x.Key], x.Value)
 			}
 		}
 	}
 	if n := len(c.named["system"]); c.spans("system") && len(modes["sim"]) < n && len(modes["live"]) < n { // No mode has all of them.
 		c.named["mode"] = []string{"sim", "live"}
-		c.keys = appendNew(c.keys, "mode")
+		c.keys = lists.AppendNew(c.keys, "mode")
 	}
 	return c
 }
@@ -95,13 +96,6 @@ func (s *Source) compare(operands []verdict.Operand) comparison {
 // dimensions returns the keys in which cells can differ.
 func (s *Source) dimensions() []string {
 	return append([]string{"system", "mode", "case"}, sweptKeys(s.scope)...)
-}
-
-func appendNew[T comparable](list []T, x T) []T {
-	if slices.Contains(list, x) {
-		return list
-	}
-	return append(list, x)
 }
 
 // applies reports whether the cells of a system have values in a dimension. The empty name stands for any system.

@@ -8,6 +8,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -45,9 +46,9 @@ func casesWith(d *results.Data, has func(*results.Cell, *settings.Settings) bool
 	var all, conditions []string
 	for i := range d.Manifest.Cells {
 		c := &d.Manifest.Cells[i]
-		all = appendNew(all, c.Case)
+		all = lists.AppendNew(all, c.Case)
 		if has(c, settings.Of(c.Settings)) {
-			conditions = appendNew(conditions, "case == "+strconv.Quote(c.Case))
+			conditions = lists.AppendNew(conditions, "case == "+strconv.Quote(c.Case))
 		}
 	}
 	if len(conditions) == len(all) {

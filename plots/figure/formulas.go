@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftzab/analysis/expression"
+	"raftzab/internal/lists"
 )
 
 // mispairedFormulas returns the formulas that f compares with a measurement which they do not predict. The curve would look
@@ -13,7 +14,7 @@ func (f *Figure) mispairedFormulas() (problems []Problem) {
 	check := func(key string, theory *expression.Tree, measured []expression.Statistic) {
 		for _, name := range theory.FormulaCalls() {
 			if text := whyMispaired(name, theory, measured); text != "" {
-				problems = appendNew(problems, Problem{key, text})
+				problems = lists.AppendNew(problems, Problem{key, text})
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -32,19 +33,19 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		isSampled := c.Mode != "conversation" && rows > 0
 		g.FewTrials = g.FewTrials || isPartial && isSampled && trials < results.LeastForInterval
 		if c.Mode == "live" {
-			wanted = appendNew(wanted, c.System)
+			wanted = lists.AppendNew(wanted, c.System)
 		}
 		if c.Mode == "live" && rows > 0 {
-			measured = appendNew(measured, c.System)
+			measured = lists.AppendNew(measured, c.System)
 		}
 		isOfCell := func(l results.LeftOut) bool { return l.Mode == c.Mode && l.System == c.System }
 		if rows == 0 && slices.ContainsFunc(s.Data.Run.LeftOut, isOfCell) {
-			skipped = appendNew(skipped, c.System)
+			skipped = lists.AppendNew(skipped, c.System)
 		}
 	}
 	for _, c := range s.Data.Run.Omitted {
 		if shows(&verdict.Cell{Mode: "live", Case: c.Case, System: c.System, Swept: c.Swept}) {
-			wanted = appendNew(wanted, c.System)
+			wanted = lists.AppendNew(wanted, c.System)
 		}
 	}
 	slices.SortStableFunc(wanted, catalog.Compare)

@@ -5,6 +5,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 )
 
 // A scenario's cells form a grid, and a figure is a projection of that grid.
@@ -149,7 +150,7 @@ func (l *layout) distributeRest(f *Figure) {
 	}
 	for _, key := range f.By {
 		if key != l.x && key != l.panel && !l.comparison.spans(key) {
-			l.by = appendNew(l.by, key)
+			l.by = lists.AppendNew(l.by, key)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/model/partition"
 	"raftzab/internal/settings"
 )
@@ -121,7 +122,7 @@ func (s *Source) MapGaps(f Figure) []string {
 func (s *Source) mapPanelsBySize(f Figure, index int) (all []MapPanel, err error) {
 	var sizes []string
 	for i := range s.scope.Cells {
-		sizes = appendNew(sizes, dimensionValue(&s.scope.Cells[i], "cluster.voters"))
+		sizes = lists.AppendNew(sizes, dimensionValue(&s.scope.Cells[i], "cluster.voters"))
 	}
 	where := cmp.Or(f.Where, "true")
 	for _, size := range sizes {

@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
@@ -46,13 +48,13 @@ func MatchedNote(cells []Placed) string {
 		if settings.Of(p.Cell.Settings).Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
 			continue
 		}
-		titles = appendNew(titles, p.Cell.Title())
+		titles = lists.AppendNew(titles, p.Cell.Title())
 		timeouts = append(timeouts, ZabTimeout(p.Cell.Settings))
 	}
 	if len(slices.Compact(timeouts)) < 2 {
 		return followerNote(cells)
 	}
-	return "The timeout of " + joinNames(titles) + " is the mean of Raft's range"
+	return "The timeout of " + prose.List(titles) + " is the mean of Raft's range"
 }
 
 // followerNote is the MatchedNote of a sweep over Zab's timeout.
@@ -63,12 +65,12 @@ func followerNote(cells []Placed) string {
 	}
 	for _, p := range cells {
 		if p.Cell.Uses("raft.election_timeout") && slices.ContainsFunc(p.Cell.Swept, isZabs) {
-			titles = appendNew(titles, p.Cell.Title())
-			timeouts = appendNew(timeouts, settings.Of(p.Cell.Settings).Raft.ElectionTimeout.String())
+			titles = lists.AppendNew(titles, p.Cell.Title())
+			timeouts = lists.AppendNew(timeouts, settings.Of(p.Cell.Settings).Raft.ElectionTimeout.String())
 		}
 	}
 	if len(timeouts) < 2 {
 		return ""
 	}
-	return "The mean election timeout of " + joinNames(titles) + " is matched to Zab's timeout"
+	return "The mean election timeout of " + prose.List(titles) + " is matched to Zab's timeout"
 }

@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -38,7 +39,7 @@ func (m *measurer) labelsWithStatistics() []string {
 	for i, x := range m.numbers {
 		for _, o := range m.s.operandsOf(x.text) {
 			s := expression.Parse(o.Statistic).Statistic()
-			statistics = appendNew(statistics, cmp.Or(s.Name, o.Statistic))
+			statistics = lists.AppendNew(statistics, cmp.Or(s.Name, o.Statistic))
 			if hasColumnLabel(s) {
 				labels[i] = m.s.measureLabel(m.f, x.text, m.s.Words().Heading)
 			}

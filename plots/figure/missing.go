@@ -9,8 +9,10 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // This file explains why a figure lacks values: before the run from the cells, and afterwards from the trials.
@@ -65,7 +67,7 @@ func (all *gaps) add(measure, place string, err error) {
 	}
 	g := &(*all)[i]
 	if place != "" && len(g.places) <= mostPlaces {
-		g.places = appendNew(g.places, place)
+		g.places = lists.AppendNew(g.places, place)
 	}
 }
 
@@ -88,7 +90,7 @@ func (all gaps) merged() (merged gaps) {
 func (all gaps) sentences() (sentences []string) {
 	all = all.merged()
 	for _, g := range all[:min(len(all), mostReasons)] {
-		text := "lacks " + joinNames(g.measures)
+		text := "lacks " + prose.List(g.measures)
 		if len(g.places) > mostPlaces {
 			g.places[mostPlaces] = "and others"
 		}
@@ -107,7 +109,7 @@ func (all gaps) sentences() (sentences []string) {
 func (all gaps) clauses() (clauses []string) {
 	for _, g := range all {
 		if g.clause != "" {
-			clauses = appendNew(clauses, g.clause)
+			clauses = lists.AppendNew(clauses, g.clause)
 		}
 	}
 	return clauses
@@ -116,7 +118,7 @@ func (all gaps) clauses() (clauses []string) {
 // Foresee returns the reasons why a valid figure will lack values, or will not be drawn. It reads no trials.
 func (s *Source) Foresee(f *Figure) (problems []Problem) {
 	add := func(key, format string, args ...any) {
-		problems = appendNew(problems, Problem{key, fmt.Sprintf(format, args...)})
+		problems = lists.AppendNew(problems, Problem{key, fmt.Sprintf(format, args...)})
 	}
 	planned := *s
 	planned.planned = true

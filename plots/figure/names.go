@@ -11,6 +11,7 @@ import (
 
 	"raftzab/analysis/naming"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 )
 
@@ -28,12 +29,12 @@ func (t term) spellings() []string {
 	names := []string{t.value, t.label}
 	for _, name := range t.synonyms {
 		if name != "" {
-			names = appendNew(names, name)
+			names = lists.AppendNew(names, name)
 		}
 	}
 	if t.value != "" && strings.Contains(t.key, ".") {
 		for _, name := range naming.BareSpellings(t.key, t.value) {
-			names = appendNew(names, name)
+			names = lists.AppendNew(names, name)
 		}
 	}
 	return names
@@ -219,7 +220,7 @@ func (s *Source) namesOf(f *Figure) (n names) {
 // terms returns each term once.
 func (n names) terms() (all []term) {
 	for _, t := range slices.Concat(slices.Concat(n.series, n.places, n.phases)...) {
-		all = appendNew(all, t)
+		all = lists.AppendNew(all, t)
 	}
 	return all
 }

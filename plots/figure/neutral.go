@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/number"
 )
 
@@ -43,7 +44,7 @@ func plainNeutralOf(m *verdict.Measure) *float64 {
 func valueIfEqual(m *verdict.Measure, base float64) float64 {
 	var statistics, pairs []string
 	for _, o := range m.Operands() {
-		statistics = appendNew(statistics, o.Statistic)
+		statistics = lists.AppendNew(statistics, o.Statistic)
 		position := slices.Index(statistics, o.Statistic)
 		pairs = append(pairs, o.Text, fmt.Sprint(math.Pow(base, math.Sqrt(float64(position+1)))))
 	}

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // This file finds the titles and looks of systems that are not built in. It uses only the manifest, so every
@@ -89,15 +91,15 @@ func ChangeNotes(cells []Placed) (notes []string) {
 			fixed = append(fixed, title)
 		}
 		if len(own.Changes) > 0 {
-			changes := joinNames(own.Changes)
-			titles[changes] = appendNew(titles[changes], title)
+			changes := prose.List(own.Changes)
+			titles[changes] = lists.AppendNew(titles[changes], title)
 		}
 	}
 	for _, changes := range slices.Sorted(maps.Keys(titles)) {
-		notes = append(notes, "The code of "+joinNames(titles[changes])+" sets "+changes)
+		notes = append(notes, "The code of "+prose.List(titles[changes])+" sets "+changes)
 	}
 	if fixed != nil {
-		notes = append(notes, "The scenario's timeouts do not apply to "+joinNames(fixed))
+		notes = append(notes, "The scenario's timeouts do not apply to "+prose.List(fixed))
 	}
 	return notes
 }

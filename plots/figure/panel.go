@@ -12,6 +12,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column/latency"
+	"raftzab/internal/lists"
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 )
@@ -151,7 +152,7 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 		n.Unnamed, n.readings = append(n.Unnamed, part.Unnamed...), append(n.readings, part.readings...)
 		n.Panels, n.Pooled = append(n.Panels, part.Panels...), l.pooled
 		for _, text := range s.poolingWarnings(f, l) {
-			n.Doubts = appendNew(n.Doubts, text)
+			n.Doubts = lists.AppendNew(n.Doubts, text)
 		}
 	}
 	if withoutPoints(n.Panels, isEmpty) == nil {
@@ -302,7 +303,7 @@ func (s *Source) columnsOf(f *Figure, l layout, placements []placement) (columns
 		return nil
 	}
 	for _, p := range placements {
-		columns = appendNew(columns, s.placeTerm(f, l.across, p.across))
+		columns = lists.AppendNew(columns, s.placeTerm(f, l.across, p.across))
 	}
 	slices.SortStableFunc(columns, func(a, b term) int { return slices.Compare(f.rankOf(a), f.rankOf(b)) })
 	return columns

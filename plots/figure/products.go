@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // This file builds the caption notes about the third-party products in a figure. The notes state the versions
@@ -53,7 +55,7 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 		if sum := origin.Versions[results.ChecksumKey(c.System)]; sum != "" { // a declared program
 			m.Product, m.Version = c.System, cmp.Or(origin.Versions[results.VersionKey(c.System)], fmt.Sprintf("(checksum %.8s)", sum))
 		}
-		all = appendNew(all, m)
+		all = lists.AppendNew(all, m)
 	}
 	slices.SortStableFunc(all, func(a, b Measured) int { return catalog.Compare(a.System, b.System) })
 	return all
@@ -119,27 +121,18 @@ func OnRelay(all []Measured) string {
 		isElsewhere := func(other Measured) bool { return other.System == m.System && !other.relay }
 		switch {
 		case m.relay && slices.ContainsFunc(all, isElsewhere):
-			names = appendNew(names, "some "+m.title()+" clusters")
+			names = lists.AppendNew(names, "some "+m.title()+" clusters")
 		case m.relay:
-			names = appendNew(names, m.title())
+			names = lists.AppendNew(names, m.title())
 		}
 	}
 	switch {
 	case names == nil:
 		return ""
 	case slices.ContainsFunc(all, func(m Measured) bool { return !m.relay }):
-		return joinNames(names)
+		return prose.List(names)
 	}
 	return "real servers"
-}
-
-// joinNames joins names as in "a, b and c".
-func joinNames(names []string) string {
-	last := len(names) - 1
-	if last == 0 {
-		return names[0]
-	}
-	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
 // etcdTimeout returns the range of election timeouts that a system really uses with the given

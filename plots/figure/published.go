@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/measured"
 )
 
@@ -30,9 +31,9 @@ func (s *Source) ReadPublished(f *Figure, text []byte, isCopy bool) (p Published
 	for _, group := range f.groups() {
 		l, _ := s.layoutOf(f, group) // Figure.Check reports an invalid condition.
 		for _, place := range planned.placements(l.cells, l) {
-			p.series = appendNew(p.series, s.newSeries(f, l, place, variationOf([]placement{place})).PublishedName())
+			p.series = lists.AppendNew(p.series, s.newSeries(f, l, place, variationOf([]placement{place})).PublishedName())
 			if f.Mark == Dots {
-				p.rows = appendNew(p.rows, place.x)
+				p.rows = lists.AppendNew(p.rows, place.x)
 			}
 		}
 	}

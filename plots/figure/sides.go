@@ -7,6 +7,7 @@ import (
 	"raftzab/analysis/difference"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
@@ -59,7 +60,7 @@ func (m *measurer) compareSides(point *Point, p placement) {
 		facts = append(facts, "the compared cells differ in "+prose.List(keys))
 	}
 	for _, fact := range facts {
-		m.facts = appendNew(m.facts, fact)
+		m.facts = lists.AppendNew(m.facts, fact)
 	}
 }
 

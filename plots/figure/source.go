@@ -8,6 +8,7 @@ import (
 	"raftzab/analysis/naming"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -65,7 +66,7 @@ func ScopeOf(d *results.Data) verdict.Scope {
 		c := &d.Manifest.Cells[i]
 		s.Cells = append(s.Cells, verdict.Cell{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept})
 		for _, name := range c.TypeColumns {
-			s.Columns = appendNew(s.Columns, name)
+			s.Columns = lists.AppendNew(s.Columns, name)
 		}
 		set := settings.Of(c.Settings)
 		s.Watched = s.Watched && set.Observe > 0

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -30,9 +31,9 @@ func whereCPUIsKnown(cells []results.Cell) string {
 		if c.Case == "" {
 			others = fmt.Sprintf("(mode != %q || system != %q)", c.Mode, c.System)
 		}
-		all = appendNew(all, others)
+		all = lists.AppendNew(all, others)
 		if NeedsCPU(c.Mode, settings.Of(c.Settings)) {
-			lacking = appendNew(lacking, others)
+			lacking = lists.AppendNew(lacking, others)
 		}
 	}
 	if lacking != nil && len(lacking) == len(all) {

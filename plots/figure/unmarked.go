@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/analysis/verdict"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 )
 
@@ -92,7 +93,7 @@ func (s *Source) unplacedBy(f *Figure, cells []*verdict.Cell, split string) (nam
 	}
 	for _, value := range expected {
 		if !slices.Contains(found, value) {
-			names = appendNew(names, s.LabelOf(f, split, value))
+			names = lists.AppendNew(names, s.LabelOf(f, split, value))
 		}
 	}
 	return names

@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -63,7 +64,7 @@ func (s *Source) unmeasured(operands []verdict.Operand, cells []*verdict.Cell) (
 				}
 			}
 			for _, text := range all.sentences() {
-				sentences = appendNew(sentences, text)
+				sentences = lists.AppendNew(sentences, text)
 			}
 		}
 	}

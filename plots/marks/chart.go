@@ -13,6 +13,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/plots/caption"
 	"raftzab/plots/figure"
 )
@@ -57,9 +58,7 @@ func newChart(f *figure.Figure, panels []figure.Panel) *chart {
 func (p *chart) setPanels(panels []figure.Panel) {
 	p.panels = panels
 	p.forEachSeries(func(s *figure.Series) {
-		if !slices.Contains(p.systems, s.System) {
-			p.systems = append(p.systems, s.System)
-		}
+		p.systems = lists.AppendNew(p.systems, s.System)
 	})
 	if p.sharesLabels() {
 		p.styleByKey()

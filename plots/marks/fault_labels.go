@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/lists"
+
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -180,9 +182,7 @@ func groupFaults(faults []faultMark, x func(float64) vg.Length, from, to vg.Leng
 func (g faultGroup) joinedWith(next faultGroup) faultGroup {
 	g.lines += next.lines
 	for _, sign := range next.signs {
-		if !slices.Contains(g.signs, sign) {
-			g.signs = append(g.signs, sign)
-		}
+		g.signs = lists.AppendNew(g.signs, sign)
 	}
 	return g
 }

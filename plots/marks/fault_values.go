@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -38,13 +39,8 @@ func withDetails(kind string, details []string) string {
 }
 
 // distinct removes empty and repeated texts.
-func distinct(texts []string) (kept []string) {
-	for _, text := range texts {
-		if text != "" && !slices.Contains(kept, text) {
-			kept = append(kept, text)
-		}
-	}
-	return kept
+func distinct(texts []string) []string {
+	return slices.DeleteFunc(lists.Unique(texts), func(text string) bool { return text == "" })
 }
 
 // valuesIn returns the values in the description of one fault.

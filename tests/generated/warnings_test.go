@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -142,7 +143,7 @@ func liveRunOf(w warning.Warning, s *scenario.Scenario) *section {
 	for _, c := range s.Cells {
 		id := analysis.ID{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept}
 		if slices.Contains(w.Cells, id.String()) && (excepted == "" || catalog.Of(c.System).Live != nil) {
-			systems, cases = warning.Union(systems, []string{c.System}), warning.Union(cases, []string{c.Case})
+			systems, cases = lists.AppendNew(systems, c.System), lists.AppendNew(cases, c.Case)
 		}
 	}
 	live := &section{"[[run]]", [][2]string{{"mode", `"live"`}, {"trials", "1"}}}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"raftzab/internal/files/glob"
+	"raftzab/internal/lists"
 	"raftzab/internal/machine/proctree"
 	"raftzab/internal/machine/zkinstall"
 )
@@ -77,9 +78,7 @@ func (s *setup) zookeeperFromApt(ctx context.Context, home string) error {
 			return err
 		}
 		for _, needed := range manifestClassPath(jar) {
-			if name := filepath.Base(needed); !slices.Contains(jars, name) {
-				jars = append(jars, name)
-			}
+			jars = lists.AppendNew(jars, filepath.Base(needed))
 		}
 	}
 	// The template of raftzab init logs with this binding. In lib it would compete with log4j.

@@ -2,10 +2,10 @@ package meter
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -50,9 +50,7 @@ func (m *Changes) endStep(now Time) {
 func (m *Changes) OnRefusal(now Time, reason string) {
 	m.endStep(now)
 	m.refused++
-	if !slices.Contains(m.reasons, reason) {
-		m.reasons = append(m.reasons, reason)
-	}
+	m.reasons = lists.AppendNew(m.reasons, reason)
 }
 
 func (m *Changes) isDone(bool) bool { return !m.faults.IsChanging() && !m.faults.HasChangeLeft() }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/protocols"
 )
 
@@ -57,9 +58,7 @@ func (w *Waiter) MayBegin(now Time, v fault.View, timedOut bool) bool {
 	}
 	w.Late = present.Late
 	for _, id := range w.Late {
-		if !slices.Contains(w.Known, id) {
-			w.Known = append(w.Known, id)
-		}
+		w.Known = lists.AppendNew(w.Known, id)
 	}
 	return true
 }

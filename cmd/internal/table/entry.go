@@ -10,9 +10,9 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
-	"raftzab/analysis/warning"
 	"raftzab/internal/column"
 	"raftzab/internal/column/latency"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/number"
 )
 
@@ -127,14 +127,14 @@ func (p *page) use(q *quantity, cells ...int) (value, slowest string) {
 		x, p.used = p.entryOf(q, cell), append(p.used, place{q, cell})
 		p.symbols |= x.symbols
 		if x.needs != "" {
-			marks = warning.Union(marks, []string{p.notes.mark("a two-sided interval needs "+x.needs, "", "")})
+			marks = lists.AppendNew(marks, p.notes.mark("a two-sided interval needs "+x.needs, "", ""))
 		}
 		if r.Value != nil {
 			warnings = append(warnings, strings.Fields(r.Warnings)...)
-			marks, ofSlowest = warning.Union(marks, p.doubts(q, cell)), warning.Union(ofSlowest, p.slowTrials(q, cell))
+			marks, ofSlowest = lists.AppendNew(marks, p.doubts(q, cell)...), lists.AppendNew(ofSlowest, p.slowTrials(q, cell)...)
 		}
 	}
-	p.signed = warning.Union(p.signed, warnings)
+	p.signed = lists.AppendNew(p.signed, warnings...)
 	return withMarks(x.value+number.Signs(warnings...)+x.counts, marks...), withMarks(x.slowest, ofSlowest...)
 }
 
@@ -144,7 +144,7 @@ func (p *page) doubts(q *quantity, cell int) (marks []string) {
 		return nil
 	}
 	for _, d := range p.side(q, cell).Doubts(q.tree(), p.Cells[cell].Select(true)) {
-		marks = warning.Union(marks, []string{p.notes.mark(d.Reason, d.Detail, p.nameOf(cell))})
+		marks = lists.AppendNew(marks, p.notes.mark(d.Reason, d.Detail, p.nameOf(cell)))
 	}
 	return marks
 }

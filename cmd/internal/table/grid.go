@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/analysis/warning"
 	"raftzab/experiments/runner"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
@@ -66,7 +66,7 @@ func dimensionsOf(cells []runner.Cell, cases []figure.Case) []*dimension {
 
 // findValues orders the values of a dimension. It writes distributions as the heading does, if that is shorter.
 func (d *dimension) findValues() {
-	d.values = figure.InOrder(d.key, slices.DeleteFunc(warning.Union(nil, d.names), func(name string) bool { return name == "" }))
+	d.values = figure.InOrder(d.key, slices.DeleteFunc(lists.Unique(d.names), func(name string) bool { return name == "" }))
 	d.shown = len(d.values)
 	brief := func(texts []string) (all []string) {
 		for _, text := range texts {

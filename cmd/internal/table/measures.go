@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -153,9 +154,7 @@ func requestedColumns(s *scenario.Scenario) (names []string) {
 	for i := range s.Cells {
 		for _, name := range s.Cells[i].Settings.Columns {
 			for _, shown := range columnsFor(name, s, &s.Cells[i]) {
-				if !slices.Contains(names, shown) {
-					names = append(names, shown)
-				}
+				names = lists.AppendNew(names, shown)
 			}
 		}
 	}

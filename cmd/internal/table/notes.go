@@ -9,12 +9,12 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/difference"
-	"raftzab/analysis/warning"
 	"raftzab/bench/run"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog"
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/terminal"
@@ -119,14 +119,14 @@ func (s *summary) conditionNotes() (texts []string) {
 	for _, g := range s.grids {
 		var keys []string
 		for cell, base := range g.comparisons() {
-			keys = warning.Union(keys, difference.OtherConditions(side(cell), side(base)))
+			keys = lists.AppendNew(keys, difference.OtherConditions(side(cell), side(base))...)
 		}
 		switch list := strings.Join(keys, ", "); {
 		case keys == nil, g.across.key == systemKey: // systems that differ get a warning
 		case g.across.key != caseKey:
-			texts = warning.Union(texts, []string{g.across.key + " also changes " + list})
+			texts = lists.AppendNew(texts, g.across.key+" also changes "+list)
 		case len(keys) > 1: // a single key is what the cases stand for
-			texts = warning.Union(texts, []string{"the cases differ in " + list})
+			texts = lists.AppendNew(texts, "the cases differ in "+list)
 		}
 	}
 	return texts
@@ -139,7 +139,7 @@ func (s *summary) quantityNotes() (texts []string) {
 	}
 	add := func(text string, applies bool) {
 		if applies {
-			texts = warning.Union(texts, []string{text})
+			texts = lists.AppendNew(texts, text)
 		}
 	}
 	add(howToMatch, s.timeoutsDiffer())
@@ -177,9 +177,7 @@ func printSkipped(out io.Writer, skipped []results.Skipped) {
 		if k.Case != "" {
 			name += " in " + k.Case
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, name)
 	}
 	for n := len(names); n > 0; n-- {
 		list := strings.Join(names[:n], ", ")

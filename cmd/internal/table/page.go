@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"raftzab/analysis/warning"
 	"raftzab/experiments/runner"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
 )
@@ -61,7 +61,7 @@ func (p *page) gridLines(g *grid, kept []*quantity) []string {
 	if p.symbols&deltas != 0 {
 		var baselines []string
 		for _, base := range g.comparisons() {
-			baselines = warning.Union(baselines, []string{g.across.describe(base)})
+			baselines = lists.AppendNew(baselines, g.across.describe(base))
 		}
 		title += "; Δ is the change from " + strings.Join(baselines, ", or else from ")
 	}
@@ -106,7 +106,7 @@ func (p *page) oneLine(q *quantity, g *grid) string {
 		var gaps []string
 		for _, r := range g.rows {
 			if column > 0 {
-				gaps = warning.Union(gaps, []string{p.change(q, r[column], r[0])})
+				gaps = lists.AppendNew(gaps, p.change(q, r[column], r[0]))
 			}
 		}
 		parts = append(parts, g.across.headerOf(g.across.names[cells[0]])+" "+entryOf(cells))
@@ -125,7 +125,7 @@ func (s *summary) extentOf(q *quantity, g *grid) string {
 	}
 	var systems []string
 	for _, i := range having {
-		systems = warning.Union(systems, s.dimensions[0].names[i:i+1])
+		systems = lists.AppendNew(systems, s.dimensions[0].names[i])
 	}
 	if len(systems) == len(s.dimensions[0].split(g.cells)) {
 		return "wherever measured"
@@ -161,7 +161,7 @@ func (s *summary) title(g *grid) string {
 		}
 	}
 	parts = append(parts, s.modeOf(first)+s.whichRun(g))
-	trials := runner.FormatTrials(s.stated[first])
+	trials := prose.Counted(s.stated[first], "trial")
 	if len(g.cells) > 1 {
 		trials += " each"
 	}

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"raftzab/internal/lists"
 	"raftzab/protocols"
 )
 
@@ -58,9 +59,7 @@ func (s *System) Configured(server func(protocols.NodeID) Server) (c Configurati
 			c.Servers = append(c.Servers, s.configured(given))
 		}()
 		for _, name := range changedFields(given.withMembers(), c.Servers[len(c.Servers)-1]) {
-			if !slices.Contains(c.Changes, name) {
-				c.Changes = append(c.Changes, name)
-			}
+			c.Changes = lists.AppendNew(c.Changes, name)
 		}
 	}
 	return c, nil

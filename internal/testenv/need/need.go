@@ -11,9 +11,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
+
+	"raftzab/internal/lists"
 )
 
 // RunVariable names an environment variable that has a new value in each run of make test.
@@ -118,13 +119,9 @@ func Remedy(names ...string) string {
 	for _, name := range names {
 		p := programs[name]
 		command := commandOf[p.source]
-		if !slices.Contains(commands, command) {
-			commands = append(commands, command)
-		}
+		commands = lists.AppendNew(commands, command)
 		for _, pkg := range p.packages {
-			if !slices.Contains(packages[command], pkg) {
-				packages[command] = append(packages[command], pkg)
-			}
+			packages[command] = lists.AppendNew(packages[command], pkg)
 		}
 	}
 	for i, command := range commands {

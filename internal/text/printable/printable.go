@@ -9,6 +9,7 @@ import (
 
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // The columns with the ends of an interval have the heading of their number, and one of these suffixes.
@@ -61,12 +62,7 @@ const Warnings = ", warnings"
 const NoneIn, None = ", none in", "none"
 
 // InTrials returns the words that follow None.
-func InTrials(n int) string {
-	if n == 1 {
-		return "in 1 trial"
-	}
-	return "in " + number.Count(n) + " trials"
-}
+func InTrials(n int) string { return "in " + prose.Counted(n, "trial") }
 
 // BeyondLimit stands for a time that is longer than all others.
 const BeyondLimit = "> limit"

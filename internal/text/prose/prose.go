@@ -1,4 +1,4 @@
-// Package prose writes lists as parts of English sentences.
+// Package prose writes lists and counts as parts of English sentences.
 package prose
 
 import (
@@ -7,15 +7,27 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/text/number"
 	"raftzab/protocols"
 )
 
 // List joins words as in "a, b and c".
-func List(words []string) string {
+func List(words []string) string { return Join(words, "and") }
+
+// Join joins words with commas, and the last one with a conjunction.
+func Join(words []string, conjunction string) string {
 	if last := len(words) - 1; last > 0 {
-		return strings.Join(words[:last], ", ") + " and " + words[last]
+		return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 	}
 	return cmp.Or(words...)
+}
+
+// Counted returns words such as "1 trial" or "1,200 trials".
+func Counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return number.Count(n) + " " + noun
 }
 
 // IDs lists servers in order, as in "1, 2 and 5". A long list ends with a count.
