@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,10 +56,9 @@ type Cell struct {
 	Failed    int              // number of failed trials
 	Disturbed int              // number of live trials that other work on the machine disturbed
 
-	recorded         string        // the verdict that the recorded violations demand; see AddViolations
-	starts           map[int]int   // for each live trial, the number of the start of its servers
-	probed, unprobed bool          // whether the cell has rows with and without probing clients
-	described        *results.Cell // as in the manifest; only Cells sets it
+	recorded  string        // the verdict that the recorded violations demand; see AddViolations
+	starts    map[int]int   // for each live trial, the number of the start of its servers
+	described *results.Cell // as in the manifest; only Cells sets it
 }
 
 // Add adds a row. The cell keeps the pointer.
@@ -76,81 +74,18 @@ func (c *Cell) Add(row *results.Trial) {
 		}
 		c.starts[row.Trial] = int(row.Boot)
 	}
-	c.probed, c.unprobed = c.probed || row.Probed, c.unprobed || !row.Probed
 }
 
-// Select returns one row for each trial in which the fault began. A trial that ran twice has one row with probing
-// clients and one without. The argument probed chooses between these two rows. But a fault such as a hung disk
-// deposes only a leader that has writes. Then only the row with probes has the election, and it is chosen.
-func (c *Cell) Select(probed bool) []*results.Trial {
-	rows, differing := make([]*results.Trial, 0, len(c.Rows)), c.Disagreeing()
-	for _, row := range c.Rows {
-		withProbes := probed
-		if other := differing[row.Trial]; other != nil && other.LeaderStayed == 0 {
-			withProbes = true
-		}
-		if (row.Probed == withProbes || !c.probed || !c.unprobed) && row.LeftOut() == "" {
-			rows = append(rows, row)
-		}
-	}
-	return rows
-}
-
-// The names of the two runs of a simulated trial.
-const WithProbes, WithoutProbes = "with probes", "without probes"
-
-// RunOf names the run from which Select takes some columns, and reports whether its other argument gives other values.
-func (c *Cell) RunOf(probed bool, columns ...string) (run string, matters bool) {
-	if slices.ContainsFunc(columns, func(name string) bool { return results.ColumnOf(name).Probes }) {
-		return WithProbes, false
-	}
-	rows := c.Select(probed)
-	matters = c.RanTwice() && !slices.EqualFunc(rows, c.Select(!probed), func(a, b *results.Trial) bool {
-		return !slices.ContainsFunc(columns, func(name string) bool {
-			text, isText := a.Value(name).(string)
-			return isText && text != b.Value(name) || cmp.Compare(a.State(name).Low, b.State(name).Low) != 0
-		})
-	})
-	switch {
-	case !slices.ContainsFunc(rows, func(t *results.Trial) bool { return t.Probed }):
-		return WithoutProbes, matters
-	case slices.ContainsFunc(rows, func(t *results.Trial) bool { return !t.Probed }):
-		return WithoutProbes + " unless only they deposed the leader", matters
-	}
-	return WithProbes, matters
-}
-
-// Disagreeing returns the trials in which the leader stayed either only with probes or only without them. It maps the
-// number of each trial to its row with probes.
-func (c *Cell) Disagreeing() map[int]*results.Trial {
-	if !c.probed || !c.unprobed {
-		return nil
-	}
-	stayed, rows := map[int]int{}, map[int]*results.Trial{}
-	for _, row := range c.Rows {
-		if row.LeaderStayed == 1 {
-			stayed[row.Trial]++
-		}
-	}
-	for _, row := range c.Rows {
-		if row.Probed && stayed[row.Trial] == 1 {
-			rows[row.Trial] = row
-		}
-	}
-	return rows
+// Begun returns the trials in which the fault began.
+func (c *Cell) Begun() []*results.Trial {
+	return slices.DeleteFunc(slices.Clone(c.Rows), func(t *results.Trial) bool { return t.LeftOut() != "" })
 }
 
 // Sample returns the values of a numeric column, one for each trial that measures it.
-func (c *Cell) Sample(column string) Sample { return c.sample(column, false) }
-
-// ProbedSample is like Sample, but prefers the rows with probing clients for every column. Use it for
-// comparisons with live trials, because live trials always have probing clients.
-func (c *Cell) ProbedSample(column string) Sample { return c.sample(column, true) }
-
-func (c *Cell) sample(column string, probed bool) Sample {
+func (c *Cell) Sample(column string) Sample {
 	var values, prolonged []Range
 	var trials []int
-	rows := c.Select(probed || results.ColumnOf(column).Probes)
+	rows := c.Begun()
 	if Measures(rows, column) && !IsChance(c.described, rows, column) {
 		for _, row := range rows {
 			if x := RangeOf(row, column); !x.IsAbsent() {
@@ -180,22 +115,16 @@ func (c *Cell) UnitsOf(trials []int) []int {
 }
 
 // Trials returns the number of trials that ran, apart from the failed ones.
-func (c *Cell) Trials() int {
-	if c.probed && c.unprobed {
-		return len(c.Rows) / 2
-	}
-	return len(c.Rows)
-}
+func (c *Cell) Trials() int { return len(c.Rows) }
 
-// Count returns the number of trials in which at least one row satisfies the function match.
-func (c *Cell) Count(match func(*results.Trial) bool) int {
-	var trials []int
+// Count returns the number of trials that satisfy the function match.
+func (c *Cell) Count(match func(*results.Trial) bool) (n int) {
 	for _, row := range c.Rows {
 		if match(row) {
-			trials = append(trials, row.Trial)
+			n++
 		}
 	}
-	return Distinct(trials)
+	return n
 }
 
 // Distinct returns the number of different values. It reorders them.

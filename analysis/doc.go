@@ -1,14 +1,11 @@
 // Package analysis turns the rows of trials into samples, and compares samples.
 //
-// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Three
+// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Two
 // rules apply:
 //
-//  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
-//     from the row with probes. Every other column comes from the row without them, unless the leader was
-//     replaced only with probes. See Cell.Select.
-//  2. An unfinished value is a Range. A statistic is computed from the lower ends and from the upper ends. It is exact
+//  1. An unfinished value is a Range. A statistic is computed from the lower ends and from the upper ends. It is exact
 //     if both agree. See Sample.
-//  3. A trial whose fault never came is left out, and counted.
+//  2. A trial whose fault never came is left out, and counted.
 //
 // The packages in this folder take the next steps:
 //

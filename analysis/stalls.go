@@ -20,7 +20,7 @@ func (s Stall) IsCensored() bool { return s.High > s.Low }
 // Ranked returns the rows that have a column, the highest value first. A censored trial ranks by its lower bound, because that is
 // what its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
 func (c *Cell) Ranked(column string) []*results.Trial {
-	rows, states := c.Select(true), map[*results.Trial]results.State{}
+	rows, states := c.Begun(), map[*results.Trial]results.State{}
 	for _, row := range rows {
 		states[row] = row.State(column)
 	}

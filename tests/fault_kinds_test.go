@@ -77,7 +77,7 @@ func messagesUnder(t *testing.T, faults ...string) []trace.Event {
 	if err != nil {
 		t.Fatalf("the faults %s are rejected: %v", faults, err)
 	}
-	recorded, violation, err := run.Record(cell, 0, true)
+	recorded, violation, err := run.Record(cell, 0)
 	if err != nil || violation != nil {
 		t.Fatalf("the faults %s: error %v, violation %v, want neither", faults, err, violation)
 	}

@@ -182,7 +182,7 @@ func compareCell(t *testing.T, live, model, zab *analysis.Cell) modelRow {
 // meanOf returns the mean of the trials that have a value, and their number.
 func meanOf(c *analysis.Cell, value func(*results.Trial) results.Number) (mean float64, n int) {
 	sum := 0.0
-	for _, r := range c.Select(true) {
+	for _, r := range c.Begun() {
 		if x := float64(value(r)); !math.IsNaN(x) {
 			sum, n = sum+x, n+1
 		}

@@ -42,8 +42,6 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 	add(c.Family == column.Staleness && s.X == 0 && s.hasDistantReaders(),
 		"the readers are far from their server, which hides brief staleness; see clients.delay", "")
 	add(c.Family == column.Visibility && s.Settings.Cluster.Observers > 0, "replication lag covers followers, and omits observers", "")
-	add(c.Name == "outage_ms" && hasFault && !settings.OnlyKillsLeader(s.Settings),
-		"failover time ends with the first successful write, and omits later stalls", "")
 	add(isProbed(c) && measure.Statistic().Name == "share", "probes blur the threshold by up to one probe interval", "")
 	add(c.Name == analysis.LongestWait && s.X <= s.HealthyStall(measure),
 		"even without an outage, a write stall lasts one write latency plus one probe interval", "")

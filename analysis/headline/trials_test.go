@@ -99,7 +99,7 @@ func (x simulator) sample(s setting, system, column string, trials int) []float6
 			}
 		}
 	}})
-	sample := cell.ProbedSample(column).Upper.Sample
+	sample := cell.Sample(column).Upper.Sample
 	if err != nil || len(sum.Breaches) > 0 || len(sample) < trials*3/4 || sample.Censored() > 0 {
 		x.t.Fatalf("%s, %+v: %d values of %s, %d censored; %v, %v", system, s, len(sample), column, sample.Censored(), err, sum.Breaches)
 	}

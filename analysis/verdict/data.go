@@ -105,22 +105,24 @@ func (d *Data) AddRegions(rows ...results.Region) {
 	}
 }
 
-// rowsOf returns the rows of cell c that r reads, normally one for each trial. Some trials ran twice, with
-// and without probing clients. Both rows of these trials are returned if a condition uses the column
-// "probed".
+// rowsOf returns the rows of cell c that r reads.
 func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 	if r.byRegion() || r.byRole() {
 		return d.partsOf(c, r)
 	}
-	cell := d.trialsOf(c)
-	trials := cell.Rows
-	if !slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed }) {
-		trials = cell.Select(r.probed)
-	}
+	namesRun := slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed })
+	trials := d.trialsOf(c).Begun()
 	rows = make([]row, 0, len(trials))
 	for _, t := range trials {
-		if t.LeftOut() == "" {
+		switch {
+		case namesRun:
+			for _, stored := range t.AsStored() {
+				rows = append(rows, stored)
+			}
+		case r.bare:
 			rows = append(rows, t)
+		default:
+			rows = append(rows, t.AsLoaded())
 		}
 	}
 	return rows

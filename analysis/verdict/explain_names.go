@@ -26,7 +26,7 @@ const (
 // groupRemedies says how a scenario gets each group of optional columns.
 var groupRemedies = map[string]string{
 	"observe":  "needs a trial of fixed length; " + setObserve,
-	"probes":   `needs a fault and probes; use interval = "10ms" in [probe]`,
+	"probes":   `needs a fault and clients that write; use interval = "10ms" in [probe]`,
 	"workload": needsWorkload,
 	"phase":    `needs the setup of the Raft paper; use phase = "heartbeat" in the leader's fault`,
 	"changes":  `needs a membership change; add a [[fault]] with kind = "add" or kind = "remove"`,

@@ -40,7 +40,6 @@ type rowSelector struct {
 	text   string // the expression, without its conditions
 	sign   string // the outermost arithmetic operator in text, or ""
 	where  []Condition
-	probed bool // whether to use the run with probing clients if a trial ran twice
 	reads  bool // whether to use the reads file instead of the trials file
 
 	columns   []string // all columns that the expression reads, without its conditions
@@ -106,7 +105,7 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 			if col.Key || !col.ExistsIn(c.System) {
 				continue
 			}
-			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name, probed: col.Probes}, name, trial)
+			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name}, name, trial)
 		}
 		for _, operation := range s.operations() {
 			name := operation + "_latency_ms"
@@ -383,7 +382,7 @@ func (r rowSelector) checkSameTrials(o rowSelector) error {
 	if err := cmp.Or(r.checkOnePerTrial(), o.checkOnePerTrial()); err != nil {
 		return err
 	}
-	if r.system != o.system || r.probed != o.probed || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
+	if r.system != o.system || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
 		return fmt.Errorf("%s and %s come from different trials; combine columns from one system, inside a single where(...)", r, o)
 	}
 	return nil

@@ -45,9 +45,9 @@ type Series struct {
 	// "leader" and "role" select trials.
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
-	Probed   bool            // prefer rows with probing clients; see package analysis
 	Cell     json.RawMessage // settings of the first cell, for formulas such as split_votes()
 	Live     bool            // whether that cell is live
+	RanTwice bool            // see results.Cell
 
 	FewRequests bool // give a quantile of requests even if there are too few for it
 }
@@ -354,7 +354,7 @@ func (s *Series) addColumn(env map[string]any, name string, x any, system string
 		return
 	}
 	bare := func(r *rowSelector) {
-		r.system, r.bare, r.text, r.probed = s.System, true, name, r.probed || s.Probed
+		r.system, r.bare, r.text = s.System, true, name
 	}
 	switch x := x.(type) {
 	case Column:

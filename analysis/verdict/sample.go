@@ -96,7 +96,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	mostRounds, roundCost := results.Number(0), 0.0
 	for _, c := range cells {
 		cell := e.data.trialsOf(c)
-		begun := cell.Select(r.probed)
+		begun := cell.Begun()
 		left.withoutFault += cell.Trials() - len(begun)
 		left.absent += cell.Failed
 		if analysis.IsChance(e.data.described[c.String()], begun, r.columns...) {

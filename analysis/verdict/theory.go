@@ -33,7 +33,7 @@ func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 			if e.dry {
 				return Statistic{e: e, value: analysis.Exact(1), noInterval: true}, nil
 			}
-			value, err := formula(&theoryCell{settings.Of(s.Cell), s.System, s.Live})
+			value, err := formula(&theoryCell{settings.Of(s.Cell), s.System, s.Live, s.RanTwice})
 			return Statistic{e: e, text: name + "()", value: analysis.Exact(value), n: math.MaxInt, noInterval: true}, err
 		}
 	}
@@ -42,8 +42,9 @@ func (s *Series) addFormulas(env map[string]any, e *evaluation) {
 // A theoryCell has the settings from which the formulas compute.
 type theoryCell struct {
 	*settings.Settings
-	system string
-	live   bool
+	system   string
+	live     bool
+	ranTwice bool // then an election is usually from the run without probes
 }
 
 // distributionOf returns the mean of a distribution, and the width of its range. The width is +Inf if the range has no end.
@@ -74,13 +75,13 @@ func (c *theoryCell) splitVotes() (float64, error) {
 	return theory.SplitProbability(r.Servers, r.Delay/r.Width), nil
 }
 
-// cluster returns the inputs of both protocols. Probes count as writes if they run in the measured trials.
+// cluster returns the inputs of both protocols. Probes count as writes if they run before the fault.
 func (c *theoryCell) cluster(probed bool) theory.Cluster {
 	x := theory.Cluster{Servers: c.Cluster.Voters, Writes: c.Workload.Rate * (1 - c.Workload.Reads)}
 	x.Delay, x.Jitter = distributionOf(&c.Network.Delay)
 	x.Fsync, _ = distributionOf(&c.Disk.Fsync)
 	x.ClientDelay, _ = distributionOf(cmp.Or(c.Clients.Delay, &c.Network.Delay))
-	if interval := settings.Milliseconds(c.Probe.Interval); interval > 0 && (probed || c.live || c.Observe > 0 || c.AwaitRecovery) {
+	if interval := settings.Milliseconds(c.Probe.Interval); interval > 0 && c.Probe.From == "" && (probed || !c.ranTwice) {
 		x.Writes += 1000 / interval
 	}
 	return x

@@ -48,7 +48,7 @@ func (c *theoryCell) lostLeader() (x lostLeader, _ error) {
 		return x, missing("the formula is for raft, zab, etcd, ZooKeeper, and three servers of hashicorp")
 	}
 	plain.Raft.CommitNotice, plain.CPU = "", settings.CPU{} // the models of products have costs, which hardly matter here
-	like := &theoryCell{&plain, catalog.Of(c.system).Protocol, c.live}
+	like := &theoryCell{&plain, catalog.Of(c.system).Protocol, c.live, c.ranTwice}
 	if like.timeout() <= hiddenAge {
 		return x, missing("the formula needs a timeout above 500 ms")
 	}

@@ -35,7 +35,6 @@ type cell struct {
 
 	latencies []*results.Latencies
 	stalled   map[string]float64 // results of stalledShare
-	elections *electionMeans     // nil until it is needed
 
 	corrections int              // how many its program had; see correction.number
 	classes     map[*kind]string // has only the warnings that apply; nil until it is needed
@@ -71,7 +70,7 @@ func (c *cell) mayHave(name string) bool {
 	case column.Group == "workload":
 		return c.Workload.Clients > 0
 	case column.Group == "probes":
-		return c.Probe.Interval > 0 && len(c.Faults) > 0 && (!c.hasRows() || c.trials.HasWaits())
+		return settings.HasWriters(c.Settings) && len(c.Faults) > 0 && (!c.hasRows() || c.trials.HasWaits())
 	case column.Group == "observe":
 		return c.Observe > 0
 	case column.Probes:

@@ -91,7 +91,7 @@ var corrections = []correction{
 		was: "simultaneous leader faults could hit different servers"},
 	{number: results.Format12, name: "leader-stayed", effect: recomputed, columns: failover,
 		was:     "a leader that was deposed only under client writes counted as surviving",
-		applies: func(c *cell) bool { return len(c.trials.Disagreeing()) > 0 }},
+		applies: func(c *cell) bool { return c.hasRow(stayedInOneRun) }},
 	{number: results.Format12, name: "false-censoring", columns: failover,
 		was:     "a trial counted as censored if its fault never began, or its election took no time",
 		applies: func(c *cell) bool { return c.hasRow(isCensored) }},
@@ -360,4 +360,18 @@ var corrections = []correction{
 	{number: 21, name: "host-outages", columns: allColumns,
 		was:     "a brief outage of the network between the hosts could pass as a failure of the protocol",
 		applies: func(c *cell) bool { return c.hasRow(func(t *results.Trial) bool { return t.RealLoss > 0 }) }},
+
+	// The errors of version 2.0.
+	{number: results.Format30, name: "served-election", columns: named("elect_ms", "detect_ms", "vote_ms", "outage_ms"),
+		was:     "an election included time in which the old leader still committed, and the failover time ended with its first write",
+		applies: servedDuringElection},
+	{number: results.Format30, name: "early-follow", columns: named("follow_ms", "follow_votes", "follow_messages"),
+		was: "a returning server counted as a follower before it had caught up", applies: followedBeforeCatchingUp},
+	{number: results.Format30, name: "client-start", columns: speed.and(staleness), applies: measuredSlowStart,
+		was: "a workload on a distant network was measured while TCP's window was still growing"},
+	{number: results.Format30, name: "sync-queue", columns: speed.and(staleness),
+		was: "a client of real ZooKeeper sent nothing while it waited for a sync, so its reads queued",
+		applies: func(c *cell) bool {
+			return (c.isLive("zookeeper") || c.isLive("mixed")) && c.Workload.ReadMode == "sync" && c.Workload.Rate > 0 && !c.Clients.IsStock()
+		}},
 }

@@ -16,9 +16,6 @@ type Finder struct {
 	// violatedElsewhere has the unsafe cells that Among has left out. An expression can still use one as its baseline.
 	violatedElsewhere []*cell
 
-	// Runs is the choice of an output that takes all columns of some systems from one run. It can be nil.
-	Runs *analysis.RunChoice
-
 	stored   bool
 	apart    bool // no cell has peers
 	complete bool // see Complete
@@ -77,7 +74,7 @@ func (f *Finder) add(c *cell) {
 
 // Among returns the Finder of an output that shows only some cells. A difference to the other cells needs no warning there.
 func (f *Finder) Among(ids []analysis.ID) *Finder {
-	some := &Finder{byKey: map[string]*cell{}, Runs: f.Runs, stored: f.stored}
+	some := &Finder{byKey: map[string]*cell{}, stored: f.stored}
 	for _, id := range ids {
 		if c := f.byKey[id.Key()]; c != nil {
 			some.add(c)
@@ -108,7 +105,7 @@ func (f *Finder) Complete() *Finder {
 
 // concerned returns those of the columns in which a cell has a warning.
 func (f *Finder) concerned(k *kind, c *cell, columns []string) (some []string) {
-	if c.classOf(k) == "" || k.onlyStored && !f.stored || k == differingRuns && f.Runs.UsesProbes(c.System) {
+	if c.classOf(k) == "" || k.onlyStored && !f.stored {
 		return nil
 	}
 	for _, column := range columns {

@@ -88,7 +88,7 @@ var topics = []topic{
 	{"Settings", []*kind{systemsDiffer, lightServers, tightTimeout, roundedTimeout, closedLoop, connectedClients, shortTrial,
 		unsuitableColumn, unvalidated}},
 	{"Load", []*kind{shortTimeout, failedRequests, growingBacklog, unreadServers, brokenLease}},
-	{"Elections", []*kind{noLeader, heldPolicy, probesDecide, differingRuns}},
+	{"Elections", []*kind{noLeader, heldPolicy}},
 	{"Trials and statistics", []*kind{lateServers, idleFaults, notRecovered, betweenModes, withoutFailures, sparseWindows}},
 	{"Machines and files", []*kind{disturbed, dependentTrials, kernelSettings, unreadableSetting}},
 }

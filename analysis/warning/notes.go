@@ -12,8 +12,8 @@ import (
 
 // A note says how to read a number that is right. Unlike a warning, it can follow from the defaults, because it states how a
 // system behaves or how a column is defined.
-var notes = []*kind{severalFailovers, leaderServed, unmeasuredElection, backoff, scheduledWait, successor, spares, following,
-	windows, startupStaleness, noCosts,
+var notes = []*kind{severalFailovers, leaderServed, unmeasuredElection, backoff, scheduledWait, successor, spares,
+	twoRuns, noCosts,
 	unchosen(writers, func(a, b *cell) bool { return a.Forwards() != b.Forwards() }),
 	unchosen(firstLeader, func(a, _ *cell) bool { return settings.Asymmetry(a.Settings) != "" }),
 	unchosen(sessions, func(_, _ *cell) bool { return true }),
@@ -72,21 +72,6 @@ func (c *cell) addsRunningSpare() bool {
 	return running > 0 && c.hasFault(fault.Add)
 }
 
-var following = &kind{
-	columns: named("follow_ms"),
-	class: func(c *cell) string {
-		switch {
-		case c.Probe.Interval == 0 && c.Workload.Clients == 0: // there is nothing to catch up with
-			return ""
-		case c.isZab():
-			return "after it has caught up"
-		}
-		return "before it has caught up"
-	},
-	differ:   always,
-	sentence: func(g groups) string { return "A recovering server counts as a follower " + g.String() },
-}
-
 var scheduledWait = &kind{
 	columns: named("change_ms", "follow_ms", "recover_ms", "join_ms"),
 	class:   where(func(c *cell) bool { return len(c.Faults) > 1 }),
@@ -127,29 +112,6 @@ func (c *cell) scheduledMS(t *results.Trial, column string) (ms float64) {
 		}
 	}
 	return ms
-}
-
-var startupStaleness = &kind{
-	columns: readAges,
-	class:   where(startInflatesStaleTime),
-	sentence: says("Replication over a distant link needs several round trips to reach its full rate, " +
-		"which may inflate staleness at the start of the workload"),
-}
-
-// startInflatesStaleTime assumes that the stalest reads are from the first two round trips. It reports whether they
-// then explain more than 5 % of the stale time.
-func startInflatesStaleTime(c *cell) bool {
-	if len(c.Faults) > 0 || !c.hasRow(hasPositiveStaleTime) || c.hasRow(endsBehind) {
-		return false
-	}
-	delay := settings.LongestDelay(c.Settings)
-	stale := c.meanOf(func(t *results.Trial) results.Number { return t.StaleTime }) / 1000
-	excess := c.meanOf(func(t *results.Trial) results.Number { return t.TimeMost })/1000 - stale
-	if linkExplainsBoth := stale > delay.Seconds()/2 && excess > delay.Seconds(); !linkExplainsBoth {
-		return false
-	}
-	measuredStart := 4*delay - settings.ClientLead
-	return excess*measuredStart.Seconds() > 0.05*stale*c.measuredTime().Seconds()
 }
 
 var noCosts = &kind{

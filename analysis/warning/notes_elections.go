@@ -67,3 +67,9 @@ func MissesElection(t *results.Trial) bool {
 	_, reason := states.Find(t.States, states.Election)
 	return reason == states.NotBegun
 }
+
+var twoRuns = &kind{
+	columns:  family(column.Election),
+	class:    where(func(c *cell) bool { return c.RanTwice }),
+	sentence: says("In this earlier version, each simulated trial ran with and without probes, and an election can be from either run"),
+}

@@ -103,8 +103,10 @@ func (c *cell) keepsMajority(cut, other settings.FaultSpec) bool {
 }
 
 var leaderServed = &kind{
-	columns:  named("detect_ms", "vote_ms", "elect_ms", "paper_ms", "outage_ms"),
-	class:    where(func(c *cell) bool { return c.longestCut() > 0 && c.hasRow(c.countsFromRepair) }),
+	columns: named("detect_ms", "vote_ms", "elect_ms", "paper_ms", "outage_ms"),
+	class: where(func(c *cell) bool { // only writes can show when the old leader stopped
+		return !settings.HasWriters(c.Settings) && c.longestCut() > 0 && c.hasRow(c.countsFromRepair)
+	}),
 	sentence: says("The election is timed from the end of the partition, but the old leader served until a returning server deposed it, so this time is not an outage"),
 }
 

@@ -133,18 +133,6 @@ var idleFaults = &kind{
 // hasIdleFault leaves a trial without a leader to the warning no-leader.
 func hasIdleFault(t *results.Trial) bool { return t.IdleFaults != "" && t.LeftOut() != states.NoLeader }
 
-var differingRuns = &kind{
-	name:    "probes-change-outcome",
-	when:    "A trial ran with and without probes, and the leader survived in only one of the two runs.",
-	columns: failover,
-	class:   where(func(c *cell) bool { return len(c.trials.Disagreeing()) > 0 }),
-	sentence: func(g groups) string {
-		return fmt.Sprintf("Each trial ran twice, with and without writes; in %d of them, the leader survived only one run",
-			g.sum(func(c *cell) int { return len(c.trials.Disagreeing()) }))
-	},
-	remedy: "Set observe, so that each trial runs only once",
-}
-
 var notRecovered = &kind{
 	name:    NotRecovered,
 	when:    "The cluster [had not recovered](../measurement.md#clusters-that-do-not-recover) when the observation ended.",

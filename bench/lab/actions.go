@@ -37,7 +37,7 @@ func (s *Setup) withActionsOnTime() (cell *run.Cell, delay protocols.Time, err e
 	}
 	cell = s.cell()
 	cell.AwaitsLeader = false
-	stepper, err := run.NewStepper(cell, s.Trial, s.Probed, nil, nil)
+	stepper, err := run.NewStepper(cell, s.Trial, nil, nil)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -49,7 +49,7 @@ func (s *Setup) withActionsOnTime() (cell *run.Cell, delay protocols.Time, err e
 // delayOf simulates the start of the trial in a cell, and returns by how much it is postponed.
 func (s *Setup) delayOf(cell *run.Cell) (protocols.Time, error) {
 	const step = protocols.Time(100 * time.Millisecond)
-	stepper, err := run.NewStepper(cell, s.Trial, s.Probed, nil, nil)
+	stepper, err := run.NewStepper(cell, s.Trial, nil, nil)
 	violation := ""
 	for until := step; err == nil; until += step {
 		if delay, waits := stepper.Postponed(); !waits || violation != "" {

@@ -24,7 +24,7 @@ type Setup struct {
 	System   string            `json:"system"`
 	Seed     uint64            `json:"seed"`
 	Trial    int               `json:"trial"`
-	Probed   bool              `json:"probed"`
+	Probed   bool              `json:"probed"`         // false switches the probes of the Settings off
 	Settings settings.Settings `json:"settings"`       // same format as in a manifest
 	Basic    bool              `json:"basic,omitzero"` // see run.Cell.Basic
 
@@ -41,14 +41,18 @@ type Setup struct {
 }
 
 // Of returns the Setup of one trial of a cell.
-func Of(cell *run.Cell, trial int, probed bool) Setup {
-	return Setup{System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed, Settings: cell.Settings,
+func Of(cell *run.Cell, trial int) Setup {
+	return Setup{System: cell.System, Seed: cell.Seed, Trial: trial, Probed: cell.Settings.Probe.Interval > 0, Settings: cell.Settings,
 		Basic: cell.Basic, AwaitsLeader: cell.AwaitsLeader && !cell.Basic, Chance: run.ChanceOf(cell), ExactSeed: cell.Seed}
 }
 
 func (s *Setup) cell() *run.Cell {
-	return &run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: s.Settings,
+	c := &run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: s.Settings,
 		Basic: s.Basic, AwaitsLeader: s.AwaitsLeader, Chance: &s.Chance}
+	if !s.Probed {
+		c.Settings.Probe = settings.Probe{}
+	}
+	return c
 }
 
 // A World is a trial in progress.
@@ -90,7 +94,7 @@ func Open(s *Setup) (*World, error) {
 	if catalog.Of(s.System).Protocol == "zab" {
 		w.poll = &poll{map[vote]episode.Ballot{}, map[protocols.NodeID]vote{}, x.Cluster.Shuffle}
 	}
-	w.stepper, err = run.NewStepper(cell, s.Trial, s.Probed, w.onEvent, w.onLog)
+	w.stepper, err = run.NewStepper(cell, s.Trial, w.onEvent, w.onLog)
 	return w, err
 }
 

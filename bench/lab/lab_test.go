@@ -65,7 +65,7 @@ type step struct {
 
 func open(t *testing.T, cell *run.Cell) *lab.World {
 	t.Helper()
-	return openSetup(t, lab.Of(cell, 0, false))
+	return openSetup(t, lab.Of(cell, 0))
 }
 
 // openSetup opens a trial as the page does, with a Setup that has passed through JSON.
@@ -100,7 +100,7 @@ func runUntil(t *testing.T, w *lab.World, until float64) (s step) {
 
 func TestAWorldHasTheSameEventsAsReplay(t *testing.T) {
 	for _, cell := range cells(t) {
-		_, checksum, violation, err := run.Replay(&cell, 0, false, nil)
+		_, checksum, violation, err := run.Replay(&cell, 0, nil)
 		if err != nil || violation != nil {
 			t.Fatalf("Replay gives the error %v and the violation %v, want neither", err, violation)
 		}
@@ -141,12 +141,12 @@ func TestRunRejectsAnEarlierTime(t *testing.T) {
 }
 
 func TestOpenRejectsAnInvalidSetup(t *testing.T) {
-	s := lab.Of(&cells(t)[0], 0, false)
+	s := lab.Of(&cells(t)[0], 0)
 	s.Settings.Cluster.Voters = 0
 	if _, err := lab.Open(&s); err == nil || !strings.Contains(err.Error(), "0 voters") {
 		t.Errorf("error of Open without voters = %v, want one with \"0 voters\"", err)
 	}
-	s = lab.Of(&cells(t)[1], 0, false)
+	s = lab.Of(&cells(t)[1], 0)
 	s.Settings.Requests = []settings.Request{{Read: "lease"}}
 	if _, err := lab.Open(&s); err == nil || !strings.Contains(err.Error(), "request[0].read") {
 		t.Errorf("error of Open with an invalid read mode = %v, want one that names request[0].read", err)

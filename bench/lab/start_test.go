@@ -36,7 +36,7 @@ func TestAPostponedTrialIsTheMeasuredOneWithAnySteps(t *testing.T) {
 		"network.delay = '5ms'", "observe = '1s'\nworkload = {clients = 2, rate = 20}"} {
 		for _, cell := range lateCells(t, keys) {
 			var end float64
-			_, want, _, err := run.Replay(&cell, 0, false, func(e *trace.Event) { end = max(end, float64(e.At)/1e6) })
+			_, want, _, err := run.Replay(&cell, 0, func(e *trace.Event) { end = max(end, float64(e.At)/1e6) })
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -58,7 +58,7 @@ func TestAPostponedTrialIsTheMeasuredOneWithAnySteps(t *testing.T) {
 
 func TestAnActionInAPostponedTrialOccursAtItsTime(t *testing.T) {
 	for _, at := range []protocols.Time{500e6, 1500e6, 2900e6, 9000e6} {
-		s := lab.Of(&lateCells(t, "")[0], 0, false)
+		s := lab.Of(&lateCells(t, "")[0], 0)
 		isolate := settings.FaultSpec{At: random.Always(at), Kind: fault.Isolate, Target: fault.Target{Who: fault.Fixed, Node: 1}}
 		s.Settings.Faults = append(s.Settings.Faults, isolate)
 		s.AddedFaults = 1
@@ -90,7 +90,7 @@ func TestAnActionKeepsThePastOfATrialWithDrawnPhases(t *testing.T) {
 				t.Fatalf("%s draws only %+v", &cell, got)
 			}
 			for _, atMS := range []float64{700, 1500, 2500} {
-				s := lab.Of(&cell, 0, true)
+				s := lab.Of(&cell, 0)
 				want := runUntil(t, openSetup(t, s), atMS-0.001).Checksum
 				isolate := settings.FaultSpec{At: random.Always(protocols.Time(atMS * 1e6)), Kind: fault.Isolate, Target: fault.Target{Who: fault.Fixed, Node: 1}}
 				s.Settings.Faults, s.AddedFaults = append(slices.Clip(s.Settings.Faults), isolate), 1
@@ -108,7 +108,7 @@ func TestAnActionKeepsThePastOfATrialWithDrawnPhases(t *testing.T) {
 
 func TestALargeSeedSurvivesJavaScript(t *testing.T) {
 	cell := lateCells(t, "seed = 9007199254740993")[0]
-	s := lab.Of(&cell, 0, false)
+	s := lab.Of(&cell, 0)
 	s.Seed = uint64(float64(s.Seed))
 	if _, err := lab.Open(&s); err != nil || s.Seed != cell.Seed {
 		t.Errorf("seed %d, error %v; want the seed %d", s.Seed, err, cell.Seed)

@@ -135,7 +135,7 @@ func (c *Cell) String() string {
 }
 
 // ReplayCommand returns the command line that replays a simulated trial.
-func (c *Cell) ReplayCommand(trial int, probed bool) string {
+func (c *Cell) ReplayCommand(trial int) string {
 	s := fmt.Sprintf("%s replay %s --system %s", registry.Command(), escape.ShellPath(c.File), c.System)
 	if c.Case != "" {
 		s += " --case " + c.Case
@@ -148,21 +148,7 @@ func (c *Cell) ReplayCommand(trial int, probed bool) string {
 			s += " --set " + escape.Shell(x.Key+"="+x.Value)
 		}
 	}
-	s += fmt.Sprintf(" --seed %d --trial %d", c.Seed, trial)
-	if probed {
-		s += " --probed"
-	}
-	return s
+	return s + fmt.Sprintf(" --seed %d --trial %d", c.Seed, trial)
 }
 
-// Passes returns one element for each pass, that is, for each time that a trial runs. The element is true if
-// the pass has probes.
-//
-// Probes add load, which changes the elections. A simulated trial that ends with its first new leader therefore has two passes
-// with the same seed, of which the first has no probes. All other trials have one pass, because they measure what clients see.
-func (c *Cell) Passes() []bool {
-	if c.Mode != Live && settings.RunsTwice(&c.Settings) {
-		return []bool{false, true}
-	}
-	return []bool{c.Settings.Probe.Interval > 0} // workload clients do not count as probes
-}
+func (c *Cell) hasProbes() bool { return c.Settings.Probe.Interval > 0 }

@@ -30,6 +30,8 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 		Observe:        s.Observe.Time(),
 		Timeout:        Time(timeout),
 		AwaitsRecovery: s.AwaitRecovery && s.Observe == 0,
+		HasWriters:     settings.HasWriters(s),
+		WriteLatency:   Time(settings.WriteLatency(s)),
 		ProbeInterval:  s.Probe.Interval.Time(),
 		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial
 		HasFaults:      len(s.Faults) > 0,
@@ -40,6 +42,7 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 		LacksQuorum:    !startsWith(s, c.quorums()),
 	}
 	cfg.MayHidePreVotes = !catalog.BuiltIn(c.System) && settings.IsTrue(s.Raft.PreVote)
+	cfg.HidesElections = s.Declared != nil
 	cfg.MessageTypes = c.messageTypes()
 	for _, r := range initialRegisters(s) {
 		cfg.FirstTerm = max(cfg.FirstTerm, r[0])

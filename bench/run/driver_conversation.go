@@ -21,14 +21,14 @@ func (s *System) Conversations() []string {
 // A conversationWorker plays a scripted conversation. Cell.Case is the name of the conversation.
 type conversationWorker struct{ cell *Cell }
 
-func (w conversationWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w conversationWorker) runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	played, wrong := conversation.Play(w.cell.System, w.cell.Case)
-	row = w.cell.newRow(trial, probed)
+	row = w.cell.newRow(trial)
 	row.Rounds, row.SplitRounds, row.Votes = results.Number(played.Rounds), results.Number(played.SplitRounds), results.Number(played.Votes)
 	row.SplitVotes, row.RefusedRounds = results.Number(played.SplitVotes), results.Number(played.SplitRounds-played.SplitVotes)
 	if wrong != "" {
 		row.Outcome = results.Violated
-		violation = &Violation{w.cell, trial, probed, wrong}
+		violation = &Violation{w.cell, trial, wrong}
 	}
 	return row, 0, violation, nil
 }

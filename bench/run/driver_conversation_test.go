@@ -27,7 +27,7 @@ func TestEachConversationProducesOneRow(t *testing.T) {
 		t.Error("etcd has conversations")
 	}
 	w := conversationWorker{&Cell{Mode: Conversation, System: "raft", Case: "nothing"}}
-	if row, _, violation, _ := w.runPass(0, false); row.Outcome != results.Violated || violation == nil {
+	if row, _, violation, _ := w.runTrial(0); row.Outcome != results.Violated || violation == nil {
 		t.Errorf("what is not there goes as written: %+v, %v", row, violation)
 	}
 }

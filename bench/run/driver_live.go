@@ -192,14 +192,14 @@ func (w *liveWorker) close() error {
 	return errors.Join(errs...)
 }
 
-func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *liveWorker) runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	w.firstLeader = w.cell.naturalLeader()
 	if !w.warm[w.cell] && w.cell.needsWarmupTrial() {
 		w.warm[w.cell] = true
-		err = w.runUnmeasured(w.cell.warmupTrial(), -1, probed)
+		err = w.runUnmeasured(w.cell.warmupTrial(), -1)
 	}
 	if err == nil {
-		row, err = w.runOnce(trial, probed)
+		row, err = w.runOnce(trial)
 	}
 	return row, 0, w.takeViolation(&row, trial), w.withRemedy(cmp.Or(w.relayFailure(), err))
 }
@@ -238,7 +238,7 @@ func (w *liveWorker) prepare(trial int) error {
 const settlePoll = Time(100 * time.Millisecond)
 
 // runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations.
-func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err error) {
+func (w *liveWorker) runOnce(trial int) (row results.Trial, err error) {
 	if err := w.prepare(trial); err != nil {
 		return row, err
 	}
@@ -247,7 +247,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err err
 	stopWatching := w.watchMachine()
 	stopRecording := w.recordPackets()
 	defer stopRecording()
-	h.prepare(w.servers, trial, probed, w.servers.Now())
+	h.prepare(w.servers, trial, w.servers.Now())
 	h.record = &safety.Record{Trial: trial, Begin: h.base}
 	defer func() { w.reportRecord(err) }()
 	if err := cmp.Or(h.run(w.ctx), w.relayFailure()); err != nil {

@@ -42,7 +42,7 @@ func (w *liveWorker) placeZabLeader(trial int) error {
 // installLeader makes a server the leader of a Zab ensemble that is ready.
 func (w *liveWorker) installLeader(want NodeID) error {
 	if w.handler.sys == nil { // no trial has run on these servers
-		w.handler.prepare(w.servers, -1, true, w.servers.Now())
+		w.handler.prepare(w.servers, -1, w.servers.Now())
 	}
 	for try := 0; w.ctx.Err() == nil; try++ {
 		var leader NodeID

@@ -18,7 +18,7 @@ func TestLiveTrialsBeginWithTheChosenLeader(t *testing.T) {
 	s.Zab.FirstLeader = fault.Servers(1)
 	w, _ := bootWorker(t, c)
 	for trial := range 2 { // each trial deposes server 1
-		row, _, violation, err := w.runPass(trial, true)
+		row, _, violation, err := w.runTrial(trial)
 		if err != nil || violation != nil || row.Roles == "" || row.Roles[0] != '1' {
 			t.Fatalf("trial %d has the roles %q: %v, %v", trial, row.Roles, err, violation)
 		}
@@ -37,7 +37,7 @@ func TestLiveRaftSystemsTransferToThePlacedLeader(t *testing.T) {
 			w, _ := bootWorker(t, c)
 			for trial, want := range []NodeID{1, 2} {
 				s.Cluster.Leader = fault.Servers(want)
-				if row, _, violation, err := w.runPass(trial, true); err != nil || violation != nil || NodeID(row.Leader) != want {
+				if row, _, violation, err := w.runTrial(trial); err != nil || violation != nil || NodeID(row.Leader) != want {
 					t.Errorf("server %v leads, want %d: %v, %v", row.Leader, want, err, violation)
 				}
 			}

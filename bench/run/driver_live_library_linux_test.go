@@ -108,7 +108,7 @@ func TestASpareGetsThePreloadedStateFromTheLeader(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer booted.close()
-			if row, _, _, err := booted.runPass(0, false); err != nil || row.Members != 4 {
+			if row, _, _, err := booted.runTrial(0); err != nil || row.Members != 4 {
 				t.Fatalf("the trial ends with %v voters and the error %v, want 4 voters", row.Members, err)
 			}
 			w, ok := booted.(*liveWorker)

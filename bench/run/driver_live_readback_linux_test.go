@@ -74,7 +74,7 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 	c := liveCell("zookeeper", 1000*ms)
 	c.Loopback, c.Settings.Cluster.Observers = true, 1
 	w, p := bootWorker(t, c)
-	if _, _, _, err := w.runPass(0, false); !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "minNotificationInterval 100 instead of 200") {
+	if _, _, _, err := w.runTrial(0); !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "minNotificationInterval 100 instead of 200") {
 		t.Errorf("the trial ends with %v", err)
 	}
 	c.Settings.Zab.JVM = []string{flag}

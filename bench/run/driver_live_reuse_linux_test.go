@@ -102,7 +102,7 @@ func TestZooKeeperLogsAnEntryOfTheNewEpochWithoutClients(t *testing.T) {
 	w := booted.(*zookeeperWorker)
 	var before zookeeper.Comparison
 	for trial := range 2 {
-		if _, _, _, err := w.runPass(trial, false); err != nil || w.isSpent() {
+		if _, _, _, err := w.runTrial(trial); err != nil || w.isSpent() {
 			t.Fatalf("trial %d: the cluster is spent: %t, error: %v", trial, w.isSpent(), err)
 		}
 		if trial > 0 && w.logs.last.Transactions <= before.Transactions {

@@ -53,7 +53,7 @@ func (w *liveWorker) checkHistory() safety.Result {
 	if result.Violation == nil {
 		return result
 	}
-	v := &Violation{Cell: w.cell, Probed: h.probed, What: result.Violation.Format(h.base, w.names())}
+	v := &Violation{Cell: w.cell, What: result.Violation.Format(h.base, w.names())}
 	if !v.IsMeasured() {
 		h.record.Failure, h.record.Violation = v.What, result.Violation
 	}
@@ -88,7 +88,7 @@ func (w *liveWorker) checkLogs(row *results.Trial) error {
 		row.WritesLost = results.Number(found.lost)
 	}
 	if found.what != "" {
-		v := &Violation{Cell: w.cell, Probed: h.probed, What: found.what}
+		v := &Violation{Cell: w.cell, What: found.what}
 		if !v.IsMeasured() {
 			found.addTo(h.record)
 		}

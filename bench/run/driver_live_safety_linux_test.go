@@ -49,7 +49,7 @@ func restartCell() *Cell {
 func runUnwarmed(t *testing.T, w *liveWorker) (results.Trial, *Violation) {
 	t.Helper()
 	w.warm[w.cell] = true
-	row, _, violation, err := w.runPass(0, w.cell.Settings.Probe.Interval > 0)
+	row, _, violation, err := w.runTrial(0)
 	if err != nil {
 		t.Fatal(err)
 	}

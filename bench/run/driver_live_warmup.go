@@ -14,13 +14,13 @@ func (w *liveWorker) warmUp() error {
 	s.Faults = nil
 	s.Observe, s.Limit = d, s.Limit+d
 	s.Workload.Reads = 0.5
-	return w.runUnmeasured(&warmup, -2, false)
+	return w.runUnmeasured(&warmup, -2)
 }
 
 // runUnmeasured runs a trial of a variant of the worker's cell.
-func (w *liveWorker) runUnmeasured(variant *Cell, trial int, probed bool) error {
+func (w *liveWorker) runUnmeasured(variant *Cell, trial int) error {
 	defer w.switchCell(w.cell)
 	w.switchCell(variant)
-	_, err := w.runOnce(trial, probed)
+	_, err := w.runOnce(trial)
 	return err
 }

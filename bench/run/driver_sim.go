@@ -166,9 +166,9 @@ func (w *simWorker[M]) clientRows(row *results.Trial) TrialResult {
 	return rows
 }
 
-func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *simWorker[M]) runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	what, err := w.simulate(trial, probed)
+	what, err := w.simulate(trial)
 	if err != nil || w.guard.ctx.Err() != nil { // the row of a stopped trial is not used
 		return row, 0, nil, err
 	}
@@ -180,7 +180,7 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	}
 	if what != "" {
 		measured.Outcome = results.Violated
-		violation = &Violation{h.cell, trial, probed, what}
+		violation = &Violation{h.cell, trial, what}
 	}
 	h.config.Counters.Report(measured, what != "" || !h.isDone())
 	return measured.Encode(), w.checksum(), violation, nil
@@ -188,9 +188,9 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 
 // simulate runs a trial, and describes the panic of a replica. If the checks have forgotten a record too early, the
 // same trial runs again with wider margins.
-func (w *simWorker[M]) simulate(trial int, probed bool) (panicked string, err error) {
+func (w *simWorker[M]) simulate(trial int) (panicked string, err error) {
 	for {
-		if err := w.begin(trial, probed); err != nil {
+		if err := w.begin(trial); err != nil {
 			return "", err
 		}
 		panicked, err = panics.Catch(w.handler.cell.System, func() error { return w.handler.run(w.guard.ctx) })
@@ -221,7 +221,7 @@ func checkMargins(s *settings.Settings) check.Margins {
 }
 
 // begin resets the cluster and the handler for a trial.
-func (w *simWorker[M]) begin(trial int, probed bool) error {
+func (w *simWorker[M]) begin(trial int) error {
 	h := &w.handler
 	if w.epochs != nil { // the server with a later epoch wins the first election
 		clear(w.epochs)
@@ -238,7 +238,7 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	h.phases = w.chance.drawPhases(h.cell, trial)
 	boot, base := h.phases.starts(h.cell)
 	w.cluster.BootAt(boot)
-	h.prepare(w.cluster, trial, probed, base)
+	h.prepare(w.cluster, trial, base)
 	faults := clockFaults(&h.cell.Settings)
 	if placed := h.gate.placer.want; placed != protocols.None && w.epochs != nil {
 		faults = append(faults, instantLinks(&h.cell.Settings, placed)...)

@@ -21,13 +21,13 @@ func (w *simWorker[M]) events() uint64 {
 // benchmarkTrials measures whole trials, with all invariants checked. A trial consists of boot, warm-up,
 // fault and election. An event is counted when the simulator takes it from the queue and passes it to a
 // handler.
-func benchmarkTrials(b *testing.B, system string, probed bool) {
+func benchmarkTrials(b *testing.B, system string) {
 	w := openSimWorker(b, failoverCell(system, fault.PowerOff, 1))
 	var events uint64
 	trial := 0
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, _, violation, err := w.runPass(trial, probed); err != nil || violation != nil {
+		if _, _, violation, err := w.runTrial(trial); err != nil || violation != nil {
 			b.Fatalf("trial %d: error %v, violation %v, want neither", trial, err, violation)
 		}
 		events += w.(eventCounter).events()
@@ -52,7 +52,7 @@ func BenchmarkAgainstEtcd(b *testing.B) {
 	turn := func(w worker, round, trials int) (each time.Duration) {
 		start := time.Now()
 		for i := range trials {
-			if _, _, violation, err := w.runPass(round*trials+i, false); err != nil || violation != nil {
+			if _, _, violation, err := w.runTrial(round*trials + i); err != nil || violation != nil {
 				b.Fatalf("trial %d: error %v, violation %v, want neither", round*trials+i, err, violation)
 			}
 		}

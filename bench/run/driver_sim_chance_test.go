@@ -70,11 +70,11 @@ func TestAStepperShowsATrialWhosePhaseIsDrawn(t *testing.T) {
 	for _, keys := range []string{"", "warmup = '1s'"} {
 		cell := &loadFaults(t, "zab", 1, matched+keys, `{at = "2s", kind = "crash", target = "leader", for = "1s"}`).Cells[0]
 		var end run.Time
-		_, want, _, err := run.Replay(cell, 0, true, func(e *trace.Event) { end = e.At })
+		_, want, _, err := run.Replay(cell, 0, func(e *trace.Event) { end = e.At })
 		if err != nil {
 			t.Fatal(err)
 		}
-		stepper, err := run.NewStepper(cell, 0, true, nil, nil)
+		stepper, err := run.NewStepper(cell, 0, nil, nil)
 		isSame := false
 		for now := run.Time(0); err == nil && !isSame && now < end+100_000_000; now += 50_000 {
 			_, err = stepper.Run(now)

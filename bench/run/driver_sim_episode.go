@@ -11,20 +11,20 @@ import (
 
 // ReplayEpisode runs one trial of a simulated cell, and returns its row and the episode of a quantity, with its waits. The
 // episode is nil if the trial has none.
-func ReplayEpisode(cell *Cell, trial int, probed bool, q episode.Quantity) (row results.Trial, e *episode.Episode, err error) {
+func ReplayEpisode(cell *Cell, trial int, q episode.Quantity) (row results.Trial, e *episode.Episode, err error) {
 	defer panics.Recover(&err)
 	w, err := openRecorder(cell, nil)
 	if err != nil {
 		return row, nil, err
 	}
 	defer w.close()
-	return w.replayEpisode(trial, probed, q)
+	return w.replayEpisode(trial, q)
 }
 
 // replayEpisode runs the trial twice. The first run finds the episode, so the second one can forget most waits.
-func (w *simWorker[M]) replayEpisode(trial int, probed bool, q episode.Quantity) (results.Trial, *episode.Episode, error) {
+func (w *simWorker[M]) replayEpisode(trial int, q episode.Quantity) (results.Trial, *episode.Episode, error) {
 	w.handler.chronicle = &chronicle{}
-	row, _, _, err := w.runPass(trial, probed)
+	row, _, _, err := w.runTrial(trial)
 	if err != nil {
 		return row, nil, err
 	}
@@ -44,7 +44,7 @@ func (w *simWorker[M]) replayEpisode(trial int, probed bool, q episode.Quantity)
 		}
 		e.Waits = append(e.Waits, x)
 	})
-	_, _, _, err = w.runPass(trial, probed)
+	_, _, _, err = w.runTrial(trial)
 	w.runFurther(recordTail) // messages that are under way may arrive, and a stale server may catch up
 	forget()
 	e.Shorten(toldEvents)

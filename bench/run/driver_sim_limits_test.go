@@ -52,7 +52,7 @@ func TestATrialCanBeInterruptedBeforeItsFirstFault(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, _, _, err := w.runPass(0, true); !errors.Is(err, context.Canceled) {
+		if _, _, _, err := w.runTrial(0); !errors.Is(err, context.Canceled) {
 			t.Errorf("%s reached its fault: %v", name, err)
 		}
 	}

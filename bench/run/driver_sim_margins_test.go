@@ -40,7 +40,7 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 			run := func(m check.Margins) (rows string, repeated bool) {
 				w := openSimWorker(t, cell)
 				*marginsOf(w) = m
-				row, checksum, violation, err := w.runPass(0, true)
+				row, checksum, violation, err := w.runTrial(0)
 				if err != nil || violation != nil {
 					t.Fatalf("%s, %v, margins %+v: error %v, violation %v, want neither", system, kind, m, err, violation)
 				}
@@ -76,7 +76,7 @@ func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
 					w := openSimWorker(t, faultyLoad(system, c.kind, seconds*1000*ms, c.down))
 					m := marginsOf(w)
 					m.Behind, m.Ahead = 1024, 8192 // both trials must be longer than the margins
-					if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+					if _, _, violation, err := w.runTrial(0); err != nil || violation != nil {
 						t.Fatalf("%s, %v: the trial has error %v, violation %v, want neither", system, c.kind, err, violation)
 					}
 					defer runtime.KeepAlive(w)
@@ -106,7 +106,7 @@ func TestEtcdWithoutFaultsNeedsConstantMemory(t *testing.T) {
 			cell := loadedCell("etcd", seconds*1000*ms)
 			cell.Settings.Workload.Keys = 20
 			before, w := reachable(), openSimWorker(t, cell)
-			if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+			if _, _, violation, err := w.runTrial(0); err != nil || violation != nil {
 				t.Fatalf("trial of %d s: error %v, violation %v, want neither", seconds, err, violation)
 			}
 			defer runtime.KeepAlive(w)
@@ -133,7 +133,7 @@ func TestDroppedEntriesOfEtcdDoNotChangeResults(t *testing.T) {
 			h := w.(steppable).trialHandler()
 			h.configure(cell, h.config.System)
 			for trial := range 3 {
-				row, checksum, violation, err := w.runPass(trial, false)
+				row, checksum, violation, err := w.runTrial(trial)
 				if err != nil || violation != nil {
 					t.Fatalf("channel %q, trial %d: error %v, violation %v, want neither", channel, trial, err, violation)
 				}

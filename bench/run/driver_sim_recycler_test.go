@@ -34,8 +34,8 @@ func TestEarlierTrialsDoNotAffectATrial(t *testing.T) {
 		s.Cluster.Observers, s.Cluster.SnapshotEntries, s.Faults[0].For = 1, 10, 100*ms
 		used := openSimWorker(t, cell)
 		for trial := range 40 {
-			_, got, violation, err := used.runPass(trial, trial%3 > 0)
-			_, want, _, _ := openSimWorker(t, cell).runPass(trial, trial%3 > 0)
+			_, got, violation, err := used.runTrial(trial, trial%3 > 0)
+			_, want, _, _ := openSimWorker(t, cell).runTrial(trial, trial%3 > 0)
 			if got != want || violation != nil || err != nil {
 				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, violation, err)
 			}
@@ -57,8 +57,8 @@ func checkResetClearsState[M protocols.Message](t *testing.T, system string) {
 	cell := failoverCell(system, fault.Crash, 1)
 	fresh := openSimWorker(t, cell).(*simWorker[M])
 	used := openSimWorker(t, cell).(*simWorker[M])
-	used.runPass(0, true)
-	fresh.begin(1, false)
+	used.runTrial(0)
+	fresh.begin(1)
 	fresh.cluster.Run(&fresh.handler, 0) // only boots the replicas
 	for id := 1; id <= cell.Settings.Cluster.Servers(); id++ {
 		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
@@ -92,11 +92,11 @@ func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 				const trials, runs = 10, 50
 				allocations := testing.AllocsPerRun(runs, func() { // AllocsPerRun runs once before it counts
 					for trial := range trials {
-						w.runPass(trial, probed)
+						w.runTrial(trial)
 					}
 				})
 				if allocations > trials {
-					t.Errorf("%s, probed %t: %v allocations in %d trials", system, probed, allocations, trials)
+					t.Errorf("%s, probed %t: %v allocations in %d trials", system, allocations, trials)
 				}
 			}
 		}

@@ -11,14 +11,14 @@ import (
 )
 
 // Replay runs one trial of a simulated cell and passes every event to emit.
-func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func Replay(cell *Cell, trial int, emit func(*trace.Event)) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	defer panics.Recover(&err)
 	w, err := openRecorder(cell, emit)
 	if err != nil {
 		return row, 0, nil, err
 	}
 	defer w.close()
-	return w.runPass(trial, probed)
+	return w.runTrial(trial)
 }
 
 // recordTail is how long Record continues after the trial has ended. In this time the other servers learn of
@@ -27,17 +27,17 @@ const recordTail = Time(1_000_000_000)
 
 // Record runs one trial of a simulated cell and returns its trace. The trace marks the phases of the measured
 // election. Recording continues for one second after the end of the trial.
-func Record(cell *Cell, trial int, probed bool) (_ *trace.Trace, _ *Violation, err error) {
+func Record(cell *Cell, trial int) (_ *trace.Trace, _ *Violation, err error) {
 	defer panics.Recover(&err)
 	s := &cell.Settings
-	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
+	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: cell.hasProbes(),
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers + s.Cluster.Spare}}
 	w, err := openRecorder(cell, t.Add)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer w.close()
-	_, _, violation, err := w.runPass(trial, probed)
+	_, _, violation, err := w.runTrial(trial)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -51,7 +51,7 @@ type recorder interface {
 	// runFurther continues the simulation for the duration d after the trial. It returns the name of the
 	// protocol and the trace marks for the phases of the election.
 	runFurther(d Time) (protocol string, marks []trace.Mark)
-	replayEpisode(trial int, probed bool, q episode.Quantity) (results.Trial, *episode.Episode, error)
+	replayEpisode(trial int, q episode.Quantity) (results.Trial, *episode.Episode, error)
 }
 
 // openRecorder opens a worker that passes every event of its trials to emit.

@@ -15,12 +15,12 @@ func TestARecordedTraceMatchesTheTrial(t *testing.T) {
 		cell := failoverCell(system, fault.Crash, 5)
 		for trial := range 5 {
 			emitted := 0
-			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { emitted++ })
+			row, checksum, violation, err := Replay(cell, trial, func(e *trace.Event) { emitted++ })
 			if err != nil || violation != nil {
 				t.Fatalf("replay of trial %d: error %v, violation %v, want neither", trial, err, violation)
 			}
-			_, untraced, _, _ := Replay(cell, trial, false, nil)
-			x, violation, err := Record(cell, trial, false)
+			_, untraced, _, _ := Replay(cell, trial, nil)
+			x, violation, err := Record(cell, trial)
 			if err != nil || violation != nil {
 				t.Fatalf("recording of trial %d: error %v, violation %v, want neither", trial, err, violation)
 			}

@@ -17,7 +17,7 @@ type Stepper struct {
 }
 
 type steppable interface {
-	begin(trial int, probed bool) error
+	begin(trial int) error
 	trialHandler() *trialHandler
 	checksum() uint64
 	nextWake(node NodeID) Time
@@ -27,7 +27,7 @@ type steppable interface {
 //
 // The Stepper calls onLog when a server starts or writes to its log. The server's log is cut after the entry
 // with the given ID, and the given entries are appended.
-func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry)) (*Stepper, error) {
+func NewStepper(cell *Cell, trial int, emit func(*trace.Event), onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry)) (*Stepper, error) {
 	w, err := openRecorder(cell, emit)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onL
 	}
 	h := x.trialHandler()
 	h.onLog = onLog
-	err = x.begin(trial, probed)
+	err = x.begin(trial)
 	return &Stepper{x, &resumableTrial{trialHandler: h, pollAt: h.base}}, err
 }
 

@@ -44,8 +44,8 @@ func (f *figure16Setup) reset(voters, servers int, seed uint64, trial int) {
 	f.withheld, f.committed, f.ended, f.seq, f.retryAt = make([]bool, servers+1), f.lagging == 0, false, 0, 0
 }
 
-// figure16Retry is the time after which a figure16Setup repeats its write. The constant pollInterval is the
-// time between two checks while a trial waits, for example for a leader.
+// figure16Retry is the time after which a figure16Setup first repeats its write. It doubles, because a write can take longer.
+// The constant pollInterval is the time between two checks while a trial waits, for example for a leader.
 const (
 	figure16Retry = Time(100_000_000)
 	pollInterval  = Time(10_000_000)
@@ -63,7 +63,7 @@ func (f *figure16Setup) wake(now Time, h *trialHandler) Time {
 	if now < f.retryAt || len(leader) == 0 {
 		return now + pollInterval
 	}
-	f.retryAt = now + figure16Retry
+	f.retryAt = now + figure16Retry<<min(f.seq, 20)
 	f.seq++
 	clear(f.withheld)
 	left := f.lagging

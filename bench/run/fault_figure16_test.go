@@ -37,7 +37,7 @@ func beginSteppedTrial[M protocols.Message](t *testing.T, cell *Cell, trial int)
 	t.Helper()
 	s := openSimWorker(t, cell).(*simWorker[M])
 	s.cluster.Reset(cell.Seed, trial)
-	s.handler.prepare(s.cluster, trial, false, 0)
+	s.handler.prepare(s.cluster, trial, 0)
 	return steppedTrial{&s.handler, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.handler, until) }}
 }
 

@@ -32,6 +32,7 @@ func (h *trialHandler) injectDue(due Time) (atOnce bool) {
 		if e.Kind.Has(fault.Changes) && !h.operator.begin(now, &h.cell.Settings.Faults[e.Owner], e.Nodes[0]) {
 			continue
 		}
+		h.beginProbes(now)
 		leader := h.meters.BeforeFault(&e)
 		faults := h.schedule.State.Apply(&e, h.sys)
 		h.meters.OnFault(now, &e)
@@ -44,7 +45,7 @@ func (h *trialHandler) injectDue(due Time) (atOnce bool) {
 				h.noteFault(now, f, leader)
 			}
 		}
-		if e.Fail && !e.Private && !h.probed && leader != protocols.None {
+		if e.Fail && !e.Private && !h.cell.hasProbes() && leader != protocols.None {
 			h.sendProbe(h.awaitFaults(now), leader) // a disk fails only when it is used
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func cutTimes(t *testing.T, trial int, faults ...string) map[string]time.Duration {
 	t.Helper()
 	cell, cuts := &loadFaults(t, "raft", 1, shortTimeouts+`observe = "3s"`, faults...).Cells[0], map[string]time.Duration{}
-	_, _, _, err := run.Replay(cell, trial, false, func(e *trace.Event) {
+	_, _, _, err := run.Replay(cell, trial, func(e *trace.Event) {
 		if rest, ok := strings.CutPrefix(e.Text, "cut "); ok && e.Kind == trace.Fault {
 			from, to, _ := strings.Cut(strings.NewReplacer("[", "", "]", "").Replace(rest), "->")
 			for _, id := range strings.Fields(to) {

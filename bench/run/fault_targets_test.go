@@ -17,7 +17,7 @@ func serversHit(t *testing.T, trial int, kindsAndTargets ...string) (hit []run.N
 		faults = append(faults, fmt.Sprintf(`{at = "2s", kind = %q, target = %q, for = "1s"}`, pair[0], pair[1]))
 	}
 	cell := &loadFaults(t, "raft", 10, shortTimeouts, faults...).Cells[0]
-	if _, _, _, err := run.Replay(cell, trial, false, func(e *trace.Event) {
+	if _, _, _, err := run.Replay(cell, trial, func(e *trace.Event) {
 		if e.Kind == trace.Fault && e.At == 2e9 {
 			hit = append(hit, e.Fault.Nodes...)
 		}

@@ -93,7 +93,7 @@ func TestAWorkloadCanCountFromTheFault(t *testing.T) {
 func TestATraceHasTheChangesOfTheMembers(t *testing.T) {
 	cell := &loadFaults(t, "raft", 1, "conditions = 'given'", change("remove", "node:2", "")).Cells[0]
 	var faults []string
-	_, _, _, err := run.Replay(cell, 0, false, func(e *trace.Event) {
+	_, _, _, err := run.Replay(cell, 0, func(e *trace.Event) {
 		if e.Kind == trace.Fault {
 			faults = append(faults, e.Text)
 		}

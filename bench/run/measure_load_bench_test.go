@@ -40,7 +40,7 @@ func BenchmarkLoad(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				row, _, violation, err := w.runPass(0, false)
+				row, _, violation, err := w.runTrial(0)
 				if err != nil || violation != nil || row.Outcome != results.OK || row.ReadsFailed+row.WritesFailed > 0 {
 					b.Fatalf("row = %+v (error %v, violation %v), want ok without failed operations", row, err, violation)
 				}
@@ -61,7 +61,7 @@ func BenchmarkOperation(b *testing.B) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		b.Run(system, func(b *testing.B) {
 			w := openSimWorker(b, loadedCell(system, settings.Duration(b.N)*ms/10))
-			if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+			if _, _, violation, err := w.runTrial(0); err != nil || violation != nil {
 				b.Fatalf("the trial has error %v, violation %v, want neither", err, violation)
 			}
 		})

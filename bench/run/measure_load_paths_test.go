@@ -37,7 +37,7 @@ func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	}
 	for _, trial := range append(before, 0) {
 		var violation *Violation
-		row, _, violation, err = w.runPass(trial, false)
+		row, _, violation, err = w.runTrial(trial)
 		if err != nil || violation != nil {
 			t.Fatalf("%s, trial %d: error %v, violation %v, want neither", cell.System, trial, err, violation)
 		}

@@ -159,7 +159,7 @@ func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 		cell.Settings.Warmup = 0
 		var c trialHandler
 		c.configure(cell, meter.System{Protocol: "raft"})
-		c.prepare(nil, 0, false, 0)
+		c.prepare(nil, 0, 0)
 		key := uint32(10)
 		c.meters.Load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.meters.Load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})

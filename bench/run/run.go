@@ -206,44 +206,34 @@ func (r *runner) work(system *System) (err error) {
 	return nil
 }
 
-// measure runs all passes of a trial on the worker w. The result is nil if the trial was stopped. An error ends the cell.
+// measure runs a trial on the worker w. The result is nil if the trial was stopped. An error ends the cell.
 func (r *runner) measure(w worker, trial int) (*TrialResult, error) {
-	result := &TrialResult{}
-	for _, probed := range r.cell.Passes() {
-		pass, violation, err := r.measurePass(w, trial, probed)
-		if r.ctx.Err() != nil {
-			return nil, nil // an interrupted trial has no row
-		}
-		if errors.Is(err, limit.ErrWork) {
-			r.stopAt(trial, err)
-			return nil, nil
-		}
-		if violation != nil {
-			result.Breaches = append(result.Breaches, violation)
-		}
-		if err != nil { // the driver failed, so add a row for the failure and end the cell
-			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
-			return result, fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
-		}
-		result.add(&pass)
-		if pass.Checksum != 0 {
-			result.Checksum = combineChecksums(result.Checksum, trial, probed, pass.Checksum)
-		}
+	result, err := r.resultOf(w, trial)
+	switch {
+	case r.ctx.Err() != nil: // an interrupted trial has no row
+		return nil, nil
+	case errors.Is(err, limit.ErrWork):
+		r.stopAt(trial, err)
+		return nil, nil
+	case err != nil: // the driver has failed
+		result.Rows = []results.Trial{r.cell.failedRow(trial)}
+		return &result, fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
 	}
-	return result, nil
+	return &result, nil
 }
 
-// measurePass returns the rows of one pass, and the checksum of its events.
-func (r *runner) measurePass(w worker, trial int, probed bool) (pass TrialResult, violation *Violation, err error) {
+func (r *runner) resultOf(w worker, trial int) (result TrialResult, err error) {
 	defer panics.Recover(&err)
-	row, checksum, violation, err := w.runPass(trial, probed)
-	if err != nil || r.ctx.Err() != nil {
-		return pass, violation, err
+	row, checksum, violation, err := w.runTrial(trial)
+	if err == nil && r.ctx.Err() == nil {
+		rows := []results.Trial{row} // the only copy on the heap, because a row has a kilobyte
+		result = w.clientRows(&rows[0])
+		result.Rows, result.Checksum = rows, r.cell.numberedChecksum(trial, checksum)
 	}
-	rows := []results.Trial{row} // the only copy on the heap, because a row has a kilobyte
-	pass = w.clientRows(&rows[0])
-	pass.Rows, pass.Checksum = rows, checksum
-	return pass, violation, nil
+	if violation != nil {
+		result.Breaches = []*Violation{violation}
+	}
+	return result, err
 }
 
 // stopAt records that a trial has too much work. The workers finish their trials and start no further ones.
@@ -293,21 +283,22 @@ func (r *runner) reportVisibility() {
 
 // A worker runs trials of one cell, one at a time. Each driver has its own implementation.
 type worker interface {
-	// runPass runs one pass of a trial. It returns the row and a checksum of the events. The checksum is 0 if
+	// runTrial returns the row and a checksum of the events. The checksum is 0 if
 	// the system computes none. An error means that the driver failed, and ends the cell.
-	runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
-	// clientRows returns the rows on the clients' operations in the last pass. The argument is the row that
-	// runPass returned.
+	runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error)
+	// clientRows returns the rows on the clients' operations in the last trial. The argument is the row that
+	// runTrial returned.
 	clientRows(row *results.Trial) TrialResult
 	close() error
 }
 
-// combineChecksums adds the checksum of one pass to sum. The result does not depend on the order of the
-// calls.
-func combineChecksums(sum uint64, trial int, probed bool, checksum uint64) uint64 {
-	n := 2 * trial
-	if probed {
-		n++
+// numberedChecksum returns a trial's term in the checksum of its cell, which then does not depend on the order of the trials.
+func (c *Cell) numberedChecksum(trial int, checksum uint64) uint64 {
+	switch {
+	case checksum == 0:
+		return 0
+	case c.hasProbes():
+		return random.TrialSeed(checksum, 2*trial+1)
 	}
-	return sum + random.TrialSeed(checksum, n)
+	return random.TrialSeed(checksum, 2*trial)
 }

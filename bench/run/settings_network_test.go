@@ -49,7 +49,7 @@ func TestAReplayNamesTheConfiguredValuesAtTheEndOfAFault(t *testing.T) {
 	s.Faults = append(s.Faults, settings.FaultSpec{At: random.Always(6_000_000_000), Kind: fault.Disk, Target: fault.Target{Who: fault.Fixed, Node: 3}, Fsync: new(random.Always(20_000_000)), For: 1000 * ms})
 	s.Faults[0].From, s.Faults[0].To = fault.Target{Who: fault.Fixed, Node: 1}, fault.Target{Who: fault.Fixed, Node: 2}
 	var texts []string
-	if _, _, _, err := Replay(cell, 0, false, func(e *trace.Event) {
+	if _, _, _, err := Replay(cell, 0, func(e *trace.Event) {
 		if e.Kind == trace.Fault {
 			texts = append(texts, e.Text)
 		}

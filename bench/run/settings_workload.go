@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"raftzab/bench/workload"
 	"raftzab/internal/fault"
@@ -82,4 +83,14 @@ func strictReadModes(s *settings.Settings) (modes []protocols.ReadMode) {
 		modes = append(modes, protocols.ReadSync)
 	}
 	return modes
+}
+
+// clientLead returns by how much the workload starts before the end of the warm-up. A fixed warm-up must also hold the first election.
+func (c *Cell) clientLead() Time {
+	s := &c.Settings
+	room := time.Duration(s.Warmup)
+	if _, timeout := settings.Timeout(s, c.facts().Protocol); c.Mode == Sim && !c.AwaitsLeader {
+		room -= 2 * timeout
+	}
+	return Time(max(settings.ClientLead, min(settings.TimeToSteadyLoad(s), room)))
 }

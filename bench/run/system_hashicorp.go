@@ -150,14 +150,14 @@ type hashicorpWorker struct {
 
 func (w *hashicorpWorker) close() error { return nil }
 
-func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *hashicorpWorker) runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
 	w.cfg.Trial = trial
 	w.guard.reset(&h.base)
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) (err error) {
 		defer panics.Recover(&err)
 		h.resetSequences()
-		h.prepare(sys, trial, probed, 0)
+		h.prepare(sys, trial, 0)
 		return h.run(w.guard.ctx)
 	})
 	if errors.Is(err, panics.ErrHarness) {
@@ -166,12 +166,12 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 		}
 		err = nil
 	}
-	row, violation = h.resultRow().Encode(), h.newReadViolation(trial, probed)
+	row, violation = h.resultRow().Encode(), h.newReadViolation(trial)
 	if errors.Is(err, hashicorp.ErrPanic) {
-		violation, err = &Violation{h.cell, trial, probed, err.Error()}, nil
+		violation, err = &Violation{h.cell, trial, err.Error()}, nil
 	}
 	if v := h.checks.Violation(); v != nil { // a later panic is only a consequence
-		violation = &Violation{h.cell, trial, probed, v.Error()}
+		violation = &Violation{h.cell, trial, v.Error()}
 	}
 	if violation != nil {
 		row.Outcome = results.Violated

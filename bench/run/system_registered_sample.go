@@ -41,7 +41,7 @@ func (r registered) checkEncoding(ctx context.Context, cell *Cell) error {
 		return err
 	}
 	for trial := 0; trial < sampleTrials && ctx.Err() == nil; trial++ {
-		w.runPass(trial, sample.Settings.Probe.Interval > 0) // any other failure is for the live trials to show
+		w.runTrial(trial) // any other failure is for the live trials to show
 	}
 	if found != nil {
 		return fmt.Errorf("%s cannot run live: %w", r.Name, found)

@@ -217,8 +217,8 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell, at pool.Plac
 	return w, err
 }
 
-func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
+func (w *zookeeperWorker) runTrial(trial int) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	row, checksum, violation, err = w.liveWorker.runTrial(trial)
 	if err == nil && trial >= 0 {
 		w.recordSteps()
 	}

@@ -116,7 +116,7 @@ func (w *zookeeperWorker) recheck(row *results.Trial) *Violation {
 		return nil
 	}
 	h := &w.handler
-	w.violation = &Violation{Probed: h.probed, What: found.what + "\n  " + loss.AtStop}
+	w.violation = &Violation{What: found.what + "\n  " + loss.AtStop}
 	v := w.takeViolation(row, max(0, h.trial))
 	if countsLostWrites(&w.cell.Settings) {
 		lost := results.Number(found.lost)

@@ -108,7 +108,7 @@ type passingWorker struct {
 	lateMS results.Number
 }
 
-func (w *passingWorker) runPass(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
+func (w *passingWorker) runTrial(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
 	row := w.cell.newRow(trial, false)
 	row.Safety, row.WritesLost = results.Passed, 0
 	row.LateMS = w.lateMS

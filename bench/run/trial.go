@@ -56,12 +56,14 @@ type trialHandler struct {
 	figure16   *figure16Setup // nil unless Settings.Staged is true
 
 	trial   int
-	probed  bool
 	phases  phases        // zero in live trials, which need no help to vary
 	base    Time          // start of the trial's schedule on the system's clock; the gate can postpone it
 	now     Time          // time up to which the system has run
 	request bench.Request // the request that was sent last
 	err     error
+
+	probesWait  bool // for the first fault
+	skipsProbes bool // see isProbeFutile
 
 	sendByLibrary func(bench.Request) // nil unless the clients of the trial use a product's library
 
@@ -91,6 +93,7 @@ func (h *trialHandler) configure(cell *Cell, system meter.System) {
 	h.faults = cell.scheduleConfig()
 	h.schedule.State.Quorums = cell.quorums()
 	h.config = cell.meterConfig(system)
+	h.skipsProbes = cell.maySkipProbes()
 	if cell.Settings.Workload.Clients == 0 {
 		return
 	}
@@ -103,12 +106,11 @@ func (h *trialHandler) configure(cell *Cell, system meter.System) {
 }
 
 // prepare resets the handler and its parts for a trial. The argument base is the trial's start time.
-func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
+func (h *trialHandler) prepare(sys bench.System, trial int, base Time) {
 	s := &h.cell.Settings
 	h.sys = sys
 	h.poster, _ = sys.(poster)
 	h.trial = trial
-	h.probed = probed
 	h.base = base
 	h.err = nil
 	if h.chronicle != nil {
@@ -132,11 +134,10 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 
 func (h *trialHandler) resetMeters() {
 	s := &h.cell.Settings
-	h.config.Probed = h.probed
 	h.config.Timeline = 0
 	// The meter's timer can reorder simultaneous events. A ranked trial may be replayed for its timeline, so it must have the
 	// meter both times.
-	if h.probed && (s.Timelines.Lists(h.trial) || s.Timelines.Ranked && h.trial > 0) {
+	if h.cell.hasProbes() && (s.Timelines.Lists(h.trial) || s.Timelines.Ranked && h.trial > 0) {
 		h.config.Timeline = s.Probe.Timeline.Time()
 	}
 	start := h.base + s.Warmup.Time()
@@ -149,6 +150,7 @@ func (h *trialHandler) resetMeters() {
 	}
 	interval := s.Probe.Interval.Time()
 	h.meters.Probes.Reset(possibleVoters(s), interval, h.phases.startOfProbes(start, measured, interval))
+	h.probesWait = s.Probe.From == settings.FromFault && len(s.Faults) > 0 // a live warm-up trial has none
 	h.meters.Reset(&h.config, h.sys, &h.schedule, h.base)
 	if h.checks != nil {
 		h.checks.Reset()
@@ -163,7 +165,7 @@ func (h *trialHandler) planWarmup() {
 	end := h.base + h.cell.Settings.Warmup.Time()
 	h.meters.EndWarmupAt(end)
 	if c := h.clients; c != nil {
-		c.start = max(h.base, end-Time(settings.ClientLead))
+		c.start = max(h.base, end-c.lead)
 		c.Reset(h.cell.Seed, h.trial, c.start)
 	}
 }
@@ -243,7 +245,7 @@ func (h *trialHandler) Wake(now Time) (next Time) {
 	if due := h.schedule.Next(); due != 0 {
 		next = schedule.Earlier(next, h.base+due)
 	}
-	if h.probed {
+	if h.cell.hasProbes() {
 		next = schedule.Earlier(next, h.sendProbes(now))
 	}
 	next = schedule.Earlier(next, h.meters.Wake(now))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"raftzab/bench"
 	"raftzab/bench/internal/meter"
@@ -18,11 +19,26 @@ import (
 
 // This file has the clients of a trial. They only send requests; package meter counts the results.
 
-// sendProbes submits the writes of the probes that are due. It returns the time of its next call.
+// beginProbes starts the probes that have waited for the first fault. Each writes within one interval, at the trial's phase.
+func (h *trialHandler) beginProbes(now Time) {
+	if !h.probesWait {
+		return
+	}
+	h.probesWait = false
+	p := &h.meters.Probes
+	for p.Restart(now - h.phases.probes); p.Next() < now; {
+		h.meters.SkipProbe(p.Advance())
+	}
+}
+
+// sendProbes submits the writes of the probes that are due. It returns the time of its next call, or 0.
 func (h *trialHandler) sendProbes(now Time) Time {
+	if h.probesWait && !h.probesConnect(now) {
+		return 0
+	}
 	p := &h.meters.Probes
 	for p.Next() <= now {
-		if server := p.Advance(); h.members().IsVoter(server) && !h.leavesProbeToLeader(now, server) {
+		if server := p.Advance(); h.members().IsVoter(server) && !h.isProbeFutile() && !h.leavesProbeToLeader(now, server) {
 			h.sendProbe(now, server)
 		} else {
 			h.meters.SkipProbe(server)
@@ -31,11 +47,35 @@ func (h *trialHandler) sendProbes(now Time) Time {
 	return p.Next()
 }
 
+// probesConnect reports whether live probes write only to open their connections, which must not count as part of an outage.
+func (h *trialHandler) probesConnect(now Time) bool {
+	return h.cell.Mode == Live && now < h.base+h.cell.Settings.Warmup.Time()
+}
+
+// isProbeFutile reports whether no server could accept a write that is sent now.
+func (h *trialHandler) isProbeFutile() bool {
+	return h.skipsProbes && !slices.ContainsFunc(h.members().Voters, func(id NodeID) bool {
+		if h.schedule.State.IsDown(id) {
+			return false
+		}
+		status, up := h.sys.Status(id)
+		hasDeadLeader := status.Role == protocols.Follower && status.Leader != protocols.None && h.schedule.State.IsDown(status.Leader)
+		looks := status.Role == protocols.Candidate && h.config.Protocol == "zab" // its leader must first synchronize
+		return !up || !hasDeadLeader && !looks
+	})
+}
+
+// maySkipProbes reports whether a simulated probe reaches its server before any election could end.
+func (c *Cell) maySkipProbes() bool {
+	const nearby = Time(time.Millisecond) // as a round trip
+	s := &c.Settings
+	return c.Mode == Sim && s.Probe.From == settings.FromFault && slices.Max(s.RoundTrips(settings.Side{})) <= nearby
+}
+
 // leavesProbeToLeader reports whether the key probe.leader_only keeps the probe of a server from writing.
 func (h *trialHandler) leavesProbeToLeader(now Time, server NodeID) bool {
 	switch s := &h.cell.Settings; {
-	case !s.Probe.LeaderOnly:
-	case h.cell.Mode == Live && now < h.base+s.Warmup.Time(): // connecting must not count as part of an outage
+	case !s.Probe.LeaderOnly, h.probesConnect(now):
 	case s.Declared != nil && s.Declared.Client == declared.Maelstrom: // its leader is inferred from the writes to all servers
 	default:
 		status, up := h.sys.Status(server)
@@ -60,8 +100,8 @@ func (h *trialHandler) sendProbe(now Time, server NodeID) {
 // workloadClients are the clients of a scenario's [workload].
 type workloadClients struct {
 	*workload.Population
-	trial *trialHandler
-	start Time // a little before the end of the warm-up
+	trial       *trialHandler
+	lead, start Time // start is that much before the end of the warm-up
 }
 
 // A clientAPI adapts a trialHandler to the interface that workload clients use.
@@ -80,7 +120,7 @@ func newWorkloadClients(h *trialHandler) *workloadClients {
 	if max(cfg.Attach, *cfg.Writers) >= workload.Nearest {
 		cfg.RoundTrips = &workload.RoundTrips{Readers: s.RoundTrips(s.Readers), Writers: s.RoundTrips(s.Writers)}
 	}
-	return &workloadClients{trial: h, Population: workload.New(cfg, clientAPI{h}, &h.meters.Load)}
+	return &workloadClients{trial: h, lead: h.cell.clientLead(), Population: workload.New(cfg, clientAPI{h}, &h.meters)}
 }
 
 func (c *workloadClients) reset(*trialHandler) bool { return c != nil }
@@ -180,7 +220,7 @@ func (q *requestSender) reset(h *trialHandler) bool {
 	slices.SortStableFunc(q.pending, func(a, b int) int { return cmp.Compare(s.Requests[a].At, s.Requests[b].At) })
 	q.sent, q.last = map[protocols.RequestID]int{}, map[uint32]protocols.RequestID{}
 	failsDisk := slices.ContainsFunc(s.Faults, func(f settings.FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
-	if h.probed || failsDisk || s.Staged() || s.ChangesMembers() || s.Workload.Clients > 0 {
+	if h.cell.hasProbes() || failsDisk || s.Staged() || s.ChangesMembers() || s.Workload.Clients > 0 {
 		all := workloadConfig(s, h.config.Protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}

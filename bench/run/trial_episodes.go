@@ -94,9 +94,9 @@ func (h *trialHandler) episodeOf(q episode.Quantity, row *results.Trial) *episod
 // storedEvents is about the most events of a stored episode. They take 12 KB.
 const storedEvents = 140
 
-// episodeRows returns the episodes of a trial that cannot be replayed. Of two passes, only the last one has them.
+// episodeRows returns the episodes of a trial that cannot be replayed.
 func (h *trialHandler) episodeRows(row *results.Trial) (rows []results.Episode) {
-	if passes := h.cell.Passes(); h.chronicle == nil || row.Probed != passes[len(passes)-1] {
+	if h.chronicle == nil {
 		return nil
 	}
 	for _, q := range episode.Quantities {

@@ -13,7 +13,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A TrialResult holds the rows of one trial. Rows has one element per pass. The other kinds of rows are
+// A TrialResult holds the rows of one trial. Rows has one element. The other kinds of rows are
 // present only if the scenario asks for them.
 type TrialResult struct {
 	Rows      []results.Trial
@@ -33,26 +33,17 @@ type TrialResult struct {
 	Provisional bool `json:",omitempty"`
 }
 
-// add appends the rows of o to t. It ignores Checksum and Breaches.
-func (t *TrialResult) add(o *TrialResult) {
-	t.Rows, t.Reads, t.Regions = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...), append(t.Regions, o.Regions...)
-	t.Windows, t.Moments, t.Visible = append(t.Windows, o.Windows...), append(t.Moments, o.Moments...), append(t.Visible, o.Visible...)
-	t.Latencies, t.Episodes = append(t.Latencies, o.Latencies...), append(t.Episodes, o.Episodes...)
-	t.Saturated = t.Saturated || o.Saturated
-}
-
 // A Violation describes a safety violation and identifies the trial in which it occurred.
 type Violation struct {
-	Cell   *Cell
-	Trial  int
-	Probed bool
-	What   string
+	Cell  *Cell
+	Trial int
+	What  string
 }
 
 func (b *Violation) String() string {
 	text := fmt.Sprintf("%s: trial %d: %s", b.Cell, b.Trial, b.What)
 	if s, err := Lookup(b.Cell.System); err == nil && s.Reproducible && b.Cell.Mode == Sim {
-		text += "\nto replay it: " + b.Cell.ReplayCommand(b.Trial, b.Probed)
+		text += "\nto replay it: " + b.Cell.ReplayCommand(b.Trial)
 	}
 	return text
 }
@@ -64,22 +55,22 @@ func (b *Violation) IsMeasured() bool {
 }
 
 // newRow returns a row that identifies a trial and has no measurements yet.
-func (c *Cell) newRow(trial int, probed bool) results.Trial {
+func (c *Cell) newRow(trial int) results.Trial {
 	row := results.NewTrial()
 	row.States = states.Complete
-	c.identify(&row, trial, probed)
+	c.identify(&row, trial)
 	return row
 }
 
 // identify fills the columns that say which trial a row describes, and sets the outcome "ok".
-func (c *Cell) identify(row *results.Trial, trial int, probed bool) {
+func (c *Cell) identify(row *results.Trial, trial int) {
 	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
-	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, probed, results.OK
+	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, c.hasProbes(), results.OK
 }
 
 // failedRow returns the row of a trial in which the driver failed.
-func (c *Cell) failedRow(trial int, probed bool) results.Trial {
-	row := c.newRow(trial, probed)
+func (c *Cell) failedRow(trial int) results.Trial {
+	row := c.newRow(trial)
 	row.Outcome = results.Failed
 	return row
 }
@@ -88,7 +79,7 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 func (h *trialHandler) resultRow() *meter.Row {
 	row := h.meters.FailoverRow()
 	h.gate.report(row, &h.cell.Settings)
-	h.cell.identify(&row.Trial, h.trial, h.probed)
+	h.cell.identify(&row.Trial, h.trial)
 	h.meters.Report(row)
 	if slices.Contains(h.config.Columns, column.Replies) {
 		row.Replies = strings.Join(h.requests.replies, " ")
@@ -159,9 +150,9 @@ func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 
 // newReadViolation returns a Violation if a read violated the guarantee of its read mode. Otherwise it
 // returns nil.
-func (h *trialHandler) newReadViolation(trial int, probed bool) *Violation {
+func (h *trialHandler) newReadViolation(trial int) *Violation {
 	if what := h.meters.Load.Violation(); what != "" {
-		return &Violation{h.cell, trial, probed, what}
+		return &Violation{h.cell, trial, what}
 	}
 	return nil
 }

@@ -69,7 +69,7 @@ func (g *startGate) reset(h *trialHandler) {
 func (h *trialHandler) firstUse() Time {
 	s := &h.cell.Settings
 	at := h.base + max(s.Warmup.Time(), h.schedule.Next())
-	if h.probed && s.Probe.Timeline > 0 {
+	if h.cell.hasProbes() && s.Probe.Timeline > 0 {
 		at = min(at, h.meters.Probes.Next())
 	}
 	if h.clients != nil {

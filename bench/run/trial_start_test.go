@@ -171,7 +171,7 @@ func TestTheStartDependsNeitherOnLimitNorOnObserve(t *testing.T) {
 			for _, length := range []string{"limit = '20s'", "limit = '3333ms'", "observe = '70ms'", "observe = '3s'"} {
 				cell := &loadFaults(t, c.system, 1, c.keys+length, `{at = "2s", kind = "crash", target = "node:2"}`).Cells[0]
 				var crashedAt run.Time
-				row, _, _, err := run.Replay(cell, trial, false, func(e *trace.Event) {
+				row, _, _, err := run.Replay(cell, trial, func(e *trace.Event) {
 					if e.Kind == trace.Stop {
 						crashedAt = e.At
 					}

@@ -16,7 +16,7 @@ import (
 // replayFirst returns the row of a cell's first trial with probes, and its events.
 func replayFirst(t *testing.T, cell *run.Cell) (row results.Trial, events []trace.Event) {
 	t.Helper()
-	row, _, violation, err := run.Replay(cell, 0, true, func(e *trace.Event) { events = append(events, *e) })
+	row, _, violation, err := run.Replay(cell, 0, func(e *trace.Event) { events = append(events, *e) })
 	if err != nil || violation != nil {
 		t.Fatalf("%s: error %v, violation %v, want neither", cell, err, violation)
 	}
@@ -59,7 +59,7 @@ const lateReturn = `{at = "2s", kind = "crash", target = "leader", for = "500ms"
 func TestTheLongestWaitOfAStoryIsThatOfALongerTrial(t *testing.T) {
 	for _, fault := range []string{lateReturn, `{at = "2s", kind = "pause", target = "leader", for = "1s"}`} {
 		for _, r := range runFaults(t, "raft", 5, "", fault) {
-			longer, _, _, err := run.Replay(&loadFaults(t, "raft", 5, withProbes+"observe = '10s'", fault).Cells[0], r.Trial, true, nil)
+			longer, _, _, err := run.Replay(&loadFaults(t, "raft", 5, withProbes+"observe = '10s'", fault).Cells[0], r.Trial, nil)
 			if err != nil || r.LongestWait != longer.LongestWait || !(r.LongestWait > 100) {
 				t.Errorf("%s, trial %d: the longest wait is %v, but later %v (error %v)", fault, r.Trial, r.State("longest_wait_ms"), longer.LongestWait, err)
 			}

@@ -145,7 +145,7 @@ func defaultLabSetups() (map[string]lab.Setup, error) {
 	setups := map[string]lab.Setup{}
 	for i := range s.Cells {
 		s.Cells[i].Basic = true
-		setups[s.Cells[i].System] = lab.Of(&s.Cells[i], 0, false)
+		setups[s.Cells[i].System] = lab.Of(&s.Cells[i], 0)
 	}
 	return setups, nil
 }
@@ -164,13 +164,13 @@ func openBrowser(file string) error {
 }
 
 // writeLabTrials writes a lab page that shows one trial of each cell.
-func writeLabTrials(w io.Writer, passes []trialPass) error {
+func writeLabTrials(w io.Writer, chosen []cellTrial) error {
 	setups := map[string]lab.Setup{}
-	for _, p := range passes {
+	for _, p := range chosen {
 		if name := p.cell.System; name != "raft" && name != "zab" {
 			return exit.Errorf(exit.Usage, "--system: the lab supports only raft and zab, not %s", name)
 		}
-		setup := lab.Of(p.cell, p.trial, p.probed)
+		setup := lab.Of(p.cell, p.trial)
 		if text, _ := json.Marshal(setup); bytes.Contains(text, []byte(`"samples(`)) {
 			return exit.Errorf(exit.Usage, "--trace lab: the page cannot read the file in samples(...); use --trace html")
 		}

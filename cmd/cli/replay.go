@@ -109,8 +109,6 @@ the end of the trial:
 	f.StringVar(&r.system, "system", "raft",
 		"`name`: raft, zab, etcd, the models etcd-server and zookeeper, or a registered system; --trace html, perfetto and lab accept a list")
 	f.StringVar(&r.trial, "trial", "0", "the `trial`: its number from 0; with a results directory also worst or median")
-	f.BoolVar(&r.probed, "probed", false,
-		"replay the trial with the [probe] clients (default: as in the run that measured the election)")
 	f.Uint64Var(&seed, "swarm", 0, "replay the swarm run with this `seed`")
 	f.BoolVar(&r.swarm.Early, "early", false, "with --swarm: the swarm ran with --early")
 	f.BoolVar(&r.swarm.Membership, "membership", false, "with --swarm: the swarm ran with --membership")
@@ -130,14 +128,11 @@ type replayer struct {
 	flags    scenarioFlags
 	system   string
 	trial    string
-	probed   bool
 	format   string
 	from, to time.Duration // time range of the trace
 	hasRange bool          // --from or --to was given
 	file     string
 	swarm    swarm.Options
-
-	probedGiven bool // --probed was given, with either value
 }
 
 // replayFormats lists the values of --trace. The field several is true if the format can show several
@@ -146,7 +141,6 @@ var replayFormats = map[string]struct{ several bool }{"text": {}, "json": {}, "h
 
 func (r *replayer) checkFlags(cmd *cobra.Command) error {
 	format, ok := replayFormats[r.format]
-	r.probedGiven = cmd.Flags().Changed("probed")
 	r.hasRange = cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
 	switch {
 	case !ok:
@@ -159,7 +153,7 @@ func (r *replayer) checkFlags(cmd *cobra.Command) error {
 	return nil
 }
 
-// withOutput calls the function write and passes it the destination of the output. The destination is the
+// withOutput calls the function write and chosen it the destination of the output. The destination is the
 // file that --out names, or else standard output. If nothing is written, the file stays unchanged.
 func (r *replayer) withOutput(stdout io.Writer, write func(io.Writer) error) error {
 	if r.file == "" {
@@ -215,35 +209,34 @@ func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []str
 		}
 		return exit.Errorf(exit.Usage, "replay: %d cells match; choose one per system with --case and --set:%s", len(cells), names)
 	}
-	var passes []trialPass
+	var chosen []cellTrial
 	for i := range cells {
 		if s, err := run.Lookup(cells[i].System); err != nil || !s.Reproducible {
 			return exit.Errorf(exit.Usage,
 				"replay: trials of %s are not reproducible; choose raft, zab, etcd, etcd-server or zookeeper with --system", cells[i].System)
 		}
-		passes = append(passes, trialPass{&cells[i], number, r.hasProbes(&cells[i], number)})
+		chosen = append(chosen, cellTrial{&cells[i], number})
 	}
-	return r.replayPasses(out, scenarios[0].Title, passes)
+	return r.replayTrials(out, scenarios[0].Title, chosen)
 }
 
-// A trialPass is one run of a trial.
-type trialPass struct {
-	cell   *run.Cell
-	trial  int
-	probed bool
+// A cellTrial names a trial of a cell.
+type cellTrial struct {
+	cell  *run.Cell
+	trial int
 }
 
-func (r *replayer) replayPasses(out io.Writer, title string, passes []trialPass) error {
+func (r *replayer) replayTrials(out io.Writer, title string, chosen []cellTrial) error {
 	switch r.format {
 	case "text":
-		return r.replayAsText(out, passes[0])
+		return r.replayAsText(out, chosen[0])
 	case "lab":
-		return writeLabTrials(out, passes)
+		return writeLabTrials(out, chosen)
 	}
 	var traces []*trace.Trace
 	var violated error
-	for _, p := range passes {
-		t, violation, err := run.Record(p.cell, p.trial, p.probed)
+	for _, p := range chosen {
+		t, violation, err := run.Record(p.cell, p.trial)
 		if err != nil {
 			return errors.Join(violated, err)
 		}
@@ -288,8 +281,8 @@ func countCells(cells []run.Cell, system string) (n int) {
 	return n
 }
 
-func (r *replayer) replayAsText(out io.Writer, p trialPass) error {
-	row, checksum, violation, err := run.Replay(p.cell, p.trial, p.probed, r.eventPrinter(out))
+func (r *replayer) replayAsText(out io.Writer, p cellTrial) error {
+	row, checksum, violation, err := run.Replay(p.cell, p.trial, r.eventPrinter(out))
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/bench/run"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/explain"
 	"raftzab/internal/text/escape"
@@ -29,15 +30,19 @@ func (r *replayer) replayResults(cmd *cobra.Command, out io.Writer, dir string) 
 	if len(trials) == 0 || len(trials) < len(choice.Systems) {
 		return exit.Errorf(exit.Usage, "replay: live trials and those of hashicorp cannot be replayed; for their events: raftzab explain %s", escape.ShellPath(dir))
 	}
-	var passes []trialPass
+	var chosen []cellTrial
 	for _, t := range trials[:max(1, len(choice.Systems))] {
 		if t.Row == nil {
 			return exit.Errorf(exit.Usage, "--trial %s: %s has no election, write stall or stale read to rank its trials by; give a number", r.trial, t.Cell)
 		}
-		if err := explain.CheckReplay(t.Row, new(silentRow(t.Cell, t.Row.Trial, t.Row.Probed))); err != nil {
+		replayed, _, _, err := run.Replay(t.Cell, t.Row.Trial, nil)
+		if err == nil {
+			err = explain.CheckReplay(t.Row, &replayed)
+		}
+		if err != nil {
 			return err
 		}
-		passes = append(passes, trialPass{t.Cell, t.Row.Trial, t.Row.Probed && !r.probedGiven || r.probed})
+		chosen = append(chosen, cellTrial{t.Cell, t.Row.Trial})
 	}
-	return r.replayPasses(out, passes[0].cell.Scenario, passes)
+	return r.replayTrials(out, chosen[0].cell.Scenario, chosen)
 }

@@ -25,7 +25,6 @@ type scenarioResult struct {
 	Violated    int                  `json:"violated"` // number of trials with a violation
 	Safety      analysis.Safety      `json:"safety"`
 	Cells       []warnedSummary      `json:"cells"` // one summary per cell and measure
-	WithProbes  []warnedSummary      `json:"cells_with_probes"`
 	Compared    []results.Comparison `json:"compared"`
 	LeftOut     []results.LeftOut    `json:"left_out"`
 	Warnings    []warning.Warning    `json:"warnings"`
@@ -79,12 +78,6 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	sheet.AddVerdicts(o.Verdicts...)
 	for i := range cells {
 		o.Cells = append(o.Cells, warnedSummary{cells[i], nonNilCopy(sheet.AddSummary(&cells[i]))})
-	}
-	o.WithProbes = []warnedSummary{}
-	if hasRows {
-		for _, x := range summary.WithProbes(d) {
-			o.WithProbes = append(o.WithProbes, warnedSummary{x, nonNilCopy(sheet.AddSummary(&x))})
-		}
 	}
 	o.Warnings, o.Notes = sheet.Warnings(), sheet.NoteSentences()
 	return o, nil

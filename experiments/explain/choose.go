@@ -148,6 +148,7 @@ func readRows(dir string, d *results.Data, systems [][]*run.Cell) error {
 			return f.Name == trials || f.Name == strings.Replace(trials, "trials", "episodes", 1)
 		})
 	}))
+	*d = *d.WithProbes(true) // a replay has the probes of its cell
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -204,7 +205,7 @@ func (t *Trial) longest() float64 {
 // pick sets the row of a trial. It leaves none if the cell has no trial to rank.
 func (t *Trial) pick(name string) error {
 	number, err := strconv.Atoi(name)
-	switch rows := t.rows.Select(true); {
+	switch rows := t.rows.Begun(); {
 	case err == nil:
 		i := slices.IndexFunc(rows, func(row *results.Trial) bool { return row.Trial == number })
 		if i < 0 {

@@ -85,7 +85,7 @@ func (t *Trial) Explain() (*Explanation, error) {
 func (t *Trial) tell(row *results.Trial) (e *episode.Episode, story *narrative.Story, err error) {
 	if t.CanReplay() {
 		var replayed results.Trial
-		replayed, e, err = run.ReplayEpisode(t.Cell, row.Trial, row.Probed, t.Quantity)
+		replayed, e, err = run.ReplayEpisode(t.Cell, row.Trial, t.Quantity)
 		if err == nil {
 			err = CheckReplay(row, &replayed)
 		}

@@ -66,8 +66,8 @@ func TestEachStoryFollowsFromTheTrace(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, row := range trial.rows.Select(true) {
-			whole, _, err := run.Record(trial.Cell, row.Trial, row.Probed)
+		for _, row := range trial.rows.Begun() {
+			whole, _, err := run.Record(trial.Cell, row.Trial)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,7 +14,6 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
-	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 )
 
@@ -35,12 +34,9 @@ type stat struct {
 	warning string // about the median
 }
 
-// withoutProbes is the end of a system's name for simulated trials without probing clients, if the plain name
-// stands for the trials with them.
-const withoutProbes = " without probes"
-
-// withProbes is the end of a system's name for the simulated trials with probing clients, which the default figures show.
-const withProbes = " with probes"
+// These end a system's name in the macros of old trials that ran twice. The plain name stands for the run with probes only if the
+// system also ran live.
+const withProbes, withoutProbes = " with probes", " without probes"
 
 // readStats computes the statistics of the trials in d, unless data files are missing. The summary file supplies
 // all statistics that are then still missing. So a macro has the same meaning with and without the data files.
@@ -61,19 +57,21 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 	columns := columnsOf(d)
 	stats := make([][]stat, len(d.Manifest.Cells))
 	var wait sync.WaitGroup
+	probed := analysis.Cells(d.WithProbes(true))
 	for i, cell := range analysis.Cells(d) {
 		wait.Go(func() {
 			c := &d.Manifest.Cells[i]
-			probed := live[c.System] // figures use the same rule
 			k := macroKey{cell: cellName(c), system: systemName(c)}
-			if !s.incomplete {
-				stats[i] = statsOf(k, cell, columns, probed)
-				if cell.RanTwice() {
-					named := macroKey{cell: k.cell, system: k.system + withProbes}
-					stats[i] = append(stats[i], statsOf(named, cell, columns, true)...)
-				}
+			if live[c.System] {
+				cell = probed[i]
 			}
-			stats[i] = withSummaries(stats[i], k, byCell[cell.Key()], probed && ranTwice(c))
+			if !s.incomplete {
+				stats[i] = statsOf(k, cell, columns)
+			}
+			if !s.incomplete && c.RanTwice {
+				stats[i] = append(stats[i], statsOf(macroKey{cell: k.cell, system: k.system + withProbes}, probed[i], columns)...)
+			}
+			stats[i] = withSummaries(stats[i], k, byCell[cell.Key()], live[c.System] && c.RanTwice)
 		})
 	}
 	wait.Wait()
@@ -81,11 +79,6 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 	s.findWarnings(dir, d, stats, isOld)
 	s.stats = slices.Concat(stats...)
 	return nil
-}
-
-// ranTwice reports whether each trial of a cell ran with and without probing clients.
-func ranTwice(c *results.Cell) bool {
-	return c.Mode == "sim" && settings.RunsTwice(settings.Of(c.Settings))
 }
 
 // withSummaries adds the statistics from the summaries of a cell that stats lacks. Summaries describe the trials
@@ -200,15 +193,10 @@ func columnsOf(d *results.Data) (columns []string) {
 	return columns
 }
 
-// statsOf returns the statistics of a cell. If the argument probed is true, it prefers the trials with probing
-// clients.
-func statsOf(k macroKey, cell *analysis.Cell, columns []string, probed bool) (stats []stat) {
-	sample := cell.Sample
-	if probed {
-		sample = cell.ProbedSample
-	}
+// statsOf returns the statistics of a cell.
+func statsOf(k macroKey, cell *analysis.Cell, columns []string) (stats []stat) {
 	for _, column := range columns {
-		x := sample(column)
+		x := cell.Sample(column)
 		if x.N() == 0 {
 			continue
 		}

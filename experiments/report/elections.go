@@ -60,7 +60,7 @@ func (r *Report) Replay(files string) error {
 		var from, to trace.Time
 		cells := scenarios[0].Cells
 		for i := range cells {
-			t, violation, err := run.Record(&cells[i], shownTrial, false)
+			t, violation, err := run.Record(&cells[i], shownTrial)
 			if err != nil {
 				return err
 			}

@@ -40,7 +40,6 @@ var pageFuncs = template.FuncMap{
 	"picture":         svgDataURL,
 	"tableWarnings":   tableWarnings,
 	"tableNotes":      tableNotes,
-	"evidence":        evidence,
 	"partWarnings":    partWarnings,
 	"ruleWarnings":    ruleWarnings,
 	"ruleSigns":       ruleSigns,

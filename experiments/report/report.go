@@ -67,7 +67,6 @@ type Scenario struct {
 	// These need the rows, and are empty if data files are missing.
 	sample  map[ruleKey]results.Verdict // see judgeSample
 	winners string                      // see describeWinners
-	runs    map[int]string              // see runsOf
 
 	question *conclusion.Question // needs only the live rows, which a clone has of the reference results
 }
@@ -211,7 +210,6 @@ func readScenario(dir string) (*Scenario, error) {
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
 		s.winners = describeWinners(whole)
-		s.runs = runsOf(whole, s.Summaries)
 	}
 	isMissing := func(f results.File) bool { return slices.Contains(whole.Missing, f.Name) }
 	if whole != nil && !slices.ContainsFunc(d.Run.Files, isMissing) {

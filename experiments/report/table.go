@@ -10,7 +10,6 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
-	"raftzab/analysis/expression"
 	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
@@ -46,39 +45,6 @@ func (p *Part) Table() *Table {
 		e := estimate.OfEvidence(&n)
 		texts := e.Texts()
 		t.Rows = append(t.Rows, []string{analysis.Warned(n.Of, n.Warning), texts.Value, texts.Low, texts.High, e.Trials()})
-	}
-	return t
-}
-
-// runsOf names the run of each summary whose cell has other values in its other run. The keys are positions.
-func runsOf(d *results.Data, summaries []results.Summary) map[int]string {
-	runs := map[int]string{}
-	for _, c := range slices.DeleteFunc(analysis.Cells(d), func(c *analysis.Cell) bool { return !c.RanTwice() }) {
-		for i, m := range summaries {
-			if m.Mode == c.Mode && m.Case == c.Case && m.System == c.System && slices.Equal(m.Swept, c.Swept) {
-				if run, matters := c.RunOf(false, m.Measure); matters {
-					runs[i] = run
-				}
-			}
-		}
-	}
-	return runs
-}
-
-// evidence returns the table of a part. It names the run of the numbers that depend on it, unless the rule does.
-func evidence(c *Claim, p Part) *Table {
-	t := p.Table()
-	for _, s := range c.By {
-		for i, n := range p.Numbers {
-			names := expression.Parse(n.Of).Columns()
-			fixesRun := slices.ContainsFunc(names, func(name string) bool { return name == "probed" || results.ColumnOf(name).Probes })
-			for j := range s.runs {
-				if s.Name == p.Scenario && !fixesRun && slices.Contains(names, s.Summaries[j].Measure) {
-					t.Rows[i][0] += "; in simulation " + analysis.WithoutProbes
-					break
-				}
-			}
-		}
 	}
 	return t
 }
@@ -150,7 +116,7 @@ func (s *Scenario) cellsTable() *Table {
 func (s *Scenario) measuresTable() *Table {
 	keys := s.sweptKeys()
 	t := &Table{Caption: "Measured, by cell", Head: slices.Concat([]string{"system", "mode", "case"}, keys, []string{"measure", "n", "median", "from", "to", "5th percentile", "95th percentile", "censored"})}
-	for i, m := range s.Summaries {
+	for _, m := range s.Summaries {
 		tail := func(x results.Number) string {
 			if m.N < results.LeastForTails {
 				return ""
@@ -158,7 +124,7 @@ func (s *Scenario) measuresTable() *Table {
 			return number.Format(float64(x))
 		}
 		median := estimate.OfMedian(&m).Texts()
-		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), strings.TrimSpace(m.Measure+" "+s.runs[i]), strconv.Itoa(m.N),
+		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), m.Measure, strconv.Itoa(m.N),
 			median.Value, median.Low, median.High, tail(m.P5), tail(m.P95), strconv.Itoa(m.Censored)))
 	}
 	if slices.ContainsFunc(s.Summaries, func(m results.Summary) bool { return m.LeftOut > 0 }) {

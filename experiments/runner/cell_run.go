@@ -144,7 +144,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 			for _, b := range result.Breaches {
 				b.Cell = cell
 			}
-			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(sr.ctx, len(c.rows.Rows)/len(cell.Passes()))); err != nil {
+			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(sr.ctx, len(c.rows.Rows))); err != nil {
 				return nil, err
 			}
 		}
@@ -158,9 +158,13 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 	dropNewStates(sr.s, result.Rows)
 	c.explain(result.Rows)
 	c.explain(result.Replaced)
-	for i := range result.Rows {
-		c.rows.Add(&result.Rows[i])
-		if bound := float64(result.Rows[i].ClockError); bound > c.clockError {
+	rows := result.Rows
+	if len(rows) > 1 { // of an old shard
+		rows = results.JoinRuns(slices.Clone(rows))
+	}
+	for i := range rows {
+		c.rows.Add(&rows[i])
+		if bound := float64(rows[i].ClockError); bound > c.clockError {
 			c.clockError = bound
 		}
 	}
@@ -172,7 +176,7 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 		c.final++
 	}
 	sr.rowBytes += resultMemory(result)
-	sr.data.Add(result.Rows...)
+	sr.data.Add(rows...)
 	sr.data.AddReads(result.Reads...)
 	sr.data.AddRegions(result.Regions...)
 	sr.latencies = append(sr.latencies, result.Latencies...)

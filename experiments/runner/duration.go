@@ -96,7 +96,7 @@ func (j *job) countFinished(s *scenario.Scenario) map[*run.Cell]int {
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		if ran := old.cellRuns[keyOf(cell)]; ran != nil {
-			finished[cell] = ran.Rows / len(cell.Passes())
+			finished[cell] = ran.Rows
 			if ran.Live != nil {
 				finished[cell] -= ran.Live.Kept // these may get a further attempt
 			}
@@ -149,10 +149,10 @@ func (j *job) expectedTimes(s *scenario.Scenario, out string, budget time.Durati
 func (j *job) timeFrom(earlier []*storedResults, cell *run.Cell, liveCells int) (d time.Duration, known bool) {
 	for _, old := range earlier {
 		ran, was := old.cellRuns[keyOf(cell)], old.cells()[keyOf(cell)]
-		if ran == nil || was == nil || ran.Rows < len(was.Passes()) || !haveSameSettings(was, cell) {
+		if ran == nil || was == nil || ran.Rows == 0 || !haveSameSettings(was, cell) {
 			continue
 		}
-		trials, took := ran.Rows/len(was.Passes()), ran.Seconds*float64(time.Second)
+		trials, took := ran.Rows, ran.Seconds*float64(time.Second)
 		if cell.Mode == run.Live {
 			then := *was
 			if ran.Live != nil && ran.Live.Clusters > 1 {
@@ -193,7 +193,7 @@ func OutputTime(s *scenario.Scenario) time.Duration {
 	const perFigure, perRow = 250 * time.Millisecond, 60 * time.Microsecond // measured on two cores
 	rows := 0
 	for i := range s.Cells {
-		rows += s.Cells[i].Trials * len(s.Cells[i].Passes())
+		rows += s.Cells[i].Trials
 	}
 	return time.Duration(len(s.Figures()))*perFigure + time.Duration(rows)*perRow
 }

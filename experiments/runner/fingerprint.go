@@ -59,7 +59,7 @@ func writeRows(w io.Writer, rows reflect.Value, asked []string) {
 			if value.Type() == reflect.TypeFor[[]results.Counter]() {
 				empty = value.Len() == 0
 			}
-			if !empty && (tag.Get("asked") == "" || slices.Contains(asked, column)) {
+			if !empty && column != "" && (tag.Get("asked") == "" || slices.Contains(asked, column)) {
 				fmt.Fprintf(w, "%s=%v,", column, value)
 			}
 		}

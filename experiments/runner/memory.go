@@ -94,7 +94,7 @@ func usesLibrary(cell *run.Cell) bool {
 // figures load all rows of a scenario at once.
 func rowMemory(cell *run.Cell, trials int) float64 {
 	s := &cell.Settings
-	each, timeline := trialBytes*float64(len(cell.Passes())), 0.0
+	each, timeline := float64(trialBytes), 0.0
 	if s.Workload.Window > 0 {
 		each += windowBytes * float64(s.Observe/s.Workload.Window)
 	}

@@ -244,7 +244,9 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 		}
 		for _, r := range s.Trials {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
-			t.Rows = append(t.Rows, r)
+			for _, stored := range r.AsStored() {
+				t.Rows = append(t.Rows, *stored)
+			}
 		}
 		for _, r := range s.Replaced {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
@@ -294,7 +296,7 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 				k.sessions = append(k.sessions, results.Session{Seconds: c.Seconds, Live: c.Live, Origin: new(s.OriginOf(&c))})
 				for _, b := range c.Violations {
 					if t := k.trials[b.Trial]; t != nil { // startCell sets the field Cell
-						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, Probed: b.Probed, What: b.What})
+						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, What: b.What})
 					}
 				}
 			}

@@ -193,7 +193,7 @@ func TestWhichFinishedLiveCellsARunKeeps(t *testing.T) {
 		}
 		origin := sr.originHere(cell)
 		c.change(&origin)
-		sum := &run.Summary{Rows: 2 * len(cell.Passes())}
+		sum := &run.Summary{Rows: 2}
 		if err := recordCell(&sr.manifest, &sr.runInfo, system, cell, sum, &origin); err != nil {
 			t.Fatal(err)
 		}

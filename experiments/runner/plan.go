@@ -59,7 +59,7 @@ func (j *job) planCell(old *storedResults, s *scenario.Scenario, cell *run.Cell)
 	if isReproducible(cell) && j.isReference() {
 		p.reason = old.correctionOf(cell)
 	}
-	if p.reason == "" && ran.Rows != j.trialsOf(cell)*len(cell.Passes()) {
+	if p.reason == "" && ran.Rows != j.trialsOf(cell) {
 		p.reason = missing
 	}
 	return p

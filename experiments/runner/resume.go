@@ -126,7 +126,7 @@ func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial
 // breachesOf converts violations to the form in which they are stored.
 func breachesOf(violations []*run.Violation) (all []results.Breach) {
 	for _, b := range violations {
-		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Probed, What: b.What})
+		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Cell.Settings.Probe.Interval > 0, What: b.What})
 	}
 	return all
 }
@@ -158,7 +158,7 @@ func (w *outputs) fromJournal(ctx context.Context, cell *run.Cell, e *results.Jo
 			return nil, fmt.Errorf("cannot read the journal of the interrupted run; use --force to start from the beginning: %w", err)
 		}
 		for _, b := range entry.Breaches {
-			result.Breaches = append(result.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
+			result.Breaches = append(result.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, What: b.What})
 		}
 		k.trials[entry.Index] = result
 	}

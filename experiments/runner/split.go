@@ -186,7 +186,7 @@ func (p *Split) lacksTrials(old *storedResults, shard [2]int, maySkip func(key s
 	options := run.Options{Shard: shard}
 	return slices.ContainsFunc(p.Scenario.Cells, func(cell run.Cell) bool {
 		if c := old.cellRuns[keyOf(&cell)]; c != nil {
-			return c.Rows != options.Trials(&cell)*len(cell.Passes())
+			return c.Rows != options.Trials(&cell)
 		}
 		isCell := func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System }
 		return maySkip == nil || !maySkip(keyOf(&cell)) || !slices.ContainsFunc(old.Run.LeftOut, isCell)

@@ -147,7 +147,7 @@ func (o *storedResults) hasTrials(s *scenario.Scenario, cell *run.Cell) bool {
 
 // hasAllTrials is like hasTrials, but no trial of the cell may be missing.
 func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool {
-	return o.rowsOf(keyOf(cell)) >= cell.Trials*len(cell.Passes()) && o.hasTrials(s, cell)
+	return o.rowsOf(keyOf(cell)) >= cell.Trials && o.hasTrials(s, cell)
 }
 
 // HasManifest reports whether a folder has the results of a scenario.

@@ -18,15 +18,17 @@ import (
 func (dr *draft) complete(d *decoder) {
 	dr.assumeWorkload()
 	dr.assumeTimeouts()
-	dr.assumeFaultTimes()
 	if len(d.invalid) == 0 && hasValidLinks(&dr.Settings) {
 		dr.assumeCosts()
 		dr.assumeProbes()
 		dr.assumeClients()
+		dr.assumeWarmup()
+		dr.assumeFaultTimes()
 		dr.assumeLength()
 		dr.assumePlacement()
 		dr.assumeInitLimit()
 	} else { // validation continues, and must not blame what is merely missing
+		dr.assumeFaultTimes()
 		dr.assumeLimit()
 		isWritten := func(key string) bool { return dr.requests(key) }
 		d.invalid = append(d.invalid, slices.DeleteFunc([]string{"observe", "probe.interval"}, isWritten)...)
@@ -75,7 +77,7 @@ func defaultTrials(cell *run.Cell) int {
 		return 10
 	case s.Observe > 0 && (s.Probe.Interval > 0 || !settings.IsUndisturbed(s)):
 		return 20
-	case s.Probe.Interval > 0:
+	case s.Probe.Interval > 0 && (s.Probe.From != settings.FromFault || hasStory(s)):
 		return 100
 	}
 	return 500

@@ -17,6 +17,14 @@ const (
 	probeInterval = 10 * millisecond
 )
 
+// assumeWarmup leaves a workload the time to reach its steady state.
+func (dr *draft) assumeWarmup() {
+	if dr.Workload.Clients > 0 {
+		needed := settings.Duration(settings.TimeToSteadyLoad(&dr.Settings).Round(time.Second))
+		assume(dr, "warmup", &dr.Warmup, max(dr.Warmup, needed))
+	}
+}
+
 // assumeFaultTimes lets a fault come when the cluster has recovered from the previous one.
 func (dr *draft) assumeFaultTimes() {
 	earliest := dr.Warmup + second
@@ -32,12 +40,19 @@ func (dr *draft) assumeFaultTimes() {
 	}
 }
 
+// assumeProbes lets probes begin with the first fault. Earlier writes would reset Raft's timers and make the logs differ.
 func (dr *draft) assumeProbes() {
-	s := &dr.Settings
-	if !s.Staged() && (asksForProbes(s) || needsProbes(s)) {
-		assume(dr, "probe.interval", &s.Probe.Interval, probeInterval)
+	s, p := &dr.Settings, &dr.Probe
+	if needsProbes(s) || dr.requests("probe.from") {
+		assume(dr, "probe.interval", &p.Interval, probeInterval)
 	}
-	s.Probe.LeaderOnly = s.Probe.LeaderOnly && s.Probe.Interval > 0 && s.Probe.Timeline == 0
+	if !dr.requests("probe.interval") && p.Timeline == 0 && s.Declared == nil {
+		assume(dr, "probe.from", &p.From, settings.FromFault)
+	}
+	if p.From != settings.FromFault || p.Interval == 0 || len(s.Faults) == 0 {
+		p.From = ""
+	}
+	p.LeaderOnly = p.LeaderOnly && p.Interval > 0 && p.Timeline == 0
 }
 
 func (dr *draft) assumeLength() {
@@ -45,8 +60,7 @@ func (dr *draft) assumeLength() {
 	if needsObserve(s) {
 		assume(dr, "observe", &s.Observe, settings.Duration(settings.TimeToObserve(s, dr.system.Protocol)))
 	}
-	// Only requested probes make a trial run twice, and after an isolation the old leader can still cause a stall.
-	probesNeedRecovery := s.Probe.Interval > 0 && (!dr.requests("probe.interval") || len(s.Faults) > 0 && !settings.OnlyKillsLeader(s))
+	probesNeedRecovery := s.Probe.Interval > 0 && len(s.Faults) > 0 && !settings.OnlyKillsLeader(s) // the old leader can cause a stall
 	assume(dr, "await_recovery", &s.AwaitRecovery, hasStory(s) || probesNeedRecovery)
 	s.AwaitRecovery = s.AwaitRecovery && s.Observe == 0
 	dr.assumeLimit()
@@ -70,12 +84,6 @@ func needsObserve(s *settings.Settings) bool {
 	return len(s.Faults) == 0 || settings.HasClients(s) || slices.ContainsFunc(s.Faults, isRolling) || hasColumnWith(s, "observe")
 }
 
-// asksForProbes reports whether a written key is of no use without probes.
-func asksForProbes(s *settings.Settings) bool {
-	needsWriters := s.Clients.IsStock() || hasColumnWith(s, "history")
-	return s.Probe.Timeline > 0 || hasColumnWith(s, "probes") || needsWriters && s.Workload.Clients == 0
-}
-
 // hasColumnWith reports whether a cell with faults lists a column that has a need.
 func hasColumnWith(s *settings.Settings, need string) bool {
 	return len(s.Faults) > 0 && slices.ContainsFunc(s.Columns, func(name string) bool {
@@ -84,9 +92,14 @@ func hasColumnWith(s *settings.Settings, need string) bool {
 	})
 }
 
-// needsProbes reports whether a cell has faults that need writes, and nothing else that writes. Without writes, a server that
-// was cut off is not behind, and a cluster that keeps its leader seems healthy. A declared program always needs them,
-// because only its clients can see it.
+// needsProbes reports whether a cell needs writes, and has no clients that write. A declared program always needs them, because
+// only its clients can see it. Single requests get none, because other writes would change their story.
 func needsProbes(s *settings.Settings) bool {
-	return !settings.HasClients(s) && (hasStory(s) || s.Declared != nil)
+	if s.Probe.Timeline > 0 {
+		return true
+	}
+	if len(s.Requests) > 0 || settings.HasWriters(s) || s.Clients.IsStock() && s.Workload.Clients > 0 {
+		return false
+	}
+	return len(s.Faults) > 0 || s.Workload.Clients == 0 && (s.Declared != nil || s.Clients.IsStock())
 }

@@ -77,11 +77,14 @@ func (x *expansion) checkTrials(o Options) {
 	}
 }
 
-// warnOfGaps warns of the figures and rules that will lack values.
+// warnOfGaps warns of the figures and rules that will lack some values, and rejects those that would lack a whole column.
 func (x *expansion) warnOfGaps() {
 	source := figure.NewSource(x.f.scenario.withoutTrials(), figure.File{})
 	for i := range x.doc.Figures {
 		f := &x.doc.Figures[i]
+		for _, p := range source.Void(f) {
+			x.f.r.add(x.originOf(element("figure", i)+"."+p.Key, -1), "%s", p.Text)
+		}
 		for _, p := range source.Foresee(f) {
 			x.f.r.warn(x.originOf(element("figure", i)+"."+p.Key, -1), "figure "+f.Name+": "+p.Text)
 		}
@@ -91,6 +94,9 @@ func (x *expansion) warnOfGaps() {
 	}
 	for i, v := range x.doc.Verdicts {
 		for _, rule := range []struct{ key, text string }{{"holds", v.Holds}, {"limited", v.Limited}, {"refuted", v.Refuted}} {
+			for _, text := range source.VoidInRule(rule.text) {
+				x.f.r.add(x.originOf(join(element("verdict", i), rule.key), -1), "%s", text)
+			}
 			for _, text := range source.UnmeasuredInRule(rule.text) {
 				x.f.r.advise(x.originOf(join(element("verdict", i), rule.key), -1), "the rule "+text)
 			}

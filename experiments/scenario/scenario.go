@@ -20,6 +20,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/tomltree"
 )
 
@@ -84,7 +85,7 @@ func (s *Scenario) Asked() (names []string) {
 		if slices.Contains(results.OnlyLive, c.Name) || c.Added && !slices.Contains(s.Added, c.Name) {
 			continue
 		}
-		if c.Group == "added" || slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return needsColumn(&cell, &c) }) {
+		if c.Group == "added" || c.Group != "" && slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return needsColumn(&cell, &c) }) {
 			names = append(names, c.Name)
 		}
 	}
@@ -99,6 +100,8 @@ func (s *Scenario) Asked() (names []string) {
 // needsColumn reports whether a cell needs an optional column.
 func needsColumn(cell *run.Cell, c *results.Column) bool {
 	switch s := &cell.Settings; c.Group {
+	case "", "added":
+		return true
 	case "phase":
 		return s.Staged()
 	case "columns":
@@ -106,7 +109,7 @@ func needsColumn(cell *run.Cell, c *results.Column) bool {
 	case "changes":
 		return s.ChangesMembers()
 	case "probes":
-		return s.Probe.Interval > 0 && len(s.Faults) > 0
+		return settings.HasWriters(s) && len(s.Faults) > 0
 	case "observe":
 		return s.Observe > 0
 	case "workload":

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/column/states"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 )
 
 // This file compares the columns that a scenario asks for with what its cells can measure. The table of the columns
@@ -19,7 +20,7 @@ import (
 
 // groupConditions says when the columns of a group are measured without a request; see needsColumn.
 var groupConditions = map[string]string{
-	"workload": "a [workload]", "observe": "observe", "probes": "a [probe] and a fault", "live": `mode = "live"`,
+	"workload": "a [workload]", "observe": "observe", "probes": "a fault and clients that write", "live": `mode = "live"`,
 	"changes": "a membership change", "phase": "a fault with a phase", "declared": "a [[system]]",
 }
 
@@ -78,6 +79,9 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 			names = append(names, name)
 		}
 	}
+	if lacking(cell, column.Survival) == nil && !settings.OnlyKillsLeader(s) && !x.isBuiltIn() {
+		names = append(names, column.Survival)
+	}
 	if len(s.Faults)+len(s.Cluster.Absent) > 0 && !x.isBuiltIn() {
 		names = append(names, column.NoMajority)
 	}
@@ -133,26 +137,26 @@ func (x *expansion) noteRequests(cell *run.Cell, names []string, at origin) {
 	}
 }
 
-// warnOfUnmeasured names each column once that stays empty in some cells. The scenario still runs, because its other
-// cells can have the values.
+// warnOfUnmeasured names each column once that stays empty in some cells, and rejects it if no cell of the file has values.
 func (x *expansion) warnOfUnmeasured() {
 	s := x.f.scenario
 	list := &x.f.r.warnings
 	if x.isBuiltIn() { // its author knows, so its results need no such note
 		list = &x.f.r.advice
 	}
+	hasAllCells := x.o.Tier != Quick && x.o.Mode == "" && x.o.Case == "" && x.o.Systems == nil
 	for _, r := range x.requests {
-		c := results.ColumnOf(r.column)
+		c, to := results.ColumnOf(r.column), list
+		if hasAllCells && !slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return WhyUnmeasured(&cell, r.column) == "" }) {
+			to = &x.f.r.errors
+		}
 		measures := func(cell run.Cell) bool { return needsColumn(&cell, &c) }
 		if condition := groupConditions[c.Group]; condition != "" && !slices.ContainsFunc(s.Cells, measures) {
-			x.f.r.record(list, r.at, r.column+" is measured only with "+condition)
-			continue
+			x.f.r.record(to, r.at, r.column+" is measured only with "+condition)
+		} else if r.lacks != nil && !slices.Contains(s.Unmeasured, r.column) {
+			s.Unmeasured = append(s.Unmeasured, r.column)
+			x.f.r.record(to, r.at, r.column+" stays empty for "+x.describeUnmeasured(r.column))
 		}
-		if r.lacks == nil || slices.Contains(s.Unmeasured, r.column) {
-			continue
-		}
-		s.Unmeasured = append(s.Unmeasured, r.column)
-		x.f.r.record(list, r.at, r.column+" stays empty for "+x.describeUnmeasured(r.column))
 	}
 }
 

@@ -22,7 +22,7 @@ type Latency struct {
 func (p *plan) latency(cells map[string]*analysis.Cell) []Latency {
 	byRegion := map[string][]*results.Trial{}
 	for i, at := range p.placements {
-		for _, row := range cells[p.calmest().caseName("latency", i)].Select(false) {
+		for _, row := range cells[p.calmest().caseName("latency", i)].Begun() {
 			region := ""
 			if at.regions != nil && row.Leader >= 1 {
 				region = at.regions[int(row.Leader)-1]

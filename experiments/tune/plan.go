@@ -152,7 +152,7 @@ const leaderFault = "\n[[fault]]\ntarget = \"leader\"\n"
 
 // faultKeys returns the keys of a case with a fault of the leader, at any time between two heartbeats.
 func (c *conditions) faultKeys(s setting, kind string, warmup time.Duration) string {
-	at := warmup + 3*probeInterval(s)
+	at := warmup + 3*probeInterval(s) + 10*c.roundTrip // the first writes are not yet in a steady state
 	return fmt.Sprintf(`warmup = "%v"
 limit = "%v"
 "fault[0].kind" = %q

@@ -5,6 +5,9 @@ import "regexp"
 // StalenessWindow is the column that outputs use for the staleness of a healthy cluster.
 const StalenessWindow = "stale_time_ms"
 
+// Survival is the column with the time for which the old leader still committed after a fault.
+const Survival = "survival_ms"
+
 // HeldTimeouts is the column that shows whether PreVote or CheckQuorum holds back a variant's timeout policy.
 const HeldTimeouts = "held_timeouts"
 

@@ -87,6 +87,8 @@ var Needs = []Need{
 	{"requests", "request", "needs single requests", "add a [[request]]", func(c *Cell) bool { return len(c.Requests) > 0 }},
 	{"probes", "probe", `needs probes`, `use interval = "20ms" in [probe]`,
 		func(c *Cell) bool { return c.Probe.Interval > 0 }},
+	{"writers", "probe", `needs clients that write`, `use interval = "10ms" in [probe]`,
+		func(c *Cell) bool { return settings.HasWriters(c.Settings) }},
 	{"history", "probe", `needs clients that write`, `use interval = "20ms" in [probe]`, (*Cell).canLoseWrites},
 	{"random_arrivals", "workload", `needs reads at random times`, `use a rate and arrivals = "poisson" in [workload]`,
 		func(c *Cell) bool { return c.Workload.Rate > 0 && c.Workload.Arrivals != "constant" }},

@@ -56,6 +56,7 @@ type Cell struct {
 	TypeColumns    []string `json:"type_columns,omitempty"`    // the columns for single types of messages
 	DefaultColumns []string `json:"default_columns,omitempty"` // the optional columns that were measured without a request
 
+	RanTwice        bool `json:"-"` // see upgrade_runs.go
 	AcceptsFewReads bool `json:"-"` // its staleness window counts even if too few reads met a write
 }
 

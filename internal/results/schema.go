@@ -58,8 +58,9 @@ func tagsOf(row reflect.Type) []fileColumn {
 	}
 	var columns []fileColumn
 	for f := range row.Fields() {
-		tag := f.Tag.Get
-		columns = append(columns, fileColumn{name: tag("csv"), unit: tag("unit"), doc: tag("doc"), group: tag("asked")})
+		if tag := f.Tag.Get; f.IsExported() { // the others come last
+			columns = append(columns, fileColumn{name: tag("csv"), unit: tag("unit"), doc: tag("doc"), group: tag("asked")})
+		}
 	}
 	parsedTags.Store(row, columns)
 	return columns
@@ -124,7 +125,7 @@ var optionalGroups = []struct{ group, when string }{
 	{"added", "In all trials files, after the optional columns"},
 	{"phase", "Only with `cluster.behind`, or with `phase` in a fault"},
 	{"columns", "Only if the scenario names them in `columns`"},
-	{"probes", "Only with `[probe]` and a fault"},
+	{"probes", "Only with a fault, and probes or a workload that writes"},
 	{"observe", "Only with `observe`"},
 	{"changes", "Only with a fault of kind add or remove"},
 	{"workload", "Only with `[workload]`"},

@@ -19,7 +19,7 @@ import (
 
 // Format is the version of the results that this program writes. It increases with each change of their meaning, and with each
 // correction. The manifest records it as "format", and run.json as "corrections".
-const Format = 22
+const Format = 23
 
 // The formats of the releases. Format13 is that of version 1.3.
 const (
@@ -33,7 +33,7 @@ const (
 	Format17 = 15
 	Format18 = 17
 	Format20 = 19
-	Format30 = 22
+	Format30 = 23
 )
 
 // upgrades is ordered by format. A step adds what results lack if they are older than its format. It must leave newer cells
@@ -53,6 +53,7 @@ var upgrades = []struct {
 	{format: Format18, data: addSharedCores},
 	{format: 18, data: addStarts},
 	{format: 20, data: keepWindowsOfFewReads},
+	{format: Format30, data: markTwoRuns},
 }
 
 // keepWindowsOfFewReads keeps the statistics that earlier versions have published. A correction warns of them.
@@ -70,7 +71,7 @@ func (m *Manifest) KeysWithLaterDefaults() []string {
 		keys = "await_recovery delay heartbeats interval leader_only near return rto_max shared_cores ticks warm_jvm "
 	}
 	if m.Format < Format30 {
-		keys += "conditions costs election_timeout leader_lease_timeout leave_dead monotonic observe reads rebalance shuffle tick"
+		keys += "conditions costs from interval election_timeout leader_lease_timeout leave_dead monotonic observe reads rebalance shuffle tick"
 	}
 	return strings.Fields(keys)
 }
@@ -100,6 +101,7 @@ func (d *Data) upgradeRows() {
 			step.rows(&d.Manifest, d.Replaced)
 		}
 	}
+	d.Trials = JoinRuns(d.Trials)
 }
 
 // AreOutdated reports whether stored summaries, and so the captions beside them, lack unfinished values and warnings, as those

@@ -22,6 +22,9 @@ func FixesPhase(s *Settings, period time.Duration) bool {
 // FixesProbePhase is FixesPhase for the probes. Rare probes keep their time, because their first write could otherwise come after
 // the first fault.
 func FixesProbePhase(s *Settings) bool {
+	if s.Probe.From == FromFault { // they would always have the same phase
+		return true
+	}
 	interval := time.Duration(s.Probe.Interval)
 	earliest, _ := observationStart(s)
 	return FixesPhase(s, interval) && interval <= earliest

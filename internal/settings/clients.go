@@ -12,20 +12,28 @@ const (
 	DefaultDeadline       = Duration(5 * time.Second) // of clients.deadline, as in etcdctl
 )
 
-// ClientLead is the time by which clients start before the end of the warm-up, because live clients need time to connect.
+// ClientLead is the least time by which clients start before the end of the warm-up, because live clients need time to connect.
 const ClientLead = 300 * time.Millisecond
+
+// TimeToSteadyLoad returns how long a workload must run until its connections are open and TCP's windows have grown.
+func TimeToSteadyLoad(s *Settings) time.Duration { return max(ClientLead, 10*WriteLatency(s)) }
 
 // HasClients reports whether a cell has a workload or single requests.
 func HasClients(s *Settings) bool { return s.Workload.Clients > 0 || len(s.Requests) > 0 }
 
+// HasWriters reports whether probes or a workload write, and so show when the cluster is unavailable.
+func HasWriters(s *Settings) bool {
+	return s.Probe.Interval > 0 || s.Workload.Clients > 0 && s.Workload.Reads < 1
+}
+
 // TimeToReply returns a value for workload.timeout that the requests to a healthy cluster meet. A request can also wait for a
 // connection, a redirect or an earlier fsync, so a timeout just above the latency is not enough.
 func TimeToReply(s *Settings) Duration {
-	return max(DefaultRequestTimeout, Duration((5*writeLatency(s) + time.Second - 1).Truncate(time.Second)))
+	return max(DefaultRequestTimeout, Duration((5*WriteLatency(s) + time.Second - 1).Truncate(time.Second)))
 }
 
-// writeLatency returns how long the most distant client waits for a write to an idle, healthy cluster.
-func writeLatency(s *Settings) time.Duration {
+// WriteLatency returns how long the most distant client waits for a write to an idle, healthy cluster.
+func WriteLatency(s *Settings) time.Duration {
 	client := slices.Max(slices.Concat(s.RoundTrips(s.Writers), s.RoundTrips(s.Readers)))
 	return time.Duration(client) + QuorumRoundTrip(s) + Mean(&s.Disk.Fsync)
 }

@@ -22,9 +22,6 @@ func MeasuredBeforeFault(s *Settings) time.Duration {
 	return time.Duration(first) - time.Duration(s.Warmup)
 }
 
-// RunsTwice reports whether a simulated trial runs with and without probes.
-func RunsTwice(s *Settings) bool { return s.Probe.Interval > 0 && s.Observe == 0 && !s.AwaitRecovery }
-
 // SlowsDisks reports whether a fault sets the time of an fsync.
 func SlowsDisks(s *Settings) bool {
 	return slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fsync != nil })

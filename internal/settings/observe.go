@@ -20,7 +20,7 @@ func TimeToObserve(s *Settings, protocol string) time.Duration {
 	if IsUndisturbed(s) {
 		return undisturbedPeriod
 	}
-	length := EnoughLatencies * writeLatency(s)
+	length := EnoughLatencies * WriteLatency(s)
 	if start, _ := observationStart(s); len(s.Faults)+len(s.Requests) > 0 {
 		length = endOfStory(s, protocol) - start
 	}

@@ -197,7 +197,8 @@ type Zab struct {
 // Probe configures the probes. A probe is a client that writes continuously, in order to measure outages as
 // clients see them.
 type Probe struct {
-	Interval   Duration `toml:"interval" doc:"interval between the writes of each voter's probe client. If you set it, a simulated trial that ends with the first new leader [runs twice](../measurement.md#clients), with and without probes. \"0s\": no probes. Default: 10ms if [the cell's faults or another key need writes](../scenarios.md#defaults); otherwise no probes."`
+	Interval   Duration `toml:"interval" doc:"interval between the writes of each voter's probe client. \"0s\": no probes. Default: 10ms if [the cell has faults and nothing else that writes](../scenarios.md#defaults); otherwise no probes."`
+	From       string   `toml:"from" json:",omitzero" oneof:"warmup,fault" doc:"when the probes [begin](../measurement.md#clients): at the end of the warm-up, or at the first fault. Default: \"fault\", unless interval or timeline is set, or the system is a declared program."`
 	LeaderOnly bool     `toml:"leader_only" json:",omitzero" default:"true" doc:"the client of a follower does not write while its leader works, so a system that forwards writes gets no more than one that rejects them. A timeline switches this off."`
 	Timeline   Duration `toml:"timeline" json:",omitzero" least:"1ms" example:"\"50ms\"" doc:"resolution of timeline-MODE-SYSTEM.csv, which shows each server's leader and writes in trial 0, and in the trials that [figures choose](../figures.md#timelines). Default: no such file."`
 }

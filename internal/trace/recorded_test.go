@@ -73,7 +73,7 @@ func recordTrial(t *testing.T, system string, probed bool) *trace.Trace {
 	}
 	cell := &scenarios[0].Cells[0]
 	cell.Chance = &run.Chance{} // the golden files show the formats, and need no drawn phase
-	x, broken, err := run.Record(cell, 0, probed)
+	x, broken, err := run.Record(cell, 0)
 	if err != nil || broken != nil {
 		t.Fatalf("Record gives the error %v and the violation %v, want neither", err, broken)
 	}

@@ -96,7 +96,7 @@ func File(source *figure.Source) []byte {
 	for _, panel := range numbers.Panels {
 		for _, series := range panel.Series {
 			keys := []string{x.key(source.Data.Manifest.Scenario), nameOf(&series, naming.Keys)}
-			labels := []string{strings.TrimSuffix(x.Label+"; "+numbers.Runs, "; "), nameOf(&series, source.Words())}
+			labels := []string{x.Label, nameOf(&series, source.Words())}
 			values := []string{x.estimateOf(&series), strconv.Itoa(series.Disturbed), warningsOf(&series, sheet.Warnings())}
 			rows = append(rows, slices.Concat(keys, values, labels))
 			isReworded = isReworded || !slices.Equal(keys, labels)

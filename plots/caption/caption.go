@@ -49,7 +49,6 @@ type Remarks struct {
 	Missing      []string // why values are missing, as in figure.Numbers.Reasons
 	OtherParts   []string // phases: the small parts that are drawn as one
 	Unsigned     []string // table: the warnings that concern all values, and so have no sign
-	Runs         string   // as in figure.Numbers
 	Unnamed      []string // likewise
 	FaultSpans   bool     // rate: the time of some fault is shaded
 	Unanimous    bool     // some values are the same in all trials, and their interval is not drawn

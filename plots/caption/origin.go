@@ -111,12 +111,6 @@ func (c *draft) basis() string {
 			words.add(statistics[expression.Parse(text).Statistic().Name])
 		}
 	}
-	runs, joint := c.Remarks.Runs, "; "
-	if c.Figure.Mark == figure.Table { // It has them in its headings.
-		runs = ""
-	} else if runs == analysis.WithProbes || runs == analysis.WithoutProbes {
-		joint = ", "
-	}
 	isLive := func(cell results.Cell) bool { return cell.Mode != "sim" }
 	if !slices.ContainsFunc(c.cells, isLive) && c.Remarks.Gaps.WithoutLive == nil && c.Figure.Mark != figure.Table {
 		words = append(labels{"simulated"}, words...) // An audience would take the names of products for real servers.
@@ -124,7 +118,7 @@ func (c *draft) basis() string {
 	if name := c.Remarks.System; name != "" && c.models() == nil && !strings.Contains(figure.VersionsInShort(c.live), name) {
 		words = append(labels{name}, words...)
 	}
-	return strings.Trim(strings.Join(words, ", ")+joint+runs, joint)
+	return strings.Join(words, ", ")
 }
 
 // models returns the systems of the figure that are simulated models of products.

@@ -88,18 +88,17 @@ func (c *draft) addProbes() {
 	for _, rate := range slices.Sorted(slices.Values(rates)) {
 		texts.add(number.Field(rate, 3))
 	}
-	if c.Remarks.Runs == analysis.WithoutProbes {
-		c.add("No client writes")
-		return
-	}
 	if rates != nil {
 		to := "each voter"
 		if c.anyCell(func(s *settings.Settings) bool { return s.Probe.LeaderOnly }) {
 			to = "the leader, and to each voter that has no working leader"
 		}
-		c.addf("Probes send %s writes/s to %s", describe.Alternatives(texts), to)
+		since := "Probes"
+		if !c.anyCell(func(s *settings.Settings) bool { return s.Probe.Interval > 0 && s.Probe.From == "" }) {
+			since = "From the first fault on, probes"
+		}
+		c.addf("%s send %s writes/s to %s", since, describe.Alternatives(texts), to)
 	}
-	c.addIf(strings.Contains(c.Remarks.Runs, analysis.WithoutProbes), "Each simulated trial ran twice; shown: "+c.Remarks.Runs)
 }
 
 func (c *draft) showsFailover() bool {

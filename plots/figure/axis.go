@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -245,3 +246,5 @@ func sharedPosition(cells []*verdict.Cell, key string) string {
 	}
 	return ""
 }
+
+var lastUnit = regexp.MustCompile(`( \([^()]*\))?$`)

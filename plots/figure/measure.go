@@ -27,8 +27,7 @@ type measurer struct {
 	numbers     []quantity // what is computed for each point
 	x, expected *quantity  // a measurement on the horizontal axis, and the theoretical value; nil if there is none
 
-	facts    []string // see Panel.Unranked
-	readings []reading
+	facts []string // see Panel.Unranked
 }
 
 // A quantity is a compiled expression.
@@ -130,7 +129,6 @@ func quantileMeasures(column string, percentiles []float64) (texts, labels []str
 // measure returns the point of a placement. For a cdf it fills the series instead. If nothing was measured, the error is
 // verdict.ErrAbsent. The argument name says in messages which placement lacks a value.
 func (m *measurer) measure(p placement, series *Series, name string) (point Point, err error) {
-	m.addReadings(p)
 	if m.f.showsDistribution() {
 		return point, m.distribution(p, series, name)
 	}

@@ -117,10 +117,8 @@ type Numbers struct {
 	WithGaps []Panel  // Panels as they are drawn, with an empty point in the row or column of each missing value
 	Unmarked []string // names of the missing values for which WithGaps has no place
 
-	Runs    string   // such as "without probes", if a simulated cell has other values in the other run of its trials
 	Unnamed []string // the statistics that the labels do not name
 
-	readings []reading
 }
 
 // Panels returns the panels of Numbers, without empty points.
@@ -149,7 +147,7 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 		}
 		n.LeftOut = append(n.LeftOut, part.LeftOut...)
 		n.Unmarked = append(n.Unmarked, part.Unmarked...)
-		n.Unnamed, n.readings = append(n.Unnamed, part.Unnamed...), append(n.readings, part.readings...)
+		n.Unnamed = append(n.Unnamed, part.Unnamed...)
 		n.Panels, n.Pooled = append(n.Panels, part.Panels...), l.pooled
 		for _, text := range s.poolingWarnings(f, l) {
 			n.Doubts = lists.AppendNew(n.Doubts, text)
@@ -171,7 +169,6 @@ func (s *Source) Numbers(f *Figure) (n Numbers, err error) {
 		}
 	}
 	n.separateGaps(f)
-	n.Runs = describeRuns(n.readings)
 	n.Missing = missing.sentences()
 	n.Reasons = missing.clauses()
 	return n, nil
@@ -290,11 +287,8 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 	}
 	for i := range panels {
 		panels[i].Unranked = strings.Join(m.facts, ". ")
-		if f.Mark == Table && !s.isForCSV() { // Otherwise the headings are keys.
-			m.addRunsToHeadings(&panels[i])
-		}
 	}
-	return Numbers{Panels: panels, LeftOut: leftOut, Unmarked: unmarked.names(), Unnamed: m.unnamedStatistics(), readings: m.readings}, nil
+	return Numbers{Panels: panels, LeftOut: leftOut, Unmarked: unmarked.names(), Unnamed: m.unnamedStatistics()}, nil
 }
 
 // columnsOf returns the values of the key across, in the order of a table's columns.

@@ -129,7 +129,7 @@ func (p *placement) count(planned int, t *analysis.Cell, pooled bool) {
 
 // seriesOf returns the selection of the cells that the expressions can read in the place of cell c.
 func (s *Source) seriesOf(c *verdict.Cell, l *layout) *verdict.Series {
-	series := &verdict.Series{System: c.System, Probed: s.runs.UsesProbes(c.System),
+	series := &verdict.Series{System: c.System, RanTwice: s.cells[c].RanTwice,
 		Cell: s.cells[c].Settings, Live: c.Mode == "live"}
 	for _, key := range l.comparison.keys {
 		if key != "system" && !l.comparison.spans(key) && !slices.Contains(l.keys(), key) {

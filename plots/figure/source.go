@@ -25,7 +25,6 @@ type Source struct {
 	trials   map[*verdict.Cell]*analysis.Cell // likewise its trials
 	measures map[string]*verdict.Measure      // results of compile
 
-	runs  *analysis.RunChoice
 	words *naming.Vocabulary // nil for the labels that people read
 
 	planned bool // Leaders and roles are all possible values, and not those in the trials.
@@ -33,14 +32,10 @@ type Source struct {
 
 // NewSource returns a Source for d. The argument file provides the labels of the cases and the [style] section.
 func NewSource(d *results.Data, file File) *Source {
+	d = d.WithProbes(file.Figures == nil && slices.Contains(d.Manifest.Added, analysis.LongestWait))
 	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells), rows: verdict.DataOf(d)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
 	s.cells, s.trials = map[*verdict.Cell]*results.Cell{}, map[*verdict.Cell]*analysis.Cell{}
-	s.runs = analysis.ChooseRuns(file.Figures == nil, d.Manifest.Added)
-	for i := range d.Trials {
-		s.runs.Add(&d.Trials[i])
-	}
-	s.rows.Warnings.Finder().Runs = s.runs
 	s.measures = map[string]*verdict.Measure{}
 	for i, trials := range analysis.Cells(d) {
 		s.cells[&s.scope.Cells[i]], s.trials[&s.scope.Cells[i]] = &d.Manifest.Cells[i], trials
@@ -104,7 +99,6 @@ type Placed struct {
 	Series Series
 	Title  string // names the panel, the system and the series, but not the mode
 	Role   string // "" unless the figure is split by role
-	Probed bool   // all values of a simulated cell come from the run with probes
 }
 
 // Placed returns the cells of a figure. They are sorted by the key order, and then by system.
@@ -122,7 +116,7 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 				series := s.newSeries(f, l, p, varying)
 				series.Rank, series.Disturbed = append(s.placeRank(f, l, p), series.Rank...), p.disturbed
 				all = append(all, Placed{Cell: s.cells[c], Panel: s.panelTitle(l, p, nil, f), Series: series,
-					Title: s.placedTitle(f, l, p, varying), Role: p.role(), Probed: s.runs.UsesProbes(c.System)})
+					Title: s.placedTitle(f, l, p, varying), Role: p.role()})
 			}
 		}
 	}

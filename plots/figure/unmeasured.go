@@ -10,6 +10,8 @@ import (
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/catalog/declared"
+	"raftzab/internal/column"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
@@ -17,24 +19,28 @@ import (
 
 // Unmeasured names the columns of a figure that some of its systems cannot have in their mode. It reads no trials.
 func (s *Source) Unmeasured(f *Figure) (problems []Problem) {
+	s.eachExpression(f, func(key, text string, cells []*verdict.Cell) {
+		for _, why := range s.unmeasured(s.operandsOf(text), cells) {
+			problems = append(problems, Problem{key, why})
+		}
+	})
+	return problems
+}
+
+// eachExpression visits what a figure measures, with the cells in which it does so.
+func (s *Source) eachExpression(f *Figure, visit func(key, text string, cells []*verdict.Cell)) {
 	for _, group := range f.groups() {
 		l, err := s.layoutOf(f, group)
 		if err != nil {
-			return nil
-		}
-		add := func(key, expression string) {
-			for _, text := range s.unmeasured(s.operandsOf(expression), l.cells) {
-				problems = append(problems, Problem{key, text})
-			}
+			return
 		}
 		for _, i := range group {
-			add(f.keyOf(i), f.expressions()[i])
+			visit(f.keyOf(i), f.expressions()[i], l.cells)
 		}
 		if f.measuresX() {
-			add("x", f.X)
+			visit("x", f.X, l.cells)
 		}
 	}
-	return problems
 }
 
 // UnmeasuredInRule is like Unmeasured, for an expression of a rule.
@@ -121,4 +127,32 @@ func (s *Source) namesUnmeasured(expression string) bool {
 	return slices.ContainsFunc(columnsIn(expression), func(name string) bool {
 		return slices.Contains(s.Data.Manifest.Unmeasured, name)
 	})
+}
+
+// Void returns the columns of a figure that none of its cells can measure. It reads no trials.
+func (s *Source) Void(f *Figure) (problems []Problem) {
+	s.eachExpression(f, func(key, text string, cells []*verdict.Cell) {
+		for _, why := range s.void(text, cells) {
+			problems = append(problems, Problem{key, why})
+		}
+	})
+	return problems
+}
+
+// VoidInRule is like Void, for an expression of a rule.
+func (s *Source) VoidInRule(text string) []string { return s.void(text, cellsIn(s.scope)) }
+
+func (s *Source) void(text string, cells []*verdict.Cell) (sentences []string) {
+	for _, name := range expression.Parse(text).Columns() {
+		var needs []*column.Need
+		for _, c := range cells {
+			x := settings.Of(s.cells[c].Settings)
+			in := column.Cell{Settings: x, System: declared.FactsOf(c.System, x.Declared), Live: c.Mode == "live", Loopback: s.cells[c].OnLoopback()}
+			needs = append(needs, results.ColumnOf(name).Lacking(&in))
+		}
+		if len(needs) > 0 && !slices.Contains(needs, nil) {
+			sentences = append(sentences, "no cell measures "+name+": "+needs[0].Text())
+		}
+	}
+	return sentences
 }

@@ -78,7 +78,7 @@ func labPage(t *testing.T, change func(*settings.Settings)) []byte {
 		if change != nil {
 			change(&c.Settings)
 		}
-		worlds[c.System] = simulation.Of(c, 0, false)
+		worlds[c.System] = simulation.Of(c, 0)
 	}
 	return pageOf(t, worlds)
 }

@@ -80,7 +80,7 @@ const allFaults = `warmup = "400ms"
 
 func TestTheFaultsOfAScenario(t *testing.T) {
 	need.Slow(t)
-	b := openWithDriver(t, pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(loadCell(t, allFaults), 0, false)}), 1440, 900)
+	b := openWithDriver(t, pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(loadCell(t, allFaults), 0)}), 1440, 900)
 	t.Run("end those of the user", func(t *testing.T) {
 		for at, want := range map[string]string{"490": "Restart 1, End: Isolate 4, End: Partition 1 3 4 5 6 | 2", "510": "Restart 1, End: Isolate 4", "530": "Restart 1", "550": ""} {
 			openAddress(b, "raft=450_crash_1,460_isolate_4,470_partition_1.3.4.5.6-2&at="+at)

@@ -24,7 +24,7 @@ func loadCell(t *testing.T, text string) *run.Cell {
 // checksumAt12s returns the checksum of a scenario's first trial, as the page shows it.
 func checksumAt12s(t *testing.T, text string) string {
 	t.Helper()
-	stepper, err := run.NewStepper(loadCell(t, text), 0, false, nil, nil)
+	stepper, err := run.NewStepper(loadCell(t, text), 0, nil, nil)
 	if err == nil {
 		_, err = stepper.Run(12e9)
 	}
@@ -41,7 +41,7 @@ func TestAPostponedTrialIsShownAndSharedAsItWasMeasured(t *testing.T) {
 		fault = [{at = "2s", kind = "crash", target = "leader"}]
 		cluster.voters = 3
 		raft.election_timeout = "2s-4s"`
-	page := pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(loadCell(t, scenario), 0, false)})
+	page := pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(loadCell(t, scenario), 0)})
 	b := openWithDriver(t, page, 1440, 900)
 	evaluate[bool](b, `URL.createObjectURL = (file) => { window.shared = file; return "#"; }; return true`)
 	for _, actions := range []string{"", "9000_write_2_1,9500_isolate_1"} {
@@ -74,7 +74,7 @@ func TestASharedScenarioHasTheSettingsAndTheTrialOfThePage(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cell := loadCell(t, c.scenario)
-			b := openWithDriver(t, pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(cell, 0, false)}), 1440, 900)
+			b := openWithDriver(t, pageOf(t, map[string]simulation.Setup{"raft": simulation.Of(cell, 0)}), 1440, 900)
 			evaluate[bool](b, `URL.createObjectURL = (file) => { window.shared = file; return "#"; }; return true`)
 			openAddress(b, "at=12000&raft="+c.actions)
 			press(b, "header [name=share]")

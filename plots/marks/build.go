@@ -188,7 +188,7 @@ func withPanels(mark func(*builder) (drawn bool)) func(*builder) (bool, error) {
 		if err != nil || len(numbers.Panels) == 0 {
 			return false, err
 		}
-		b.chart.remarks = caption.Remarks{Pooled: numbers.Pooled, Missing: numbers.Reasons, Runs: numbers.Runs, Unnamed: numbers.Unnamed}
+		b.chart.remarks = caption.Remarks{Pooled: numbers.Pooled, Missing: numbers.Reasons, Unnamed: numbers.Unnamed}
 		b.chart.leftOut = numbers.LeftOut
 		if b.onlyCSV {
 			b.chart.setPanels(numbers.Panels)

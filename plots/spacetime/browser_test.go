@@ -28,7 +28,7 @@ func electionTraces(t *testing.T) (titles []string, traces []*trace.Trace) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		x, broken, err := run.Record(&scenarios[0].Cells[0], 12, false)
+		x, broken, err := run.Record(&scenarios[0].Cells[0], 12)
 		if err != nil || broken != nil {
 			t.Fatalf("recording a trial of %s gave the error %v and the violation %v, want neither", system, err, broken)
 		}

@@ -18,19 +18,7 @@ import (
 // column if no trial of the cell has a value or a bound. But a cell in which all trials are left out has summaries
 // with N = 0.
 func Of(d *results.Data) (all []results.Summary) {
-	return summarize(&d.Manifest, analysis.Cells(d), (*analysis.Cell).Sample)
-}
-
-// WithProbes is like Of, but takes every column from the run with probes, as the default figures do. It covers only the
-// cells whose trials ran both with and without probes.
-func WithProbes(d *results.Data) []results.Summary {
-	cells := slices.DeleteFunc(analysis.Cells(d), func(c *analysis.Cell) bool { return !c.RanTwice() })
-	return summarize(&d.Manifest, cells, (*analysis.Cell).ProbedSample)
-}
-
-type sampler func(c *analysis.Cell, column string) analysis.Sample
-
-func summarize(m *results.Manifest, cells []*analysis.Cell, sample sampler) (all []results.Summary) {
+	m, cells := &d.Manifest, analysis.Cells(d)
 	columns := slices.DeleteFunc(slices.Clone(results.Columns), func(c results.Column) bool { return c.Summary == 0 })
 	slices.SortStableFunc(columns, func(a, b results.Column) int { return a.Summary - b.Summary })
 	columns = analysis.WithCounters(columns, m)
@@ -41,7 +29,7 @@ func summarize(m *results.Manifest, cells []*analysis.Cell, sample sampler) (all
 			continue
 		}
 		for _, column := range columns {
-			x := sample(cell, column.Name)
+			x := cell.Sample(column.Name)
 			if x.N() == 0 {
 				continue
 			}

@@ -89,7 +89,7 @@ func (f file) events(kind trace.Kind) (all []trace.Event, err error) {
 	if err != nil {
 		return nil, err
 	}
-	_, _, _, err = run.Replay(cell, 0, false, func(e *trace.Event) {
+	_, _, _, err = run.Replay(cell, 0, func(e *trace.Event) {
 		if e.Kind == kind {
 			all = append(all, *e)
 		}

@@ -57,7 +57,7 @@ func stepsOfOthers(f file) (steps []string, err error) {
 		return nil, err
 	}
 	var silent protocols.NodeID
-	_, _, _, err = run.Replay(cell, 0, cell.Settings.Probe.Interval > 0, func(e *trace.Event) {
+	_, _, _, err = run.Replay(cell, 0, func(e *trace.Event) {
 		switch {
 		case e.Kind == trace.Fault && len(e.Fault.Nodes) > 0:
 			silent = cmp.Or(silent, e.Fault.Nodes[0])

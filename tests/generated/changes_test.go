@@ -180,7 +180,7 @@ func checkChanges(cell *run.Cell, trial int, probed bool, _ int) (results.Trial,
 	o.due = slices.DeleteFunc(slices.Clone(s.Faults), func(f settings.FaultSpec) bool { return !f.Kind.Has(fault.Changes) })
 	earliest := o.due[0].At.Least()
 	h := newHistory(cell, trial, probed)
-	row, _, violation, err := run.Replay(cell, trial, probed, func(e *trace.Event) {
+	row, _, violation, err := run.Replay(cell, trial, func(e *trace.Event) {
 		o.add(e)
 		h.add(e)
 	})

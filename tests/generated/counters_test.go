@@ -40,7 +40,7 @@ func TestCounterAgreesWithTheTrace(t *testing.T) {
 		}
 		cell.System = "counting"
 		received := 0.0
-		row, _, _, err := run.Replay(cell, 0, false, func(e *trace.Event) {
+		row, _, _, err := run.Replay(cell, 0, func(e *trace.Event) {
 			if e.Kind == trace.Received && e.Node != e.Peer {
 				received++
 			}

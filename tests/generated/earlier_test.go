@@ -150,7 +150,7 @@ func differByPolls(a, b results.Number) bool {
 
 // earliestFault returns the time before which no fault of the scenario can come. Earlier faults place the first leader.
 func (c *comparison) earliestFault(row *results.Trial) Time {
-	stepper, err := run.NewStepper(c.cell, row.Trial, row.Probed, nil, nil)
+	stepper, err := run.NewStepper(c.cell, row.Trial, nil, nil)
 	if err == nil {
 		_, err = stepper.Run(c.cell.Settings.Limit.Time())
 	}
@@ -175,7 +175,7 @@ func (c *comparison) hasDiverged(row *results.Trial) bool {
 	s := &c.cell.Settings
 	begin, earliest := never, c.earliestFault(row)
 	timesOf := func(cell *run.Cell) (times []Time) {
-		_, _, _, err := run.Replay(cell, row.Trial, row.Probed, func(e *trace.Event) {
+		_, _, _, err := run.Replay(cell, row.Trial, func(e *trace.Event) {
 			times = append(times, e.At)
 			if e.At >= earliest && (e.Kind == trace.Fault || strings.Contains(e.Text, "change to voters")) {
 				begin = min(begin, e.At)

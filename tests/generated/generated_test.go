@@ -189,7 +189,7 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 		}
 	}()
 	h := newHistory(cell, trial, probed)
-	row, _, violation, err := run.Replay(cell, trial, probed, h.add)
+	row, _, violation, err := run.Replay(cell, trial, h.add)
 	switch {
 	case err != nil || h.err != nil:
 		return row, firstError(err, h.err)

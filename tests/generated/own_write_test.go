@@ -126,7 +126,7 @@ func TestMissedOwnWritesEqualACountFromTheTrace(t *testing.T) {
 	}
 	for _, cell := range all[0].Cells {
 		h := newHistory(&cell, 0, false)
-		row, _, _, err := run.Replay(&cell, 0, false, h.add)
+		row, _, _, err := run.Replay(&cell, 0, h.add)
 		if err := firstError(err, h.checkOwnWrites(&row)); err != nil {
 			t.Fatal(err)
 		}

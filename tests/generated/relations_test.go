@@ -53,7 +53,7 @@ func checkOrder(dir string, g *generator, cell *run.Cell) *finding {
 		}
 		h := newHistory(c, 0, false)
 		c.Settings.Limit = settings.Duration(g.warmup + 1100*ms)
-		if _, _, _, err := run.Replay(c, 0, false, h.add); err != nil {
+		if _, _, _, err := run.Replay(c, 0, h.add); err != nil {
 			return &finding{err: err, cell: cell, sections: slices.Concat(sections, faults)}
 		}
 		states = append(states, append(h.changes, change{})[0].state)

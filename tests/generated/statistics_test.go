@@ -123,7 +123,7 @@ func checkAccounts(g *generator, cell *run.Cell, rows []results.Trial) error {
 		}
 		all := of("mean(%s)")
 		want, d := all, dataOf(cell, rows)
-		if analysis.IsChance(&d.Manifest.Cells[0], analysis.Cells(d)[0].Select(true), column.Name) {
+		if analysis.IsChance(&d.Manifest.Cells[0], analysis.Cells(d)[0].Begun(), column.Name) {
 			want = verdict.Value{} // as in figures, which have the manifest
 		}
 		if s := summaries[column.Name]; column.Summary > 0 && (want.N != s.N || want.Censored != s.Censored) {

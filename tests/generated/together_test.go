@@ -147,7 +147,7 @@ const labEvents = 600
 func checkShown(cell *run.Cell, row *results.Trial) error {
 	var last trace.Event // its position and its time depend on all earlier events
 	var count int
-	replayed, _, _, err := run.Replay(cell, row.Trial, row.Probed, func(e *trace.Event) {
+	replayed, _, _, err := run.Replay(cell, row.Trial, func(e *trace.Event) {
 		if count > 0 || len(cell.Settings.Faults) == 0 || (e.Kind == trace.Fault && e.At >= cell.Settings.Warmup.Time()) {
 			count++
 		}
@@ -165,7 +165,7 @@ func checkShown(cell *run.Cell, row *results.Trial) error {
 	if cell.System == "etcd" || cell.Settings.Network.Delay.Measured != nil || last.At == 0 {
 		return nil
 	}
-	shown, err := runLab(lab.Of(cell, row.Trial, row.Probed), last.At+1)
+	shown, err := runLab(lab.Of(cell, row.Trial), last.At+1)
 	if want := (labEvent{last.Order, inMilliseconds(last.At)}); err == nil && !slices.Contains(shown, want) {
 		return fmt.Errorf("the lab shows another trial: trial %d, probed %v, lacks the event %+v", row.Trial, row.Probed, want)
 	}

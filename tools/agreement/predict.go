@@ -122,7 +122,7 @@ func (c *cell) fingerprint(ctx context.Context) (string, error) {
 
 // sample returns the cell's quantity in the given trials. It uses the rows with probing clients, because live
 // trials have these clients too.
-func (c *cell) sample(rows *analysis.Cell) analysis.Sample { return rows.ProbedSample(c.quantity) }
+func (c *cell) sample(rows *analysis.Cell) analysis.Sample { return rows.Sample(c.quantity) }
 
 // medianOf returns the median of a sample, or +Inf if it is not exact. The text then says what is known.
 func medianOf(s analysis.Sample) (median float64, open string) {

@@ -1,6 +1,7 @@
 package zookeeper
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"net"
@@ -58,6 +59,7 @@ type pendingRequest struct {
 	request    bench.Request
 	packets    int           // number of packets still to write; used only by trackedConn.Write
 	begun      atomic.Bool   // some bytes of the request may have been written
+	syncSent   chan struct{} // closed when the first packet of a sync read has been written; nil for other requests
 	written    chan struct{} // closed when all packets have been written
 	done       chan struct{} // closed when the library call has returned and the reply is queued
 	finished   atomic.Bool
@@ -86,7 +88,7 @@ func newSession(node protocols.NodeID, dial dialer, redialer *redialer, in *inbo
 func (s *session) submit(r bench.Request) {
 	a := &pendingRequest{session: s, generation: s.generation, request: r, packets: 1, written: make(chan struct{}), done: make(chan struct{})}
 	if r.Op == kv.Get && r.Mode == protocols.ReadSync {
-		a.packets = 2
+		a.packets, a.syncSent = 2, make(chan struct{})
 	}
 	if s.isOpened() && !s.up.Load() {
 		a.finish(bench.Reply{Outcome: bench.Refused})
@@ -188,7 +190,33 @@ func (a *pendingRequest) call() (bench.Reply, error) {
 	if change, ok := a.request.Change(); ok {
 		return a.session.reconfig(change.To)
 	}
+	if a.syncSent != nil {
+		return a.readAfterSync()
+	}
 	return znode.Do(a.session.client, &a.request)
+}
+
+// readAfterSync sends the read directly behind its sync, because the server keeps their order. Waiting for the sync's reply
+// would hold back all later requests of the session for a round trip to the leader.
+func (a *pendingRequest) readAfterSync() (bench.Reply, error) {
+	var syncErr error
+	synced := make(chan struct{})
+	go func() {
+		defer close(synced)
+		_, syncErr = a.session.client.Sync(znode.Path(a.request.Key))
+	}()
+	select {
+	case <-a.syncSent:
+	case <-synced:
+		if syncErr != nil {
+			return bench.Reply{}, syncErr
+		}
+	}
+	local := a.request
+	local.Mode = protocols.ReadLocal
+	reply, err := znode.Do(a.session.client, &local)
+	<-synced
+	return reply, cmp.Or(syncErr, err)
 }
 
 // finish sends the reply, unless the request already has one.
@@ -318,6 +346,8 @@ func (w *trackedConn) Write(packet []byte) (int, error) {
 		a.packets--
 		if a.packets == 0 {
 			close(a.written)
+		} else if a.packets == 1 {
+			close(a.syncSent)
 		}
 	}
 	return n, err

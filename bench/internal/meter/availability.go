@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"cmp"
 	"slices"
 
 	"raftzab/bench"
@@ -93,7 +94,7 @@ func (m *availabilityMeter) begin(now Time, servers int, v fault.View) {
 	m.begun, m.t0, m.end, m.ackedAt = true, now, now+m.length, now
 	m.epoch = maxEpoch(servers, v)
 	if m.cfg.SlowsDisks {
-		m.patience = min(max(2*m.usualLatency(), slowDiskPatience), maxPatience)
+		m.patience = min(max(2*cmp.Or(m.usualLatency(), m.cfg.WriteLatency), slowDiskPatience), maxPatience)
 	}
 }
 
@@ -189,12 +190,12 @@ func (m *availabilityMeter) observe(now Time, node NodeID, e *protocols.Event) {
 
 func (m *availabilityMeter) onReply(now Time, r *bench.Reply) {
 	if p := m.probes; p.owns(r.ID) {
-		m.onWrite(now, r, p.dueAt(r.ID))
+		m.onProbe(now, r, p.dueAt(r.ID))
 	}
 }
 
-// onWrite records the reply to a probe. due is the time of the write, or -1 if it is unknown.
-func (m *availabilityMeter) onWrite(now Time, r *bench.Reply, due Time) {
+// onProbe records the reply to a probe. due is the time of the write, or -1 if it is unknown.
+func (m *availabilityMeter) onProbe(now Time, r *bench.Reply, due Time) {
 	if m.ended || r.Outcome != bench.OK {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"raftzab/bench"
 	"raftzab/internal/fault"
 	"raftzab/internal/machine/reuse"
 	"raftzab/internal/model/faultstate"
@@ -38,7 +37,7 @@ type causeTracker struct {
 	// causes one.
 	backgroundRow    Row
 	hasBackgroundRow bool
-	backgroundSince  Time // when that suspect began
+	backgroundSince  Time // when its outage began
 
 	outage outageMeter // counts from the suspect
 
@@ -67,7 +66,7 @@ func (c *causeTracker) reset(cfg *Config, cluster *cluster, failover *failoverMe
 		failover:       failover,
 		lacksQuorum:    cfg.LacksQuorum,
 		beforePause:    reuse.Zeroed(c.beforePause, cfg.Servers+1),
-		outage:         outageMeter{firstSeq: c.outage.firstSeq},
+		outage:         outageMeter{acks: c.outage.acks[:0]},
 		foregroundHits: c.foregroundHits,
 		backgroundHits: c.backgroundHits,
 	}
@@ -113,7 +112,7 @@ func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, bef
 	}
 	c.firstEpoch = cmp.Or(c.firstEpoch, c.epoch)
 	switch {
-	case !c.cfg.Probed || effect == spares:
+	case !c.cfg.HasWriters || effect == spares:
 	case s.background:
 		c.backgroundHits.begin(now)
 	default:
@@ -128,17 +127,40 @@ func (c *causeTracker) onFault(now Time, e *faultstate.Event, effect effect, bef
 	}
 }
 
-func (c *causeTracker) onProbeReply(now Time, r *bench.Reply) {
-	c.outage.onReply(now, r)
-	if !c.cfg.Probed || c.firstEpoch == 0 || r.Outcome != bench.OK {
+func (c *causeTracker) onWrite(w ack) {
+	c.outage.onWrite(w)
+	if c.failover.winner != 0 || !c.leaderMayCommit() {
+		c.timeOutage()
+	}
+	if c.firstEpoch == 0 {
 		return
 	}
-	due := c.probes.dueAt(r.ID)
-	c.foregroundHits.onWrite(now, due)
-	c.backgroundHits.onWrite(now, due)
-	if c.hasBackgroundRow && due >= c.backgroundSince && math.IsNaN(float64(c.backgroundRow.OutageMS)) {
-		c.backgroundRow.OutageMS = Milliseconds(now - c.backgroundSince)
+	c.foregroundHits.onWrite(w.at, w.sent)
+	c.backgroundHits.onWrite(w.at, w.sent)
+	if c.hasBackgroundRow && w.sent >= c.backgroundSince && math.IsNaN(float64(c.backgroundRow.OutageMS)) {
+		c.backgroundRow.OutageMS = Milliseconds(w.at - c.backgroundSince)
 	}
+}
+
+// leaderMayCommit reports whether the old leader can acknowledge writes after the suspect, and its events would show that.
+func (c *causeTracker) leaderMayCommit() bool {
+	return c.failover.oldLeader != protocols.None && !c.failover.oldCrashed && !c.cfg.HidesElections
+}
+
+// timeOutage keeps the time in which the old leader still committed out of the outage and the election.
+func (c *causeTracker) timeOutage() {
+	m := c.failover
+	switch {
+	case !c.outage.begun || c.outage.ended:
+		return
+	case !c.leaderMayCommit():
+		c.outage.split(0)
+	case m.winner == 0:
+		c.outage.split(math.MaxInt64)
+	default:
+		c.outage.split(m.nodes[m.winner].electedAt)
+	}
+	m.t0 = max(m.faultAt, c.outage.from)
 }
 
 // hits returns the outages that count if the leader stays.
@@ -216,7 +238,7 @@ func (c *causeTracker) openSuspect(s suspect, f fault.Fault) {
 	c.suspect, c.open = s, true
 	c.failover.oldLeader, c.failover.oldEpoch = c.leader, c.epoch
 	c.failover.begin(s.since, f, c.view)
-	c.outage.begin(s.since, c.probes)
+	c.outage.begin(s.since)
 	if s.effect == spares {
 		return
 	}
@@ -235,7 +257,7 @@ func (c *causeTracker) closeSuspect() {
 	if c.failover.winner != 0 {
 		c.backgroundRow = NewRow()
 		c.hasBackgroundRow = true
-		c.backgroundSince = c.suspect.since
+		c.backgroundSince = c.failover.t0
 		c.reportFailover(&c.backgroundRow)
 	}
 	c.open = false
@@ -282,7 +304,7 @@ func (c *causeTracker) isDone() bool {
 	switch {
 	case m.begun:
 		return m.winner != 0 && !c.outlastsElection() && !c.awaitsForeground()
-	case c.cfg.Probed && c.awaitsWrite():
+	case c.cfg.HasWriters && c.awaitsWrite():
 		return false
 	case c.atLimit:
 		return c.hasBackgroundRow || (!c.faults.WaitsForReady() && c.leads)
@@ -295,7 +317,7 @@ func (c *causeTracker) isDone() bool {
 // outlastsElection reports whether a measurement is still running that can end after the new leader is active.
 func (c *causeTracker) outlastsElection() bool {
 	lacksAnnouncement := c.cfg.ShowsAnnouncements && !c.failover.allHeard
-	lacksWrite := c.cfg.Probed && !c.outage.ended
+	lacksWrite := c.cfg.HasWriters && !c.outage.ended
 	hasTwoLeaders := c.cfg.hasColumn("overlap_ms") && c.failover.steppedDownAt == 0
 	return lacksAnnouncement || lacksWrite || hasTwoLeaders
 }
@@ -303,7 +325,7 @@ func (c *causeTracker) outlastsElection() bool {
 // leaderHasSurvived reports whether the faults that could end the leadership are over, and have not ended it.
 func (c *causeTracker) leaderHasSurvived() bool {
 	switch {
-	case c.faults.HasForegroundLeft(), c.cfg.Probed && c.awaitsWrite():
+	case c.faults.HasForegroundLeft(), c.cfg.HasWriters && c.awaitsWrite():
 		return false
 	case c.leads:
 		return true

@@ -3,6 +3,7 @@ package meter
 import (
 	"cmp"
 
+	"raftzab/internal/column"
 	"raftzab/internal/column/states"
 	"raftzab/internal/results"
 	"raftzab/protocols"
@@ -12,8 +13,11 @@ import (
 func (c *causeTracker) reportFailover(row *Row) {
 	c.failover.report(row, c.cfg.showsMessages())
 	c.failover.reportTypes(row, c.cfg)
-	if c.cfg.Probed && c.outage.ended {
-		row.OutageMS = Milliseconds(c.outage.length)
+	if c.cfg.HasWriters && c.outage.ended {
+		row.OutageMS = Milliseconds(c.outage.to - c.outage.from)
+	}
+	if m := c.failover; c.cfg.HasWriters && m.winner != 0 && m.oldLeader != protocols.None {
+		row.SurvivalMS = Milliseconds(m.t0 - m.faultAt)
 	}
 	if c.open && c.failover.winner != 0 {
 		row.Cause = results.Number(c.suspect.owner)
@@ -22,27 +26,26 @@ func (c *causeTracker) reportFailover(row *Row) {
 
 // report overwrites a row with the columns of the failover that counts.
 func (c *causeTracker) report(row *Row) {
+	c.timeOutage()
 	c.reportCause(row)
 	switch {
 	case row.LeaderStayed == 1:
 	case c.outlook.causeMayChange:
 		forget(row, states.Election)
 		reopen(row, c.columns()...)
-	case c.outlook.leaderMaySurvive:
-		if c.failover.detectedAt == 0 { // a bound would describe an election that may never begin
-			reopen(row, c.failover.columns()...)
-		}
-		if c.hits().begun {
-			c.reportEitherOutage(row)
-		}
+	case !c.outlook.leaderMaySurvive:
+	case c.cfg.HasWriters: // its next write would move the beginning of the election
+		reopen(row, append(c.failover.columns(), "outage_ms")...)
+	case c.failover.detectedAt == 0: // a bound would describe an election that may never begin
+		reopen(row, c.failover.columns()...)
 	}
 }
 
 // columns returns the columns that a failover can have in this trial.
 func (c *causeTracker) columns() []string {
 	names := append(c.failover.columns(), "cause", "overlap_ms")
-	if c.cfg.Probed {
-		names = append(names, "outage_ms")
+	if c.cfg.HasWriters {
+		names = append(names, "outage_ms", column.Survival)
 	}
 	if c.cfg.ShowsAnnouncements {
 		names = append(names, "paper_ms")
@@ -50,24 +53,12 @@ func (c *causeTracker) columns() []string {
 	return names
 }
 
-// reportEitherOutage bounds the outage while it is unknown whether the leader survives. If it survives, the row reports the
-// longest outage. Otherwise it reports the outage after the suspect. The smaller of the two is a safe bound.
-func (c *causeTracker) reportEitherOutage(row *Row) {
-	own, hits := c.now-c.outage.t0, c.hits()
-	if c.outage.ended {
-		own = c.outage.length
-	}
-	if longest := hits.least(c.now); longest != own || len(hits.open) > 0 {
-		lowerTo(row, "outage_ms", Milliseconds(min(own, longest)))
-	}
-}
-
 // reportCause is like report, but assumes that no other fault will count.
 func (c *causeTracker) reportCause(row *Row) {
 	if c.hasBackgroundRow && !c.failover.begun {
 		*row = c.backgroundRow
 		row.LeaderStayed = 0
-		if c.cfg.Probed && c.awaitsWrite() {
+		if c.cfg.HasWriters && c.awaitsWrite() {
 			atLeast(row, "outage_ms", Milliseconds(c.now-c.backgroundSince))
 		}
 		return
@@ -90,7 +81,7 @@ func (c *causeTracker) reportCause(row *Row) {
 	c.hits().report(row, c.now)
 	if row.LeaderStayed == 1 {
 		lacks(row, states.LeaderStayed, states.Election)
-		if c.cfg.Probed && !c.hits().begun {
+		if c.cfg.HasWriters && !c.hits().begun {
 			lacks(row, states.LeaderStayed, "outage_ms")
 		}
 	} else {
@@ -107,8 +98,11 @@ func (c *causeTracker) reportUnfinished(row *Row) {
 	if m.winner == 0 && c.open {
 		lacks(row, states.Unfinished, "cause")
 	}
-	if c.cfg.Probed && c.outage.begun && !c.outage.ended {
+	if c.cfg.HasWriters && c.outage.begun && !c.outage.ended {
 		atLeast(row, "outage_ms", Milliseconds(c.now-m.t0))
+	}
+	if c.cfg.HasWriters && m.winner == 0 && m.oldLeader != protocols.None {
+		atLeast(row, column.Survival, Milliseconds(m.t0-m.faultAt))
 	}
 	if c.cfg.ShowsAnnouncements && !m.allHeard {
 		atLeast(row, "paper_ms", Milliseconds(cmp.Or(m.heard.at, c.now)-m.t0))

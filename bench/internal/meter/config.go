@@ -19,8 +19,9 @@ type Config struct {
 
 	AwaitsRecovery bool // whether a trial without Observe continues until its faults are over; see story.go
 
-	Probed        bool // whether probes write in this pass
-	ProbeInterval Time
+	HasWriters    bool // whether probes write, or else the clients of a workload
+	WriteLatency  Time // of an idle, healthy cluster
+	ProbeInterval Time // 0 without probes
 	Timeline      Time // length of a window of the timeline; 0 if the trial has none
 
 	FirstElection  bool // whether the trial measures the first election instead of a failover
@@ -48,6 +49,7 @@ type System struct {
 	ElectionPort uint16        // the port that carries only votes, or 0
 
 	MayHidePreVotes    bool // a registered system uses PreVote, and need not have the event PreVoteBegan
+	HidesElections     bool // the system is a declared program
 	HidesApplied       bool // the servers do not report applied entries
 	ShowsTimers        bool // the driver calls Timers.Start
 	ShowsAnnouncements bool // the driver calls Set.OnLeaderMessage

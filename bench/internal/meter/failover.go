@@ -10,8 +10,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A failoverMeter uses the nodes' events to measure how a leader is replaced. The measurement starts at t0,
-// the time of the fault that the causeTracker suspects. [results.Trial] defines the reported values.
+// A failoverMeter uses the nodes' events to measure how a leader is replaced. It counts from the fault
+// that the causeTracker suspects. [results.Trial] defines the reported values.
 type failoverMeter struct {
 	system  *System
 	members *protocols.Members
@@ -21,7 +21,8 @@ type failoverMeter struct {
 	// hasFirstTerms is true if the first election begins with terms on the disks. Then oldEpoch is the highest of them minus 1.
 	hasFirstTerms bool
 
-	t0             Time
+	faultAt        Time
+	t0             Time   // start of the times: the fault, or the last write that the old leader has acknowledged after it
 	oldLeader      NodeID // leader at t0
 	oldCrashed     bool   // whether the old leader crashed or lost power
 	oldEpoch       uint64
@@ -95,7 +96,7 @@ func (m *failoverMeter) stop() {
 
 // begin starts the measurement and records t0. It is called just before the fault f is injected.
 func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
-	m.begun, m.t0 = true, now
+	m.begun, m.faultAt, m.t0 = true, now, now
 	for _, id := range m.members.Voters {
 		s, ok := v.Status(id)
 		m.nodes[id].status, m.nodes[id].known = s, ok
@@ -119,11 +120,19 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
 // the highest initial term, because any other leader will be deposed.
 func (m *failoverMeter) beginFirstElection(start Time, firstTerm uint64) {
 	m.begun = true
-	m.t0 = start
+	m.faultAt, m.t0 = start, start
 	if firstTerm > 0 {
 		m.hasFirstTerms = true
 		m.oldEpoch = firstTerm - 1
 	}
+}
+
+// detection returns when the first phase of the election ended, or 0. A server can campaign while the old leader still commits.
+func (m *failoverMeter) detection() Time {
+	if m.detectedAt == 0 {
+		return 0
+	}
+	return max(m.detectedAt, m.t0)
 }
 
 // inProgress reports whether t0 has passed and no new leader is active yet.
@@ -143,7 +152,7 @@ func (m *failoverMeter) onFault(f *fault.Fault) {
 
 func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fault.View) {
 	s := &m.nodes[node]
-	now = max(now, m.t0) // live events can arrive late, so an event may be older than t0
+	now = max(now, m.faultAt) // live events can arrive late
 	if ev.Kind == protocols.RoleChanged && node == m.oldLeader && ev.Role != protocols.Leader {
 		m.onStepDown(now)
 	}
@@ -271,7 +280,7 @@ func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int) {
 // the counts of messages and internal waits.
 func (m *failoverMeter) report(row *Row, seesMessages bool) {
 	if m.detectedAt != 0 {
-		row.DetectMS = Milliseconds(m.detectedAt - m.t0)
+		row.DetectMS = Milliseconds(m.detection() - m.t0)
 	}
 	if m.allHeard && m.heard.at != 0 {
 		row.PaperMS = Milliseconds(m.heard.at - m.t0)
@@ -285,7 +294,7 @@ func (m *failoverMeter) report(row *Row, seesMessages bool) {
 		row.OverlapMS = Milliseconds(m.steppedDownAt - m.activeAt)
 	}
 	if m.detectedAt != 0 && w.electedAt >= m.detectedAt {
-		row.VoteMS = Milliseconds(w.electedAt - m.detectedAt)
+		row.VoteMS = Milliseconds(w.electedAt - m.detection())
 		row.ActivateMS = Milliseconds(m.activeAt - w.electedAt)
 	}
 	row.Leader = results.Number(m.winner)

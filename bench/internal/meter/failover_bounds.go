@@ -36,7 +36,7 @@ func (m *failoverMeter) reportBounds(row *Row, now Time, roundsMayFall bool) {
 		atLeast(row, "detect_ms", Milliseconds(now-m.t0))
 		lacks(row, states.Unfinished, "vote_ms")
 	} else {
-		atLeast(row, "vote_ms", Milliseconds(max(0, m.earliestVictory(now)-m.detectedAt)))
+		atLeast(row, "vote_ms", Milliseconds(max(0, m.earliestVictory(now)-m.detection())))
 	}
 	lacks(row, states.Unfinished, "activate_ms", "leader", "best_leader")
 	if m.votes > 0 || m.system.showsMessages() {

@@ -27,7 +27,7 @@ func (m *joinMeter) listen() protocols.EventSet {
 
 func (m *joinMeter) reset(c *Config) bool {
 	*m = joinMeter{pending: m.pending[:0]}
-	return c.Probed && !c.HidesApplied && c.hasColumn("join_ms")
+	return c.HasWriters && !c.HidesApplied && c.hasColumn("join_ms")
 }
 
 // onFault starts the measurement if f is the first restart or addition.

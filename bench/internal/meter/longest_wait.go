@@ -3,7 +3,6 @@ package meter
 import (
 	"slices"
 
-	"raftzab/bench"
 	"raftzab/internal/episode"
 	"raftzab/internal/fault"
 	"raftzab/protocols"
@@ -29,7 +28,7 @@ type waitMeter struct {
 
 func (m *waitMeter) reset(c *Config) bool {
 	*m = waitMeter{window: c.Observe}
-	return c.Probed && c.HasFaults
+	return c.HasWriters && c.HasFaults
 }
 
 func (m *waitMeter) onFault(now Time, f *faultReport) {
@@ -42,16 +41,14 @@ func (m *waitMeter) onFault(now Time, f *faultReport) {
 	m.killsLeader = f.Kind.Has(fault.Kills) && slices.Equal(f.Nodes, []NodeID{f.leader})
 }
 
-func (m *waitMeter) onReply(now Time, r *bench.Reply) {
-	if m.events == 0 || r.Outcome != bench.OK || !m.probes.owns(r.ID) || now > m.until(now) {
+func (m *waitMeter) onWrite(w ack) {
+	if m.events == 0 || w.at > m.until(w.at) || w.sent < m.oldest {
 		return
 	}
-	if sent := m.probes.dueAt(r.ID); sent >= m.oldest {
-		if now-m.oldest > m.longest.Length() {
-			m.longest, m.endedBy = episode.Interval{From: m.oldest, To: now}, r.ID
-		}
-		m.oldest = sent
+	if w.at-m.oldest > m.longest.Length() {
+		m.longest, m.endedBy = episode.Interval{From: m.oldest, To: w.at}, w.id
 	}
+	m.oldest = w.sent
 }
 
 // until limits a time to the observed window. A trial with a workload runs longer, for its last replies.

@@ -42,6 +42,7 @@ type meter interface {
 	observe(now Time, node NodeID, e *protocols.Event)
 	onFault(now Time, f *faultReport) // comes just before a fault or repair
 	onReply(now Time, r *bench.Reply)
+	onWrite(w ack)             // only of the probes, if there are any
 	wake(now Time) (next Time) // returns 0 if it needs no call
 
 	isDone(noMoreFaults bool) bool // false prolongs a trial that has no fixed length
@@ -75,6 +76,12 @@ type faultReport struct {
 	incidental bool // no recovery is measured from it
 }
 
+// An ack is the acknowledgement of a write.
+type ack struct {
+	sent, at Time
+	id       protocols.RequestID
+}
+
 // A baseMeter sees the cluster, and does nothing.
 type baseMeter struct{ *cluster }
 
@@ -83,6 +90,7 @@ func (*baseMeter) listen() protocols.EventSet             { return 0 }
 func (*baseMeter) observe(Time, NodeID, *protocols.Event) {}
 func (*baseMeter) onFault(Time, *faultReport)             {}
 func (*baseMeter) onReply(Time, *bench.Reply)             {}
+func (*baseMeter) onWrite(ack)                            {}
 func (*baseMeter) wake(Time) Time                         { return 0 }
 func (*baseMeter) isDone(bool) bool                       { return true }
 func (*baseMeter) report(*Row)                            {}

@@ -1,34 +1,53 @@
 package meter
 
 import (
+	"cmp"
 	"slices"
 
-	"raftzab/bench"
 	"raftzab/internal/results"
 )
 
-// An outageMeter measures the time from a fault to the first success of a write that a probe sent after it.
+// An outageMeter measures the time without writes around an election. It begins with the fault, or with the last write that the old
+// leader acknowledges after it. It ends with the first acknowledgement of a write that was sent after its beginning.
 type outageMeter struct {
 	begun, ended bool
-	t0, length   Time
-	firstSeq     []uint32 // for each probe, the sequence number of its first write after t0
+	t0           Time  // time of the fault
+	from, to     Time  // as of the last call of split
+	acks         []ack // of recent writes that were sent after t0, in order
 }
+
+// lateEvents is how long a live server may take to report an election. Only then is it known which leader has acknowledged a write.
+const lateEvents = Time(2_000_000_000)
 
 // stop discards the measurement.
-func (m *outageMeter) stop() { m.begun, m.ended = false, false }
+func (m *outageMeter) stop() { *m = outageMeter{acks: m.acks[:0]} }
 
-func (m *outageMeter) begin(now Time, p *Probes) {
-	m.begun, m.ended, m.t0, m.firstSeq = true, false, now, m.firstSeq[:0]
-	for _, seq := range p.seq {
-		m.firstSeq = append(m.firstSeq, seq+1)
-	}
+func (m *outageMeter) begin(now Time) {
+	*m = outageMeter{begun: true, t0: now, from: now, acks: m.acks[:0]}
 }
 
-func (m *outageMeter) onReply(now Time, r *bench.Reply) {
-	// A write from before the fault can be acknowledged after it, but does not show that the service is back.
-	isRunning := m.begun && !m.ended
-	if isRunning && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
-		m.ended, m.length = true, now-m.t0
+func (m *outageMeter) onWrite(w ack) {
+	if !m.begun || m.ended || w.sent < m.t0 { // an earlier write does not show that the service works
+		return
+	}
+	if len(m.acks) == cap(m.acks) {
+		recent, _ := slices.BinarySearchFunc(m.acks, w.at-lateEvents, func(x ack, at Time) int { return cmp.Compare(x.at, at) })
+		m.acks = slices.Delete(m.acks, 0, max(0, recent-1))
+		m.acks = slices.Grow(m.acks, len(m.acks))
+	}
+	m.acks = append(m.acks, w)
+}
+
+// split finds the outage, given the time up to which acknowledgements came from the old leader.
+func (m *outageMeter) split(oldUntil Time) {
+	m.from = m.t0
+	for _, w := range m.acks {
+		if w.at <= oldUntil {
+			m.from = w.at
+		} else if w.sent >= m.from {
+			m.ended, m.to = true, w.at
+			return
+		}
 	}
 }
 

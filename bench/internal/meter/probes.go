@@ -28,10 +28,13 @@ func (p *Probes) Reset(servers int, interval, start Time) {
 		seq: p.seq, baseSeq: append(p.baseSeq[:0], p.seq...)}
 }
 
+// Restart plans the writes anew. Those that were sent before no longer count.
+func (p *Probes) Restart(start Time) { p.Reset(p.servers, p.interval, start) }
+
 // Postpone delays the writes, unless they have begun.
 func (p *Probes) Postpone(d Time) {
 	if p.sent == 0 {
-		p.Reset(p.servers, p.interval, p.start+d)
+		p.Restart(p.start + d)
 	}
 }
 

@@ -3,7 +3,6 @@ package meter
 import (
 	"slices"
 
-	"raftzab/bench"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/protocols"
@@ -17,11 +16,11 @@ type recoveryMeter struct {
 	enabled    bool
 	separated  []NodeID // servers that were stopped or cut off before t0
 	t0         Time
-	firstSeq   []uint32 // for each probe, the sequence number of its first write after t0
-	followedAt Time     // time when all servers were first active under one leader
-	servedAt   Time     // time of the first success of a probe write sent after t0
-	votes      int      // number of votes that the separated servers cast during recovery
-	messages   int      // number of their election messages, sent or received, during recovery
+	committed  protocols.EntryID // the last entry that any server knew to be committed at t0
+	followedAt Time              // time when all servers were first active under one leader, and had that entry
+	servedAt   Time              // time of the first success of a write sent after t0
+	votes      int               // number of votes that the separated servers cast during recovery
+	messages   int               // number of their election messages, sent or received, during recovery
 }
 
 // recoveryColumns are the columns that a recoveryMeter fills.
@@ -31,7 +30,7 @@ var recoveryColumns = []string{"follow_ms", "recover_ms", "follow_votes", "follo
 const recoveryPoll = Time(1_000_000)
 
 func (m *recoveryMeter) reset(c *Config) bool {
-	*m = recoveryMeter{cfg: c, enabled: c.hasColumn(recoveryColumns...), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
+	*m = recoveryMeter{cfg: c, enabled: c.hasColumn(recoveryColumns...), separated: m.separated[:0]}
 	return m.enabled
 }
 
@@ -49,12 +48,22 @@ func (m *recoveryMeter) onFault(now Time, f *faultReport) {
 		return
 	}
 	m.t0 = now
-	for _, seq := range m.probes.seq {
-		m.firstSeq = append(m.firstSeq, seq+1)
+	for _, id := range m.members().All() {
+		if s, ok := m.view.Status(id); ok && m.isBefore(m.committed, s.Committed) {
+			m.committed = s.Committed
+		}
 	}
 }
 
-// wake checks whether all servers are active and have the same leader. If so, it returns 0. Otherwise it
+// isBefore compares two committed entries. Raft's products report their present term, and not that of the entry.
+func (m *recoveryMeter) isBefore(a, b protocols.EntryID) bool {
+	if m.cfg.Protocol == "raft" {
+		return a.Index < b.Index
+	}
+	return a.Less(b)
+}
+
+// wake checks whether all servers are active, have the same leader and have caught up. If so, it returns 0. Otherwise it
 // returns the time of the next check.
 func (m *recoveryMeter) wake(now Time) Time {
 	if !m.inProgress() {
@@ -67,7 +76,7 @@ func (m *recoveryMeter) wake(now Time) Time {
 			leader = s.Leader
 		}
 		serves := ok && s.Active && s.Leader != protocols.None
-		if !serves || s.Leader != leader {
+		if !serves || s.Leader != leader || m.isBefore(s.Committed, m.committed) {
 			return now + recoveryPoll
 		}
 	}
@@ -75,12 +84,9 @@ func (m *recoveryMeter) wake(now Time) Time {
 	return 0
 }
 
-func (m *recoveryMeter) onReply(now Time, r *bench.Reply) {
-	if awaitsWrite := m.t0 != 0 && m.servedAt == 0; !awaitsWrite || !m.probes.owns(r.ID) {
-		return
-	}
-	if r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
-		m.servedAt = now
+func (m *recoveryMeter) onWrite(w ack) {
+	if m.t0 != 0 && m.servedAt == 0 && w.sent >= m.t0 {
+		m.servedAt = w.at
 	}
 }
 
@@ -100,17 +106,17 @@ func (m *recoveryMeter) onSent(from, to NodeID) {
 	}
 }
 
-// hasRecovered reports whether all servers follow one leader. In a trial with probes, a write must also have
+// hasRecovered reports whether all servers follow one leader. In a trial with writers, a write must also have
 // succeeded.
 func (m *recoveryMeter) hasRecovered() bool {
-	return m.followedAt != 0 && (m.servedAt != 0 || !m.cfg.Probed)
+	return m.followedAt != 0 && (m.servedAt != 0 || !m.cfg.HasWriters)
 }
 
 // report fills the meter's columns.
 func (m *recoveryMeter) report(row *Row) {
 	if m.t0 == 0 {
 		m.lacksStart(row, "follow_ms")
-		if m.cfg.Probed {
+		if m.cfg.HasWriters {
 			m.lacksStart(row, "recover_ms")
 		}
 		if m.cfg.showsMessages() {
@@ -118,7 +124,7 @@ func (m *recoveryMeter) report(row *Row) {
 		}
 		return
 	}
-	if m.cfg.Probed { // otherwise the only write is the one that makes a disk fail
+	if m.cfg.HasWriters { // otherwise the only write is the one that makes a disk fail
 		m.reportTime(row, "recover_ms", &row.RecoverMS, m.t0, m.servedAt)
 	}
 	m.reportTime(row, "follow_ms", &row.FollowMS, m.t0, m.followedAt)

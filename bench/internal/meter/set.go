@@ -5,7 +5,9 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/internal/schedule"
+	"raftzab/bench/workload"
 	"raftzab/internal/fault"
+	"raftzab/internal/kv"
 	"raftzab/internal/model/faultstate"
 	"raftzab/internal/results"
 	"raftzab/protocols"
@@ -56,7 +58,7 @@ func (s *Set) Reset(c *Config, view fault.View, faults *schedule.Schedule, start
 		s.failover.beginFirstElection(start, c.FirstTerm)
 	}
 	if c.FirstElection && !c.HasClients {
-		s.cause.outage.begin(start, &s.Probes)
+		s.cause.outage.begin(start)
 	}
 	if s.all == nil {
 		s.all = s.newMeters()
@@ -87,6 +89,7 @@ func (s *Set) Observe(now Time, node NodeID, e *protocols.Event) {
 	s.failover.observe(now, node, e, s.cluster.view)
 	s.cause.observe(node, e)
 	if e.Kind == protocols.Activated { // a request can fail before the next poll
+		s.cause.timeOutage()
 		s.Load.resume.follow(&s.cause)
 	}
 	for _, m := range s.inUse {
@@ -97,12 +100,27 @@ func (s *Set) Observe(now Time, node NodeID, e *protocols.Event) {
 
 // OnReply receives the reply to any client.
 func (s *Set) OnReply(now Time, r *bench.Reply) {
-	if s.Probes.owns(r.ID) {
-		s.cause.onProbeReply(now, r)
+	s.reply = *r
+	if s.cfg.ProbeInterval > 0 && s.Probes.owns(r.ID) && r.Outcome == bench.OK {
+		s.onWrite(ack{s.Probes.dueAt(r.ID), now, r.ID})
 	}
 	for _, m := range s.inUse {
-		s.reply = *r
 		m.onReply(now, &s.reply)
+	}
+}
+
+// Record receives a finished operation of the workload, just after its last reply. Its writes stand in for probes.
+func (s *Set) Record(o *workload.Operation) {
+	s.Load.Record(o)
+	if s.cfg.ProbeInterval == 0 && o.Op == kv.Put && o.Outcome == bench.OK {
+		s.onWrite(ack{o.Start, o.End, s.reply.ID})
+	}
+}
+
+func (s *Set) onWrite(w ack) {
+	s.cause.onWrite(w)
+	for _, m := range s.inUse {
+		m.onWrite(w)
 	}
 }
 

@@ -53,7 +53,7 @@ type Election struct {
 func (s *Set) Election() Election {
 	m := &s.failover
 	return Election{Begun: m.begun, OldLeader: m.oldLeader, Winner: m.winner,
-		BeganAt: m.t0, DetectedAt: m.detectedAt, WonAt: m.nodes[m.winner].electedAt, ActiveAt: m.activeAt}
+		BeganAt: m.t0, DetectedAt: m.detection(), WonAt: m.nodes[m.winner].electedAt, ActiveAt: m.activeAt}
 }
 
 // Marks returns trace marks for the beginning of the failover, and for the end of each reported phase.

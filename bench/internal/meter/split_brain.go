@@ -58,7 +58,7 @@ var splitBrainColumns = []string{"minority_write", "minority_write_ms", "majorit
 
 func (m *SplitBrain) reset(c *Config) bool {
 	m.voters = 0
-	if !c.Probed || !c.hasColumn(splitBrainColumns...) {
+	if c.ProbeInterval == 0 || !c.hasColumn(splitBrainColumns...) {
 		return false
 	}
 	n := c.Voters + 1

@@ -3,7 +3,6 @@ package meter
 import (
 	"slices"
 
-	"raftzab/bench"
 	"raftzab/protocols"
 )
 
@@ -17,7 +16,7 @@ type story struct {
 	cfg *Config
 
 	lastFault Time
-	hasServed bool // whether a probe's write has succeeded that was sent after the last fault
+	hasServed bool // whether a write has succeeded that was sent after the last fault
 
 	epoch     uint64 // of the leader that all have followed since calmSince
 	calmSince Time   // 0 while a server does not follow
@@ -36,11 +35,7 @@ func (m *story) onFault(now Time, _ *faultReport) {
 	m.lastFault, m.hasServed, m.calmSince = now, false, 0
 }
 
-func (m *story) onReply(_ Time, r *bench.Reply) {
-	if !m.hasServed && r.Outcome == bench.OK && m.probes.owns(r.ID) {
-		m.hasServed = m.probes.dueAt(r.ID) >= m.lastFault
-	}
-}
+func (m *story) onWrite(w ack) { m.hasServed = m.hasServed || w.sent >= m.lastFault }
 
 func (m *story) poll(now Time) {
 	m.watch(now)
@@ -57,7 +52,7 @@ func (m *story) watch(now Time) {
 		m.giveUpAt = now + hopelessTimeouts*m.cfg.Timeout
 	}
 	leader := m.currentLeader()
-	if leader == protocols.None || !reachesQuorum(leader) || m.cfg.Probed && !m.hasServed {
+	if leader == protocols.None || !reachesQuorum(leader) || m.cfg.HasWriters && !m.hasServed {
 		m.calmSince = 0
 		return
 	}

@@ -14,10 +14,10 @@ func (m *failoverMeter) reportWire(row *Row) {
 	if m.system.Packets == nil {
 		return
 	}
-	all := m.system.Packets.Between(m.t0, m.activeAt, traffic.AnyPort)
+	all := m.system.Packets.Between(m.faultAt, m.activeAt, traffic.AnyPort)
 	row.WirePackets, row.WireBytes = results.Number(all.Count), results.Number(all.Bytes)
 	if m.system.ElectionPort != 0 {
-		votes := m.system.Packets.Between(m.t0, m.activeAt, m.system.ElectionPort)
+		votes := m.system.Packets.Between(m.faultAt, m.activeAt, m.system.ElectionPort)
 		row.WireVotePackets, row.WireVoteBytes = results.Number(votes.Count), results.Number(votes.Bytes)
 	}
 }
@@ -27,11 +27,11 @@ func (m *failoverMeter) reportLeastWire(row *Row, now Time) {
 	if m.system.Packets == nil {
 		return
 	}
-	all := m.system.Packets.Between(m.t0, now, traffic.AnyPort)
+	all := m.system.Packets.Between(m.faultAt, now, traffic.AnyPort)
 	atLeast(row, "wire_packets", all.Count)
 	atLeast(row, "wire_bytes", all.Bytes)
 	if m.system.ElectionPort != 0 {
-		votes := m.system.Packets.Between(m.t0, now, m.system.ElectionPort)
+		votes := m.system.Packets.Between(m.faultAt, now, m.system.ElectionPort)
 		atLeast(row, "wire_vote_packets", votes.Count)
 		atLeast(row, "wire_vote_bytes", votes.Bytes)
 	}

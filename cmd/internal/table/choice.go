@@ -30,10 +30,11 @@ type usual struct {
 }
 
 var usualMeasures = []usual{
+	{essential, "outage_ms", hasFailover},
 	{essential, "elect_ms", nil},
 	{essential, "share(rounds > 1)", nil},
-	{essential, analysis.LongestWait, nil},
-	{essential, "outage_ms", hasOnlyOutage},
+	{essential, analysis.LongestWait, hasOtherStall},
+	{essential, column.Survival, outlivesFault},
 	{essential, column.StalenessWindow, nil},
 	{essential, "t_max_ms", nil},
 	{essential, "share(settled != 'stable')", hasTrial(isUnstable)},
@@ -131,9 +132,9 @@ func (s *summary) shows(name string) bool {
 	return slices.ContainsFunc(s.quantities, func(q *quantity) bool { return slices.Contains(q.tree().Columns(), name) })
 }
 
-// count counts the trials of a cell in the run that the table shows.
+// count counts the matching trials of a cell in which the fault began.
 func count(c runner.Cell, match func(*results.Trial) bool) int {
-	return len(slices.DeleteFunc(c.Select(true), func(t *results.Trial) bool { return !match(t) }))
+	return len(slices.DeleteFunc(c.Begun(), func(t *results.Trial) bool { return !match(t) }))
 }
 
 func hasTrial(match func(*results.Trial) bool) func(runner.Cell) bool {
@@ -147,9 +148,20 @@ func isAboveZero(name string) func(runner.Cell) bool {
 func isUnstable(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }
 func hasFault(c runner.Cell) bool      { return len(c.Spec.Settings.Faults) > 0 }
 
-// hasOnlyOutage reports whether a cell lacks the longest write stall, which is one of results.Added.
-func hasOnlyOutage(c runner.Cell) bool {
-	return c.Sample("outage_ms").N() > 0 && c.Sample(analysis.LongestWait).N() == 0
+func hasFailover(c runner.Cell) bool {
+	return hasFault(c) && count(c, func(t *results.Trial) bool { return t.LeaderStayed != 1 }) > 0
+}
+
+// hasOtherStall reports whether the failover time misses the longest write stall of some trial.
+func hasOtherStall(c runner.Cell) bool {
+	return !settings.OnlyKillsLeader(&c.Spec.Settings) && count(c, func(t *results.Trial) bool {
+		return t.LeaderStayed != 0 || analysis.RangeOf(t, analysis.LongestWait).Low > 1.2*analysis.RangeOf(t, "outage_ms").Low
+	}) > 0
+}
+
+// outlivesFault reports whether an old leader has committed for a noticeable part of an election's length.
+func outlivesFault(c runner.Cell) bool {
+	return count(c, func(t *results.Trial) bool { return t.SurvivalMS > t.ElectMS/10 }) > 0
 }
 
 // hasOtherChanges reports whether the election latency leaves open how often the leader changed.

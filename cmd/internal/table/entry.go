@@ -111,7 +111,7 @@ func (s *summary) isConstant(q *quantity, cell int) bool {
 	if x.Name != "mean" || !x.IsBare() || x.OfRequests() {
 		return false
 	}
-	values := s.Cells[cell].ProbedSample(x.Column).Upper.Sample
+	values := s.Cells[cell].Sample(x.Column).Upper.Sample
 	return len(values) > 0 && values[0] == values[len(values)-1]
 }
 
@@ -143,7 +143,7 @@ func (p *page) doubts(q *quantity, cell int) (marks []string) {
 	if p.Data == nil {
 		return nil
 	}
-	for _, d := range p.side(q, cell).Doubts(q.tree(), p.Cells[cell].Select(true)) {
+	for _, d := range p.side(q, cell).Doubts(q.tree(), p.Cells[cell].Begun()) {
 		marks = lists.AppendNew(marks, p.notes.mark(d.Reason, d.Detail, p.nameOf(cell)))
 	}
 	return marks
@@ -157,7 +157,7 @@ func (p *page) slowTrials(q *quantity, cell int) (marks []string) {
 	if q.readings[cell].slowest == nil || x.OfRequests() || len(p.Cells) > mostCells && !p.Verbose {
 		return nil
 	}
-	sample := p.Cells[cell].ProbedSample(x.Column)
+	sample := p.Cells[cell].Sample(x.Column)
 	times, median := sample.Lower.Sample, sample.Median()
 	first := slices.IndexFunc(times, func(t float64) bool { return t > farFromMedian*math.Abs(median.High) })
 	if first < 0 {

@@ -40,18 +40,14 @@ func newEstimator(m *runner.Measurement) *estimator {
 		key := analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Key()
 		e.byCell[key] = append(e.byCell[key], s)
 	}
-	if m.Data != nil && m.Warnings != nil {
-		m.Warnings.Finder().Runs = analysis.AlwaysProbed()
-	}
 	return e
 }
 
-// seriesOf selects the trials of a cell. Of two runs it takes that with probes, so that the election explains the stall beside it.
+// seriesOf selects the trials of a cell.
 func seriesOf(id analysis.ID) *verdict.Series {
 	return &verdict.Series{
 		System:   id.System,
 		Settings: append([]results.Setting{{Key: "mode", Value: id.Mode}, {Key: "case", Value: id.Case}}, id.Swept...),
-		Probed:   true,
 		Where: func(c *verdict.Cell) bool { // the settings find the cells without a search, but only this excludes all others
 			lacks := func(s results.Setting) bool { return !slices.Contains(c.Swept, s) }
 			return c.System == id.System && c.Mode == id.Mode && c.Case == id.Case && !slices.ContainsFunc(id.Swept, lacks)
@@ -176,11 +172,11 @@ var tooFew = map[analysis.Cause]string{
 
 // whyNoValue returns what happened in a cell instead of the measurement, or "".
 func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
-	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, len(c.Select(true))) }
+	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, len(c.Begun())) }
 	switch family := results.ColumnOf(x.column()).Family; {
 	case v != nil && slices.ContainsFunc(x.tree().Columns(), isOfSpeed) && needsCPU(c):
 		return noCPU
-	case v != nil && x.column() == "t_max_ms" && inAll(isFresh) && analysis.HasFewReads(c.Select(true), &c.Spec.Settings):
+	case v != nil && x.column() == "t_max_ms" && inAll(isFresh) && analysis.HasFewReads(c.Begun(), &c.Spec.Settings):
 		return fewReads
 	case x.column() == "settled" && x.isUsual && inAll(analysis.EndsWithoutMajority):
 		return noRecovery

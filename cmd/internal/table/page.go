@@ -160,7 +160,7 @@ func (s *summary) title(g *grid) string {
 			parts = append(parts, text)
 		}
 	}
-	parts = append(parts, s.modeOf(first)+s.whichRun(g))
+	parts = append(parts, s.modeOf(first))
 	trials := prose.Counted(s.stated[first], "trial")
 	if len(g.cells) > 1 {
 		trials += " each"
@@ -178,17 +178,6 @@ func (s *summary) title(g *grid) string {
 
 func (s *summary) modeOf(cell int) string {
 	return strings.Replace(s.Cells[cell].Mode, "sim", "simulated", 1)
-}
-
-// whichRun says from which of a trial's two runs the election comes. The stored summaries have the one without probes.
-func (s *summary) whichRun(g *grid) string {
-	switch {
-	case !slices.ContainsFunc(g.cells, func(i int) bool { return len(s.Cells[i].Spec.Passes()) > 1 }):
-		return ""
-	case s.Data == nil:
-		return " (elections without probes)"
-	}
-	return " with probes"
 }
 
 // nameOf names a cell in a note, by the dimensions that vary.

@@ -81,7 +81,7 @@ func PrintPartitions(out io.Writer, m *runner.Measurement) {
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {
 			fmt.Fprintf(out, "the worst trial of %s has up = %.2f; to open it in the lab:\n  %s --trace lab --out worst-%s.html\n",
-				system, t.Up, c.ReplayCommand(t.Trial, t.Probed), system)
+				system, t.Up, c.ReplayCommand(t.Trial), system)
 		}
 	}
 }

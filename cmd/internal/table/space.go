@@ -126,7 +126,7 @@ func (s *summary) stallInShort(q *quantity) string {
 			continue
 		}
 		near := s.side(q, i).HealthyStall(q.tree())
-		for _, t := range c.Select(true) {
+		for _, t := range c.Begun() {
 			gap := analysis.RangeOf(t, analysis.LongestWait).Value() - analysis.RangeOf(t, "elect_ms").Value()
 			if !(math.Abs(gap) <= near) {
 				return ""

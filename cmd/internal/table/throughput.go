@@ -24,7 +24,7 @@ func isOfSpeed(name string) bool {
 
 // inMostTrials reports whether most trials of a cell meet a condition.
 func inMostTrials(c runner.Cell, meets func(*settings.Settings, *results.Trial) bool) bool {
-	return 2*count(c, func(t *results.Trial) bool { return meets(&c.Spec.Settings, t) }) > len(c.Select(true))
+	return 2*count(c, func(t *results.Trial) bool { return meets(&c.Spec.Settings, t) }) > len(c.Begun())
 }
 
 // throughputNotes says where the throughput is not that of the servers. Equal values would otherwise read as equal capacity.

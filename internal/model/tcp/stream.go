@@ -149,7 +149,7 @@ func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 		return s.directAt, true
 	}
 	cost := size
-	if l.quality.Loss > 0 { // each write is one packet, and a loss has made the window small
+	if l.quality.Loss > 0 && s.threshold <= initialWindow { // losses keep the window small, so it matters that a write is a packet
 		cost = max(size, MSS)
 	}
 	direct := idle && !s.connecting && l.isCalm() && s.roundBytes+cost <= s.window*MSS && (l.quality.Loss == 0 || size <= MSS)
