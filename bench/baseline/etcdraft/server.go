@@ -170,9 +170,10 @@ func (s *Server) Propose(now Time, commands []protocols.Command, out *Output) {
 }
 
 // stepProposals passes the waiting proposals to the library. Like the library's Node, it does so only if there is a leader.
+// Node offers the Ready with a new leader as soon as it takes proposals, so those that have waited do not delay the election.
 func (s *Server) stepProposals(now Time, out *Output) {
 	r := s.r
-	if r.leader == protocols.None {
+	if r.leader == protocols.None || r.leader != s.knownLeader {
 		return
 	}
 	for _, p := range s.proposals {

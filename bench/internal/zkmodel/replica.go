@@ -205,7 +205,7 @@ func (r *Replica) perform(now Time, t *task, out *Output) {
 
 // Propose refuses the commands until the clients have their sessions back.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	if now < r.sessionsAt || r.isFlushing() {
+	if r.refusesClients(now) {
 		for i := range commands {
 			r.refuse(commands[i].ID, out)
 		}
@@ -217,12 +217,18 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 
 // Read refuses the read until the clients have their sessions back.
 func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
-	if now < r.sessionsAt || r.isFlushing() {
+	if r.refusesClients(now) {
 		r.refuse(id, out)
 		return
 	}
 	r.zab.Read(now, id, mode, r.begin(out))
 	r.end(now, out)
+}
+
+// refusesClients includes a server that looks for a leader. Zab would refuse too, but that call would draw a cost, so clients
+// would change the random numbers of the election.
+func (r *Replica) refusesClients(now Time) bool {
+	return now < r.sessionsAt || r.isFlushing() || r.status.Role == protocols.Candidate
 }
 
 func (r *Replica) refuse(id protocols.RequestID, out *Output) {
