@@ -65,7 +65,7 @@ func TestAGapIsLongerThanTwoIntervalsAndThanTwiceTheUsualLatency(t *testing.T) {
 				if i >= 100-c.slowWrites {
 					latency = c.slow
 				}
-				w.onWrite(now, &bench.Reply{Outcome: bench.OK}, now-latency)
+				w.onProbe(now, &bench.Reply{Outcome: bench.OK}, now-latency)
 			}
 			w.poll(130*second, 3, &epochSystem{})
 			if got := w.row().DownMS; got != Milliseconds(want) {

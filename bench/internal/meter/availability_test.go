@@ -32,7 +32,7 @@ func newWindowMeter(sys *epochSystem) *availabilityMeter {
 // acknowledgeWrites acknowledges a write every 100 ms between two times.
 func (w *availabilityMeter) acknowledgeWrites(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
-		w.onWrite(t, &bench.Reply{Outcome: bench.OK}, -1)
+		w.onProbe(t, &bench.Reply{Outcome: bench.OK}, -1)
 	}
 }
 
@@ -47,8 +47,8 @@ func TestDowntimeIsTheSumOfGapsLongerThanTwoIntervals(t *testing.T) {
 	w := newWindowMeter(sys)
 	w.acknowledgeWrites(100*second+second/10, 105*second)
 	w.acknowledgeWrites(107*second, 120*second) // a gap of 2 s
-	w.onWrite(120*second+second/5, &bench.Reply{Outcome: bench.OK}, -1)
-	w.onWrite(121*second, &bench.Reply{Outcome: bench.Refused}, -1)
+	w.onProbe(120*second+second/5, &bench.Reply{Outcome: bench.OK}, -1)
+	w.onProbe(121*second, &bench.Reply{Outcome: bench.Refused}, -1)
 	w.acknowledgeWrites(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
 	w.poll(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != "" || r.Terms != 0 || r.LeaderChanges != 0 {

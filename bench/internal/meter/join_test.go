@@ -44,7 +44,7 @@ func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 		t.Errorf("join_ms %v", row.JoinMS)
 	}
 	for _, silent := range []bool{false, true} {
-		if j.reset(&Config{Columns: c.Columns, Probed: silent, System: System{HidesApplied: silent}}) {
+		if j.reset(&Config{Columns: c.Columns, HasWriters: silent, System: System{HidesApplied: silent}}) {
 			t.Error("the meter waits for events that the system does not report")
 		}
 	}

@@ -27,7 +27,7 @@ func threeVoters() *schedule.Schedule {
 func useMeter(m meter, c Config, view fault.View) {
 	c.Servers = 3
 	c.Voters = 3
-	c.Probed = true
+	c.HasWriters = true
 	m.reset(&c)
 	m.attach(&cluster{view: view, faults: threeVoters(), probes: new(Probes)})
 }

@@ -28,13 +28,14 @@ func TestTheNumberOfAProbeSaysWhenItWasDue(t *testing.T) {
 }
 
 func TestAnOutageEndsWithTheFirstSuccessOfALaterWrite(t *testing.T) {
-	var p Probes
-	p.Reset(3, 20*ms, 0)
+	var s Set
+	s.Reset(&Config{Servers: 3, Voters: 3, HasFaults: true, HasWriters: true, ProbeInterval: 30}, make(statusView, 3), threeVoters(), 0)
+	p, m := &s.Probes, &s.cause.outage
+	p.Reset(3, 30, 95)
 	before := p.NextID(1)
-	var m outageMeter
-	m.begin(100, &p)
+	m.begin(100)
 	reply := func(now Time, id protocols.RequestID, outcome bench.Outcome) {
-		m.onReply(now, &bench.Reply{ID: id, Outcome: outcome})
+		s.OnReply(now, &bench.Reply{ID: id, Outcome: outcome})
 	}
 	after := p.NextID(1)
 	reply(110, before, bench.OK)
@@ -42,8 +43,8 @@ func TestAnOutageEndsWithTheFirstSuccessOfALaterWrite(t *testing.T) {
 	reply(130, p.NextID(3), bench.Unknown)
 	reply(140, after, bench.OK)
 	reply(150, p.NextID(2), bench.OK)
-	if !m.ended || m.length != 40 {
-		t.Errorf("outage = %v (ended: %t), want 40 and ended", m.length, m.ended)
+	if !m.ended || m.to-m.from != 40 {
+		t.Errorf("outage = %v (ended: %t), want 40 and ended", m.to-m.from, m.ended)
 	}
 }
 

@@ -60,13 +60,9 @@ func TestRoundsExcludeTermsOutsideTheElection(t *testing.T) {
 func TestTheLongestWriteStallBeginsWhenTheLastSuccessfulWriteWasSent(t *testing.T) {
 	var m waitMeter
 	useMeter(&m, Config{HasFaults: true, Observe: 600 * ms}, nil)
-	m.probes.Reset(1, 100*ms, 100*ms)
 	m.onFault(50*ms, &faultReport{Fault: fault.Fault{Kind: fault.Isolate}})
-	for _, reply := range []struct {
-		at      Time
-		outcome bench.Outcome
-	}{{130, bench.OK}, {210, bench.Refused}, {310, bench.Refused}, {490, bench.Unknown}, {540, bench.OK}, {610, bench.OK}} {
-		m.onReply(reply.at*ms, &bench.Reply{ID: m.probes.NextID(1), Outcome: reply.outcome})
+	for _, w := range []ack{{sent: 100 * ms, at: 130 * ms}, {sent: 500 * ms, at: 540 * ms}, {sent: 600 * ms, at: 610 * ms}} {
+		m.onWrite(w)
 	}
 	m.now = 650 * ms
 	row := NewRow()

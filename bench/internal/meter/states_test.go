@@ -78,7 +78,7 @@ func rowAtLimit(c Config, specs []schedule.Spec, events []timedEvent) *results.T
 func TestStatesAtTheLimit(t *testing.T) {
 	type faults = []schedule.Spec
 	raft, zab := Config{System: System{Protocol: "raft"}}, Config{System: System{Protocol: "zab"}}
-	recovery := Config{Probed: true, Columns: []string{"follow_ms", "join_ms"}}
+	recovery := Config{HasWriters: true, Columns: []string{"follow_ms", "join_ms"}}
 	loaded := Config{Observe: 2 * second, Load: &LoadConfig{}}
 	crash, laterCrash := faultAt("1s", fault.Crash, 1, 0), faultAt("9s", fault.Crash, 2, 0)
 	ties := slices.Concat(campaign(2*second, 2, 2, 3), campaign(3*second, 3, 2, 3), campaign(4*second, 4, 2, 3))
