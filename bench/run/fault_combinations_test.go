@@ -35,6 +35,7 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 		{"a crash after the recovery", "raft", `columns = ["follow_ms"]`, []string{`{at = "2s", kind = "crash", target = "follower", for = "1s"}`, crashAt20s}, causedBy(1)},
 		{"a crash after a failed fsync", "raft", "", []string{`{at = "2s", kind = "disk", target = "node:1", fail = true}`,
 			`{at = "2.05s", kind = "crash", target = "node:1", for = "1ms"}`}, idle("1")},
+		{"a leader whose disk fails", "raft", "", []string{`{at = "2s", kind = "disk", target = "leader", fail = true}`}, causedBy(0)},
 		{"a flap that waits for a leader", "raft", "warmup = \"0s\"", []string{`{at = "0s", kind = "flap", target = "leader", for = "100ms", down = "1ms", up = "1s"}`}, idle("")},
 		{"a heal of the second direction", "zab", "zab.tick = \"50ms\"", []string{`{at = "2s", kind = "cut", from = "node:1", to = "leader"}`,
 			`{at = "3s", kind = "crash", target = "leader", ready = true}`, `{at = "4s", kind = "heal", from = "leader", both = true}`}, causedBy(1)},
