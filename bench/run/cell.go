@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/safety"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/column"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
@@ -99,6 +100,9 @@ type Cell struct {
 	// StoredNotes are the notes of a cell that has already run. Today's notes could be false for it.
 	StoredNotes []string `json:"-"`
 
+	// RanTwice is set only for stored cells; see results.Cell.
+	RanTwice bool `json:",omitzero"`
+
 	// AwaitsLeader postpones the clients and faults of a simulated trial until all running servers follow one leader. It is set
 	// if the scenario has no key warmup.
 	AwaitsLeader bool `json:",omitzero"`
@@ -152,3 +156,8 @@ func (c *Cell) ReplayCommand(trial int) string {
 }
 
 func (c *Cell) hasProbes() bool { return c.Settings.Probe.Interval > 0 }
+
+// TimesWrites reports whether the trials measure outages, with the writes of their probes or else of their workload.
+func (c *Cell) TimesWrites() bool {
+	return c.hasProbes() || slices.Contains(c.DefaultColumns, column.Outage)
+}

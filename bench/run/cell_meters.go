@@ -30,7 +30,7 @@ func (c *Cell) meterConfig(system meter.System) meter.Config {
 		Observe:        s.Observe.Time(),
 		Timeout:        Time(timeout),
 		AwaitsRecovery: s.AwaitRecovery && s.Observe == 0,
-		HasWriters:     settings.HasWriters(s),
+		HasWriters:     c.TimesWrites(),
 		WriteLatency:   Time(settings.WriteLatency(s)),
 		ProbeInterval:  s.Probe.Interval.Time(),
 		FirstElection:  len(s.Faults) == 0 && c.Mode != Live, // live servers have a leader before a trial

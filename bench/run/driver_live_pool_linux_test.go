@@ -91,7 +91,7 @@ type scriptedWorker struct {
 	attempts []int
 }
 
-func (w *scriptedWorker) runTrial(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
+func (w *scriptedWorker) runTrial(trial int) (results.Trial, uint64, *Violation, error) {
 	row := results.NewTrial()
 	row.Trial, row.Outcome = trial, results.OK
 	if len(w.attempts) == 0 {

@@ -91,7 +91,7 @@ func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	c.Settings.Faults = []settings.FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
 	c.Loopback, c.Settings.Observe, c.Settings.Limit = true, 25_000*ms, 60_000*ms
 	_, w := bootWorker(t, c)
-	if _, err := w.runOnce(0, false); err != nil {
+	if _, err := w.runOnce(0); err != nil {
 		t.Fatalf("without cleanup: %v", err)
 	}
 	if err := w.waitVerified(); err != nil {
@@ -107,7 +107,7 @@ func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	if answer, err := io.ReadAll(conn); err != nil || !strings.Contains(string(answer), "200 OK") {
 		t.Fatalf("Consul answers %s (%v)", answer, err)
 	}
-	_, err = w.runOnce(1, false)
+	_, err = w.runOnce(1)
 	t.Log(err)
 	if !errors.Is(err, errOtherCluster) {
 		t.Errorf("with cleanup the trial ends with %v", err)

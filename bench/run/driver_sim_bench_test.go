@@ -18,11 +18,19 @@ func (w *simWorker[M]) events() uint64 {
 	return n
 }
 
+func powerOffCell(system string, probed bool) *Cell {
+	cell := failoverCell(system, fault.PowerOff, 1)
+	if !probed {
+		cell.Settings.Probe.Interval = 0
+	}
+	return cell
+}
+
 // benchmarkTrials measures whole trials, with all invariants checked. A trial consists of boot, warm-up,
 // fault and election. An event is counted when the simulator takes it from the queue and passes it to a
 // handler.
-func benchmarkTrials(b *testing.B, system string) {
-	w := openSimWorker(b, failoverCell(system, fault.PowerOff, 1))
+func benchmarkTrials(b *testing.B, system string, probed bool) {
+	w := openSimWorker(b, powerOffCell(system, probed))
 	var events uint64
 	trial := 0
 	b.ReportAllocs()
@@ -48,7 +56,7 @@ func BenchmarkElection(b *testing.B) {
 // machine's speed affect both alike. With shorter turns, more of etcd's garbage would be collected during our
 // Raft's turn.
 func BenchmarkAgainstEtcd(b *testing.B) {
-	ours, theirs := openSimWorker(b, failoverCell("raft", fault.PowerOff, 1)), openSimWorker(b, failoverCell("etcd", fault.PowerOff, 1))
+	ours, theirs := openSimWorker(b, powerOffCell("raft", false)), openSimWorker(b, powerOffCell("etcd", false))
 	turn := func(w worker, round, trials int) (each time.Duration) {
 		start := time.Now()
 		for i := range trials {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/settings"
 	"raftzab/internal/testenv/alone"
 	"raftzab/protocols"
 	"raftzab/raft"
@@ -28,14 +29,17 @@ func openSimWorker(t testing.TB, cell *Cell) worker {
 
 // Earlier trials do not change the events of a trial, even with restarts, snapshots and observers.
 func TestEarlierTrialsDoNotAffectATrial(t *testing.T) {
-	for _, system := range []string{"raft", "zab"} {
+	probes := []settings.Probe{{}, {Interval: 2 * ms}, {Interval: 2 * ms, From: settings.FromFault}}
+	for i := range 2 * len(probes) {
+		system := []string{"raft", "zab"}[i%2]
 		cell := failoverCell(system, fault.Crash, 1)
 		s := &cell.Settings
+		s.Probe = probes[i/2]
 		s.Cluster.Observers, s.Cluster.SnapshotEntries, s.Faults[0].For = 1, 10, 100*ms
 		used := openSimWorker(t, cell)
 		for trial := range 40 {
-			_, got, violation, err := used.runTrial(trial, trial%3 > 0)
-			_, want, _, _ := openSimWorker(t, cell).runTrial(trial, trial%3 > 0)
+			_, got, violation, err := used.runTrial(trial)
+			_, want, _, _ := openSimWorker(t, cell).runTrial(trial)
 			if got != want || violation != nil || err != nil {
 				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, violation, err)
 			}
@@ -87,7 +91,7 @@ func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 	alone.Run(t, func(t *testing.T) {
 		for _, system := range []string{"raft", "zab"} {
 			for _, probed := range []bool{false, true} {
-				w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
+				w := openSimWorker(t, powerOffCell(system, probed))
 				// The runtime makes a few allocations at random times, as for its caches of type assertions. The runs must outnumber them.
 				const trials, runs = 10, 50
 				allocations := testing.AllocsPerRun(runs, func() { // AllocsPerRun runs once before it counts
@@ -96,7 +100,7 @@ func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 					}
 				})
 				if allocations > trials {
-					t.Errorf("%s, probed %t: %v allocations in %d trials", system, allocations, trials)
+					t.Errorf("%s, probed %t: %v allocations in %d trials", system, probed, allocations, trials)
 				}
 			}
 		}

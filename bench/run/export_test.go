@@ -2,8 +2,10 @@ package run
 
 import (
 	"fmt"
+	"testing"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/raft"
 )
@@ -85,4 +87,22 @@ func serverConfig(system string, s *settings.Settings, id NodeID) any {
 		return zabConfig(s)
 	}
 	return raftConfig(forNode(s, id))
+}
+
+// RowsWithAllProbes runs a simulated cell without skipping its futile probes.
+func RowsWithAllProbes(t *testing.T, c *Cell) (rows []results.Trial) {
+	w := openSimWorker(t, c)
+	h := w.(interface{ trialHandler() *trialHandler }).trialHandler()
+	if !h.skipsProbes {
+		t.Fatalf("%s skips no probes anyway", c)
+	}
+	h.skipsProbes = false
+	for trial := range c.Trials {
+		row, _, violation, err := w.runTrial(trial)
+		if err != nil || violation != nil {
+			t.Fatalf("%s, trial %d: error %v, violation %v, want neither", c, trial, err, violation)
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }

@@ -33,7 +33,7 @@ const (
 func loadFaults(t *testing.T, system string, trials int, keys string, faults ...string) *experiments.Scenario {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "x.toml")
-	text := fmt.Sprintf("title = \"t\"\nquestion = \"q\"\nseed = 1\ncluster.voters = 3\n%s\nfault = [%s]\n[[run]]\nmode = \"sim\"\nsystems = [%q]\ntrials = %d\n",
+	text := fmt.Sprintf("title = \"t\"\nquestion = \"q\"\nseed = 1\n%s\nfault = [%s]\n[[run]]\nmode = \"sim\"\nsystems = [%q]\ntrials = %d\n",
 		keys, strings.Join(faults, ",\n"), system, trials)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func loadFaults(t *testing.T, system string, trials int, keys string, faults ...
 	return found[0]
 }
 
-// runFaults runs such a scenario, and returns the last row of each trial. With probes, that row has them.
+// runFaults runs such a scenario, and returns the row of each trial.
 func runFaults(t *testing.T, system string, trials int, keys string, faults ...string) (rows []results.Trial) {
 	t.Helper()
 	return runCell(t, &loadFaults(t, system, trials, keys, faults...).Cells[0])
@@ -54,13 +54,14 @@ func runFaults(t *testing.T, system string, trials int, keys string, faults ...s
 func runCell(t *testing.T, cell *run.Cell) (rows []results.Trial) {
 	t.Helper()
 	system, faults, trials := cell.System, cell.Settings.Faults, cell.Trials
-	sum, err := run.Run(t.Context(), cell, run.Options{Ended: func(_ int, r *run.TrialResult) { rows = append(rows, r.Rows[len(r.Rows)-1]) }})
+	sum, err := run.Run(t.Context(), cell, run.Options{Ended: func(_ int, r *run.TrialResult) { rows = append(rows, r.Rows...) }})
 	if err != nil || len(sum.Breaches) > 0 {
 		t.Fatalf("%s with the faults %+v: error %v, violations %v, want neither", system, faults, err, sum.Breaches)
 	}
 	if len(rows) != trials {
 		t.Fatalf("%s with the faults %+v: %d trials ended, want %d", system, faults, len(rows), trials)
 	}
+	slices.SortFunc(rows, func(a, b results.Trial) int { return a.Trial - b.Trial })
 	return rows
 }
 

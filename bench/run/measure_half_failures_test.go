@@ -19,8 +19,8 @@ const (
 // The leader acknowledges further writes, until the server that it cannot reach deposes it.
 func TestTheLongestWaitSeesALeaderThatFallsLate(t *testing.T) {
 	for _, r := range runFaults(t, "raft", 5, probing+"observe = '3s'", bridge) {
-		if !(r.OutageMS < 40 && r.State("longest_wait_ms").Low > 150) {
-			t.Errorf("Raft has an outage of %v ms and the longest wait %v", r.OutageMS, r.State("longest_wait_ms"))
+		if wait := r.State("longest_wait_ms"); !(r.SurvivalMS > 40 && r.OutageMS > 150 && wait.Low > 150) {
+			t.Errorf("Raft's leader survives for %v ms, with an outage of %v ms and the longest wait %v", r.SurvivalMS, r.OutageMS, wait)
 		}
 	}
 	for _, r := range runFaults(t, "zab", 5, probing+"observe = '3s'", bridge) {

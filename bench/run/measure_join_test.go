@@ -49,15 +49,12 @@ func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 			}
 			rows, sum := measure(t, cell, 1)
 			for _, r := range rows {
-				if r.Outcome != results.OK || r.Probed != (r.JoinMS >= c.least && r.JoinMS <= most) || !r.Probed && r.JoinMS == r.JoinMS {
-					t.Errorf("%s %v, trial %d: %v, probed %t, joined after %v ms", c.system, kind, r.Trial, r.Outcome, r.Probed, r.JoinMS)
+				if r.Outcome != results.OK || !(r.JoinMS >= c.least && r.JoinMS <= most) {
+					t.Errorf("%s %v, trial %d: %v, joined after %v ms", c.system, kind, r.Trial, r.Outcome, r.JoinMS)
 				}
 				if elects := kind != fault.Start; elects != (r.ElectMS > 0) {
 					t.Errorf("%s %v, trial %d: elected after %v ms", c.system, kind, r.Trial, r.ElectMS)
 				}
-			}
-			if len(rows) != 60 {
-				t.Errorf("%s %v: %d rows", c.system, kind, len(rows))
 			}
 			if _, again := measure(t, cell, 2); system.Reproducible && again.Checksum != sum.Checksum {
 				t.Errorf("%s %v: the same seed, another run", c.system, kind)
@@ -75,7 +72,7 @@ func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 		cell.Settings.Faults[0].At = random.Always(2 * second)
 		rows, _ := measure(t, cell, 1)
 		for _, r := range rows {
-			if r.Probed && (r.Outcome != results.Censored || r.JoinMS == r.JoinMS) {
+			if r.Outcome != results.Censored || r.JoinMS == r.JoinMS {
 				t.Errorf("%s, trial %d: %v, joined after %v ms", system, r.Trial, r.Outcome, r.JoinMS)
 			}
 		}

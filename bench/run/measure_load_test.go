@@ -39,12 +39,16 @@ func workloadCell(system string, trials int, change func(*settings.Settings)) *C
 // collect runs a cell and returns the rows of all its trials.
 func collect(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	t.Helper()
-	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *TrialResult) { p.add(t) }})
+	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *TrialResult) {
+		p.Rows, p.Reads, p.Regions = append(p.Rows, t.Rows...), append(p.Reads, t.Reads...), append(p.Regions, t.Regions...)
+		p.Windows, p.Moments, p.Visible = append(p.Windows, t.Windows...), append(p.Moments, t.Moments...), append(p.Visible, t.Visible...)
+		p.Latencies, p.Saturated = append(p.Latencies, t.Latencies...), p.Saturated || t.Saturated
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(p.Rows) < cell.Trials {
-		t.Fatalf("%s: %d rows, want at least one for each of %d trials", cell, len(p.Rows), cell.Trials)
+	if len(p.Rows) != cell.Trials {
+		t.Fatalf("%s: %d rows, want one for each of %d trials", cell, len(p.Rows), cell.Trials)
 	}
 	return p, sum
 }
@@ -163,9 +167,9 @@ func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 		key := uint32(10)
 		c.meters.Load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.meters.Load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
-		if row := c.resultRow(); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
+		if row := c.resultRow(); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0) != nil) != violated {
 			t.Errorf("%s: a stale read gives outcome %v and violation %v, want violated: %t",
-				system, row.Outcome, c.newReadViolation(0, false), violated)
+				system, row.Outcome, c.newReadViolation(0), violated)
 		}
 	}
 }

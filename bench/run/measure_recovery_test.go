@@ -23,8 +23,10 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 		f.Kind, f.Groups = c.kind, nil
 		rows, _ := measure(t, cell, 1)
 		for _, r := range rows {
-			if r.Outcome != results.OK || !(r.FollowMS >= c.least && r.FollowMS <= c.most) || !(r.FollowMessages >= 0) || r.Probed != (r.RecoverMS > 0) {
-				t.Errorf("%s %v, trial %d, probed %t: %v, followed after %v ms and %v messages, recovered after %v ms", c.system, c.kind, r.Trial, r.Probed, r.Outcome, r.FollowMS, r.FollowMessages, r.RecoverMS)
+			isInRange := r.FollowMS >= c.least && r.FollowMS <= c.most
+			if r.Outcome != results.OK || !isInRange || !(r.FollowMessages >= 0) || !(r.RecoverMS > 0) {
+				t.Errorf("%s %v, trial %d: %v, followed after %v ms and %v messages, recovered after %v ms",
+					c.system, c.kind, r.Trial, r.Outcome, r.FollowMS, r.FollowMessages, r.RecoverMS)
 			}
 			if c.kind == fault.Crash && c.system == "raft" && r.FollowVotes != 0 || c.system == "zab" && r.FollowVotes == 0 {
 				t.Errorf("%s %v, trial %d: %v votes", c.system, c.kind, r.Trial, r.FollowVotes)
@@ -33,9 +35,6 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 		late := slices.DeleteFunc(slices.Clone(rows), func(r results.Trial) bool { return r.FollowMS < 150 })
 		if c.kind == fault.Isolate && len(late) < len(rows)/8 {
 			t.Errorf("%s: only %d of %d trials wait for a retransmission", c.system, len(late), len(rows))
-		}
-		if len(rows) != 40 {
-			t.Errorf("%s %v: %d rows", c.system, c.kind, len(rows))
 		}
 	}
 }
@@ -46,7 +45,7 @@ func TestRecoveryCountsOnlyWritesAfterTheHeal(t *testing.T) {
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.Probed && (r.Outcome != results.OK || !(r.RecoverMS > 200) || !(r.OutageMS >= r.RecoverMS+1000-20)) {
+		if r.Outcome != results.OK || !(r.RecoverMS > 200) || !(r.OutageMS >= r.RecoverMS+1000-20) {
 			t.Errorf("trial %d: %v, recovered after %v ms, outage of %v ms", r.Trial, r.Outcome, r.RecoverMS, r.OutageMS)
 		}
 	}

@@ -33,12 +33,6 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 		cell.Settings.Raft.CheckQuorum = &c.quorum
 		rows, sum := measure(t, cell, 1)
 		for _, r := range rows {
-			if !r.Probed {
-				if r.MinorityWrite != "" || isNumber(r.LevelMS) {
-					t.Errorf("%s, trial %d: without clients a client was told %q", c.system, r.Trial, r.MinorityWrite)
-				}
-				continue
-			}
 			if r.Outcome != results.OK || r.MinorityWrite != results.Unknown || r.MinorityKept != 0 || r.MinorityAcks != 0 || !(r.MinorityOpen > 0) || !(r.LevelMS > 0) {
 				t.Errorf("%s %t, trial %d: %v, %q, kept %v, %v acknowledged, %v unknown, level after %v ms", c.system, c.quorum, r.Trial, r.Outcome, r.MinorityWrite, r.MinorityKept, r.MinorityAcks, r.MinorityOpen, r.LevelMS)
 			}
@@ -51,9 +45,6 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; !(all >= 99 && all <= 101) { // the probes of two servers for one second
 				t.Errorf("%s, trial %d: %v writes to the minority", c.system, r.Trial, all)
 			}
-		}
-		if len(rows) != 20 {
-			t.Errorf("%s: %d rows", c.system, len(rows))
 		}
 		if system, _ := Lookup(c.system); system.Reproducible {
 			if _, again := measure(t, cell, 2); again.Checksum != sum.Checksum {
@@ -73,7 +64,7 @@ func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
 		if r.Outcome != results.OK || r.MinorityWrite != "" {
-			t.Errorf("trial %d, probed %t: %v, %q", r.Trial, r.Probed, r.Outcome, r.MinorityWrite)
+			t.Errorf("trial %d: %v, %q", r.Trial, r.Outcome, r.MinorityWrite)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestMeasuredTimeoutsAreInTheConfiguredRange(t *testing.T) {
 	}
 	for _, r := range rows {
 		if !(r.TimerLeast >= 150 && r.TimerMost < 300 && r.TimerLeast <= r.TimerMost) {
-			t.Errorf("trial %d, probed %t: waits from %v to %v ms", r.Trial, r.Probed, r.TimerLeast, r.TimerMost)
+			t.Errorf("trial %d: waits from %v to %v ms", r.Trial, r.TimerLeast, r.TimerMost)
 		}
 	}
 	prevote := true

@@ -209,6 +209,9 @@ func (r *runner) work(system *System) (err error) {
 // measure runs a trial on the worker w. The result is nil if the trial was stopped. An error ends the cell.
 func (r *runner) measure(w worker, trial int) (*TrialResult, error) {
 	result, err := r.resultOf(w, trial)
+	if err == nil && r.cell.RanTwice {
+		err = r.addIdleRun(&result, trial)
+	}
 	switch {
 	case r.ctx.Err() != nil: // an interrupted trial has no row
 		return nil, nil

@@ -55,7 +55,7 @@ func TestAPanicOfAReplicaIsAViolation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	what, err := w.(*simWorker[raft.Message]).simulate(0, false)
+	what, err := w.(*simWorker[raft.Message]).simulate(0)
 	if err != nil || !strings.HasPrefix(what, "panic: ") {
 		t.Errorf("violation %q, error %v; want only a violation", what, err)
 	}

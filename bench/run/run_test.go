@@ -41,8 +41,8 @@ func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Sum
 	for _, b := range sum.Breaches {
 		t.Errorf("the run found a violation: %v", b)
 	}
-	if len(rows) < cell.Trials {
-		t.Fatalf("%s: %d rows, want at least one for each of %d trials", cell, len(rows), cell.Trials)
+	if len(rows) != cell.Trials {
+		t.Fatalf("%s: %d rows, want one for each of %d trials", cell, len(rows), cell.Trials)
 	}
 	if cell.Settings.Probe.Interval > 0 && !slices.ContainsFunc(rows, func(r results.Trial) bool { return r.Probed }) {
 		t.Fatalf("%s: no row has probes, although the cell has a probe interval", cell)
@@ -56,15 +56,15 @@ func TestLeaderIsReplaced(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 			rows, sum := measure(t, failoverCell(system, kind, 40), 1)
-			if len(rows) != 80 || sum.Counts[results.OK] != 80 {
+			if sum.Counts[results.OK] != 40 {
 				t.Errorf("%s %v: %d rows, %v", system, kind, len(rows), sum.Counts)
 			}
 			for _, r := range rows {
 				if d := float64(r.DetectMS + r.VoteMS + r.ActivateMS - r.ElectMS); !(math.Abs(d) <= 1e-6 && r.ElectMS > 0) {
 					t.Fatalf("%s %v trial %d: %v + %v + %v is not %v ms", system, kind, r.Trial, r.DetectMS, r.VoteMS, r.ActivateMS, r.ElectMS)
 				}
-				if r.Probed && !(r.OutageMS > r.DetectMS) || !r.Probed && r.OutageMS == r.OutageMS {
-					t.Errorf("%s %v trial %d: outage %v ms, probed %t", system, kind, r.Trial, r.OutageMS, r.Probed)
+				if !(r.OutageMS > r.DetectMS) {
+					t.Errorf("%s %v trial %d: outage %v ms", system, kind, r.Trial, r.OutageMS)
 				}
 			}
 		}

@@ -33,6 +33,9 @@ func TestProductsWaitForTheirFsyncsAfterARestart(t *testing.T) {
 			s.Raft, s.Zab.Tick = settings.Raft{ElectionTimeout: settings.Range{Min: 1000 * ms, Max: 2000 * ms}, Heartbeat: 100 * ms}, 2000*ms
 			s.Network.Delay, s.Disk.Fsync = random.Always(second/2000), random.Always(0)
 			s.Workload = settings.Workload{Clients: 1, Rate: 20, Attach: "leader"}
+			if system == "hashicorp" { // it would need one more fsync for each batch of missing entries
+				s.Workload.Reads = 1
+			}
 			s.Columns = []string{"follow_ms"}
 			slow := diskFault(fault.Follower, 1000*ms)
 			slow.At, slow.Target = random.Always(4*second), fault.Target{Who: fault.Fixed, Node: 1}

@@ -44,7 +44,7 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 	restart := func(id NodeID) (results.Trial, error) {
 		target := fault.Target{Who: fault.Fixed, Node: id}
 		c.Settings.Faults = []settings.FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: target, For: 500 * ms}}
-		return w.runOnce(0, true)
+		return w.runOnce(0)
 	}
 	leader := fault.Leading(3, w.servers)
 	for try := 0; leader == 1 && try < 3; try++ { // the JVM leads; our servers elect one of them while it restarts

@@ -108,8 +108,8 @@ type passingWorker struct {
 	lateMS results.Number
 }
 
-func (w *passingWorker) runTrial(trial int, _ bool) (results.Trial, uint64, *Violation, error) {
-	row := w.cell.newRow(trial, false)
+func (w *passingWorker) runTrial(trial int) (results.Trial, uint64, *Violation, error) {
+	row := w.cell.newRow(trial)
 	row.Safety, row.WritesLost = results.Passed, 0
 	row.LateMS = w.lateMS
 	w.handler.trial, w.lastRecord = trial, &safety.Record{}

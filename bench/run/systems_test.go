@@ -110,8 +110,8 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 			s.Raft.ClockDrift = 0.02
 		}
 		rows, sum := measure(t, cell, 1)
-		if sum.Counts[results.OK] != 40 {
-			t.Errorf("%s: outcomes = %v, want 40 ok", system, sum.Counts)
+		if sum.Counts[results.OK] != 20 {
+			t.Errorf("%s: outcomes = %v, want 20 ok", system, sum.Counts)
 		}
 		for _, r := range rows {
 			if !(r.Leader >= 1 && r.Leader <= 5) {
@@ -130,8 +130,8 @@ func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	s.Nodes = []settings.Node{{ID: []NodeID{1, 7}, ClockDrift: 0.02, ClockSkew: settings.Duration(second)}}
 	s.Zab.CommittedLog, s.Zab.Sync, s.Zab.LastCounter, s.Zab.ObserverDelay = new(0), "quorum", 300, 0
 	rows, sum := measure(t, cell, 1)
-	if sum.Counts[results.OK] != 40 {
-		t.Errorf("outcomes = %v, want 40 ok", sum.Counts)
+	if sum.Counts[results.OK] != 20 {
+		t.Errorf("outcomes = %v, want 20 ok", sum.Counts)
 	}
 	for _, r := range rows {
 		if !(r.Leader >= 1 && r.Leader <= 5) {

@@ -48,7 +48,7 @@ func TestTrialsWithALeaderInTimeAreThoseOfAnExplicitWarmUp(t *testing.T) {
 }
 
 func TestWaitingForALeaderEndsAtTheLimit(t *testing.T) {
-	for _, r := range runFaults(t, "raft", 2, shortTimeouts+steadyWrites+"network.delay = '400ms'\nlimit = '7s'") {
+	for _, r := range runFaults(t, "raft", 2, shortTimeouts+steadyWrites+"network.delay = '400ms'\nlimit = '14s'") {
 		if r.Outcome != results.Censored || r.Leader != 0 || !isEmpty(r.Throughput) {
 			t.Errorf("the trial is %s, with the leader %v and the throughput %v; want censored, 0 and none", r.Outcome, r.Leader, r.Throughput)
 		}
@@ -151,7 +151,7 @@ const farObserver = exactDelays + "zab.init_limit = 10\ncpu.costs = 'given'\n" +
 
 func TestATrialBeginsWithoutAServerThatCannotJoin(t *testing.T) {
 	const writer = "observe = '1s'\nworkload = {clients = 1, attach = 'leader', timeout = '1s'}\n"
-	for _, keys := range []string{"", "limit = '3100ms'", "cluster.leader = 'node:1'"} {
+	for _, keys := range []string{"", "limit = '7100ms'", "cluster.leader = 'node:1'"} {
 		r := runFaults(t, "zab", 1, farObserver+writer+keys)[0]
 		if r.Outcome != results.OK || r.LateServers != "4" || !(math.Abs(float64(r.Throughput)-50) <= 1) {
 			t.Errorf("with %q the trial is %s, with %v writes per second and the late servers %q; want 50 and 4",

@@ -2,7 +2,6 @@ package run_test
 
 import (
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 
 // This file tests when a trial with await_recovery ends, and which of its probes write.
 
-// replayFirst returns the row of a cell's first trial with probes, and its events.
+// replayFirst returns the row of a cell's first trial, and its events.
 func replayFirst(t *testing.T, cell *run.Cell) (row results.Trial, events []trace.Event) {
 	t.Helper()
 	row, _, violation, err := run.Replay(cell, 0, func(e *trace.Event) { events = append(events, *e) })
@@ -43,15 +42,6 @@ func TestATrialEndsWithItsStory(t *testing.T) {
 	}
 }
 
-func TestATrialWithAStoryRunsOnce(t *testing.T) {
-	for keys, want := range map[string][]bool{"": {true}, withProbes: {true}, withProbes + untilElected: {false, true}} {
-		cell := &loadFaults(t, "raft", 1, keys, `{at = "2s", kind = "crash", target = "leader", for = "1s"}`).Cells[0]
-		if got := cell.Passes(); !slices.Equal(got, want) {
-			t.Errorf("with %q, the passes have the probes %v, want %v", keys, got, want)
-		}
-	}
-}
-
 // The failover is measured early. The follower returns long after the repair, when TCP retransmits, and deposes the next leader.
 const lateReturn = `{at = "2s", kind = "crash", target = "leader", for = "500ms"},
 	{at = "3s", kind = "isolate", target = "follower", for = "2s"}`
@@ -59,7 +49,7 @@ const lateReturn = `{at = "2s", kind = "crash", target = "leader", for = "500ms"
 func TestTheLongestWaitOfAStoryIsThatOfALongerTrial(t *testing.T) {
 	for _, fault := range []string{lateReturn, `{at = "2s", kind = "pause", target = "leader", for = "1s"}`} {
 		for _, r := range runFaults(t, "raft", 5, "", fault) {
-			longer, _, _, err := run.Replay(&loadFaults(t, "raft", 5, withProbes+"observe = '10s'", fault).Cells[0], r.Trial, nil)
+			longer, _, _, err := run.Replay(&loadFaults(t, "raft", 5, "observe = '10s'", fault).Cells[0], r.Trial, nil)
 			if err != nil || r.LongestWait != longer.LongestWait || !(r.LongestWait > 100) {
 				t.Errorf("%s, trial %d: the longest wait is %v, but later %v (error %v)", fault, r.Trial, r.State("longest_wait_ms"), longer.LongestWait, err)
 			}
@@ -87,7 +77,7 @@ func TestHashicorpTrialsAwaitTheirRecovery(t *testing.T) {
 
 func TestOnlyTheProbeOfAWorkingLeaderWrites(t *testing.T) {
 	for keys, want := range map[string]int{"": 1, "probe.leader_only = false": 3} {
-		_, events := replayFirst(t, &loadFaults(t, "zab", 1, matched+keys, `{at = "2s", kind = "power-off", target = "leader", for = "1s"}`).Cells[0])
+		_, events := replayFirst(t, &loadFaults(t, "zab", 1, probing+keys, `{at = "2s", kind = "power-off", target = "leader", for = "1s"}`).Cells[0])
 		writers := func(from, to time.Duration) int {
 			servers := map[run.NodeID]bool{}
 			for _, e := range events {
