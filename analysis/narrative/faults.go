@@ -120,6 +120,8 @@ func (t *teller) claimRest() {
 			t.claim(span{period, s.cause, "meanwhile " + s.text})
 		case t.Quantity == episode.Stall && slices.ContainsFunc(t.Waits, isRefusal):
 			t.claim(span{period, Refusal, "the servers refused the writes that they got"})
+		case t.awaitsWorkload(period.To):
+			t.claim(span{period, NextWrite, "the clients sent no write"})
 		}
 	}
 	t.claim(span{t.Interval, Unexplained, "unexplained"})

@@ -125,6 +125,23 @@ func (t *teller) followTimer(w *episode.Wait) *episode.Wait {
 	return first.After
 }
 
+// awaitsWorkload reports whether a stall has lasted until some time only because the workload sent no write. A request that
+// succeeds within a stall is a read, or was sent before it.
+func (t *teller) awaitsWorkload(until Time) bool {
+	isOpen := map[protocols.RequestID]bool{}
+	for _, w := range t.Waits {
+		if w.Kind == episode.Request && t.From <= w.From && w.From < until {
+			isOpen[w.ID] = true
+		}
+	}
+	for _, w := range t.Waits {
+		if w.Kind == episode.Reply && !w.IsRefusal {
+			delete(isOpen, w.ID)
+		}
+	}
+	return t.Quantity == episode.Stall && t.IsReplayed && t.Settings.Probe.Interval == 0 && len(isOpen) == 0
+}
+
 // announcement completes the span in which a leader kept a commit to itself, until a step. It returns none if the stale server
 // has learned of the commit only after a change of roles, because then the leader may have tried earlier.
 func (t *teller) announcement(until *episode.Wait, s span) span {

@@ -45,7 +45,10 @@ func (t *teller) tellEvents() {
 	t.tellLateMessage()
 	for _, r := range t.Rounds {
 		switch at := t.endOfVoting(r.Number); {
-		case r.Outcome == episode.Won || t.isAboutOneServer || at < t.From:
+		case r.Outcome == episode.Won || t.isAboutOneServer:
+		case at < t.From && t.followsLastWrite():
+			t.tell(t.From, major, fmt.Sprintf("%s %d had already begun, and led to no leader", t.roundNoun(), r.Number)).Round = r.Number
+		case at < t.From:
 		case t.Protocol == "zab":
 			t.tell(at, major, fmt.Sprintf("round %d led to no leader", r.Number)).Round = r.Number
 		default:
@@ -55,11 +58,29 @@ func (t *teller) tellEvents() {
 	t.tellEnd()
 }
 
+func (t *teller) roundNoun() string {
+	if t.Protocol == "zab" {
+		return "round"
+	}
+	return "term"
+}
+
+func (t *teller) beginsWithFault() bool {
+	return slices.ContainsFunc(t.Faults, func(f episode.Fault) bool { return f.At == t.From })
+}
+
+// followsLastWrite reports whether an election begins after its fault, because the old leader still committed.
+func (t *teller) followsLastWrite() bool {
+	return t.Quantity == episode.Election && len(t.Faults) > 0 && t.Faults[0].At < t.From && !t.beginsWithFault()
+}
+
 func (t *teller) tellBeginning() {
-	switch isFault := slices.ContainsFunc(t.Faults, func(f episode.Fault) bool { return f.At == t.From }); {
+	switch {
 	case t.Quantity == episode.StaleRead:
 		t.tell(t.From, essential, fmt.Sprintf("a client got the acknowledgement for a write of key %d", t.Read.Key))
-	case isFault:
+	case t.beginsWithFault():
+	case t.followsLastWrite():
+		t.tell(t.From, essential, "the old leader's last write was acknowledged")
 	case t.Quantity == episode.Stall:
 		t.tell(t.From, essential, "the last write before the stall was sent")
 	case t.Faults == nil:

@@ -119,8 +119,8 @@ var nouns = map[episode.Quantity]string{episode.Election: "election", episode.St
 	"": "election, write stall or stale read"}
 
 var needs = map[episode.Quantity]string{episode.Election: "that needs a fault which deposes the leader",
-	episode.Stall: "that needs a fault and probe.interval", episode.StaleRead: "that needs workload.reads, and a server that lags",
-	"": "add a fault, or a workload with reads"}
+	episode.Stall:     "that needs a fault, and probes or a workload that writes",
+	episode.StaleRead: "that needs workload.reads, and a server that lags", "": "add a fault, or a workload with reads"}
 
 func (t *Trial) whyNothing() string {
 	if t.Row != nil && t.longest() > 0 {

@@ -25,7 +25,7 @@ func generate(rng *rand.Rand) string {
 	system := one("raft", "raft", "zab", "zab", "etcd", "etcd-server", "zookeeper")
 	lines := []string{
 		fmt.Sprintf("seed = %d\nrun = [{mode = 'sim', systems = ['%s'], trials = 2}]", 1+rng.IntN(1e6), system),
-		"warmup = '2s'\nobserve = '2500ms'\nprobe.interval = '40ms'",
+		"warmup = '2s'\nobserve = '2500ms'",
 		"cluster.voters = " + one("3", "5"),
 		"network.delay = " + one("'uniform(1ms, 2ms)'", "'uniform(4ms, 6ms)'", "'uniform(20ms, 40ms)'"),
 		one("", "", "network.loss = 0.03"),
@@ -33,6 +33,7 @@ func generate(rng *rand.Rand) string {
 		"raft.election_timeout = " + one("'200ms-400ms'", "'400ms-800ms'"),
 		one("", "workload = {rate = 100, reads = 0.7, keys = 1}\nreaders.attach = 'followers'"),
 	}
+	hasWorkload := lines[len(lines)-1] != ""
 	if system == "raft" {
 		lines = append(lines, one("", "raft.prevote = true", "raft.check_quorum = true", "raft.disconnect_timeout = '1ms-20ms'", "cpu.message = '200us'"))
 	}
@@ -41,6 +42,9 @@ func generate(rng *rand.Rand) string {
 		"kind = 'pause', target = 'follower', for = '300ms'", "kind = 'crash', target = 'all', for = '300ms'",
 		"kind = 'disk', target = 'all', fsync = '120ms', for = '1s'", "kind = 'crash', target = 'follower', for = '500ms'",
 		"kind = 'stop', target = 'leader', for = '200ms'")
+	if !hasWorkload || rng.IntN(2) == 0 {
+		lines = append(lines, "probe.interval = '40ms'", one("", "", "probe.from = 'fault'"))
+	}
 	return strings.Join(append(lines, "fault = [{at = 'uniform(2500ms, 3s)', "+fault+"}]"), "\n")
 }
 

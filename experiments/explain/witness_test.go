@@ -234,6 +234,9 @@ var claims = []claim{
 		}
 		return !w.hasWinner(n[0]) && (w.isSplit(n[0]) || w.step.Text[0] == 'n') && numbersIn(parts[len(parts)-1])[0] == w.Voters/2+1
 	}},
+	{`^(?:term|round) (\d+) had already begun`, func(w *witness, n []int) bool {
+		return w.any(func(e *trace.Event) bool { return e.Type == "RoundBegan" && int(e.Epoch) == n[0] && e.At <= w.now() })
+	}},
 	{`^round (\d+) led to no leader`, func(w *witness, n []int) bool { return len(w.votes(n[0])) > 0 }},
 	{`^the servers waited for an election timeout`, func(w *witness, _ []int) bool {
 		isEarly := func(id int) bool { return w.latest(id, w.within(), "PreVoteBegan", "RoundBegan").At > w.now() }
@@ -334,6 +337,11 @@ var claims = []claim{
 		return w.any(func(e *trace.Event) bool { return e.Kind == trace.Message && int(e.Node) == n[0] && e.At > w.now() })
 	}},
 	{`next write was not yet due`, func(w *witness, _ []int) bool { return w.step.MS <= float64(w.settings.Probe.Interval)/1e6 }},
+	{`^the clients sent no write`, func(w *witness, _ []int) bool {
+		return w.isSummed() || !w.any(func(e *trace.Event) bool { // a write that was sent before the gap can still be on its way
+			return e.Kind == trace.Request && strings.HasPrefix(e.Text, "put") && e.At > w.now()+5e7 && e.At < w.end()
+		})
+	}},
 	{`^the servers refused the writes`, func(w *witness, _ []int) bool {
 		return w.any(func(e *trace.Event) bool {
 			return e.Kind == trace.Reply && e.At >= w.now() && !strings.Contains(e.Text, " ok ")
