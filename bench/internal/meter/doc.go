@@ -7,7 +7,7 @@
 //
 // # Which fault a failover is measured from
 //
-// elect_ms, its phases and outage_ms are measured from the fault that ended the leadership. The column cause has the
+// elect_ms, its phases and outage_ms belong to the fault that ended the leadership. The column cause has the
 // number of that fault; the first fault has the number 0. longest_wait_ms needs no such choice.
 //
 //   - A fault that the leader survives does not count. raftzab decides this when the next fault begins. At that moment,
@@ -38,10 +38,24 @@
 // A slow disk acknowledges writes in batches. The gaps between them can count in down_ms, even if all writes succeed
 // later.
 //
+// # Outages
+//
+// The writes of the probes show whether the service works. Without probes, the writes of the workload do. A write of the
+// workload counts from its first attempt, and the pauses between its writes count as waiting time.
+//
+// The old leader can still commit after the fault. Then elect_ms, its phases and outage_ms begin with the last
+// acknowledgement that arrives before the new leader has won, of a write that was sent after the fault. survival_ms is the
+// time up to there. It is 0 if the fault has stopped the leader's process, and for a declared program, which does not report
+// its elections. outage_ms ends with the first acknowledgement of a write that was sent after its beginning. Without writes,
+// all times begin with the fault.
+//
+// While the old leader can still recover, its next write could move the beginning. A trial that ends then has no lower bounds for
+// these times.
+//
 // # Rounds
 //
-// All round columns start where elect_ms starts, and ignore terms up to the old leader's. rounds is the sum of the successful
-// round, the split votes, the refused rounds and any round whose winner never became active.
+// Rounds, votes and messages count from the fault. Rounds ignore terms up to the old leader's. rounds is the sum of the
+// successful round, the split votes, the refused rounds and any round whose winner never became active.
 //
 // A term counts if a server began it while the faults let that server reach a majority, even if its requests were lost.
 // So the terms that an isolated server spends alone do not count. After the repair, TCP's back-off can keep that server
@@ -90,7 +104,10 @@
 //
 // # Clients
 //
-// The clients start 300 ms before the end of the warm-up, because live clients need time to connect. Live probes also
-// start 300 ms early, and simulated probes start when the warm-up ends. The time series of workload.window always starts at the
-// end of the warm-up, whatever workload.from says.
+// A workload starts ten write latencies before the end of the warm-up, so that it is measured in its steady state. A written
+// warm-up can shorten this lead, but not below the 300 ms that live clients need to connect. The time series of
+// workload.window always starts at the end of the warm-up, whatever workload.from says.
+//
+// With probe.from = "fault", which default probes have, the probes begin with the first fault. Otherwise they begin when the
+// warm-up ends. In both cases, live probes write during the last 300 ms of the warm-up, to open their connections.
 package meter
