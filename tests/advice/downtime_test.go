@@ -68,7 +68,6 @@ fault = [{at = "uniform(%.0fms, %.0fms)", kind = %q, target = "leader"%s}]
 `, start, limit, min(100, s.Timeout/20), start+400, start+400+2*s.Heartbeat, kind, lasts)
 	for _, row := range c.simulate(t, s, trials, keys) {
 		switch outage := float64(row.OutageMS) / 1000; {
-		case !row.Probed:
 		case math.IsNaN(outage):
 			t.Fatalf("%v, %v: no write succeeded after %s%s", c, s, kind, lasts)
 		case length > 0 && row.LeaderStayed != 1:

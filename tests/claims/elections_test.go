@@ -31,18 +31,27 @@ func trialsOf(t *testing.T, file string, o scenario.Options, name func(c *run.Ce
 	return all
 }
 
-// median returns the median of a column over the trials with or without probing clients. It ends the test if
-// the column has no values, because NaN would pass every comparison with a limit.
-func median(t *testing.T, trials []results.Trial, probed bool, of func(r *results.Trial) results.Number) float64 {
+// busyAndIdle is trialsOf for a claim that must hold with and without probes.
+func busyAndIdle(t *testing.T, file string, o scenario.Options, name func(*run.Cell) string) map[string][]results.Trial {
+	all := trialsOf(t, file, o, name)
+	o.Set = []string{"probe.interval=0s"}
+	for group, idle := range trialsOf(t, file, o, name) {
+		all[group] = append(all[group], idle...)
+	}
+	return all
+}
+
+// median returns the median of a column. It ends the test if there is none, because NaN would pass every comparison with a limit.
+func median(t *testing.T, trials []results.Trial, of func(r *results.Trial) results.Number) float64 {
 	t.Helper()
 	var values []float64
 	for i := range trials {
-		if x := float64(of(&trials[i])); trials[i].Probed == probed && !math.IsNaN(x) {
+		if x := float64(of(&trials[i])); !math.IsNaN(x) {
 			values = append(values, x)
 		}
 	}
 	if len(values) == 0 {
-		t.Fatalf("none of %d trials has a value for the median (probed: %t)", len(trials), probed)
+		t.Fatalf("none of %d trials has a value for the median", len(trials))
 	}
 	return metric.NewSample(values).Median()
 }
@@ -58,29 +67,29 @@ func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
 		maps.Copy(all, trialsOf(t, "message-complexity", scenario.Options{Trials: 200, Case: "delay-5-10ms"}, func(c *run.Cell) string { return c.System + " " + n }, n))
 		left := float64(n[0]-'0') - 1
 		for _, system := range []string{"raft", "etcd"} {
-			if got := median(t, all[system+" "+n], false, votes); got != left {
+			if got := median(t, all[system+" "+n], votes); got != left {
 				t.Errorf("%s, %s servers: %v votes, want one of each of the %v that are left", system, n, got, left)
 			}
 			// The winner sends RequestVote and AppendEntries to each other remaining server, and each server
 			// answers both. An etcd leader also announces the commit at once.
-			if got := median(t, all[system+" "+n], false, messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
+			if got := median(t, all[system+" "+n], messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
 				t.Errorf("%s, %s servers: %v messages", system, n, got)
 			}
 		}
 		zab := all["zab "+n]
 		// Each server sends each of its votes to all others. The remaining messages are for discovery and
 		// synchronisation.
-		v, m := median(t, zab, false, votes), median(t, zab, false, messages)
+		v, m := median(t, zab, votes), median(t, zab, messages)
 		if v <= left || m < v*(left-1) || m > v*(left-1)+8*left {
 			t.Errorf("zab, %s servers: %v votes, %v messages", n, v, m)
 		}
 		for _, r := range zab {
 			if r.Rounds != 1 || r.BestLeader != 1 {
-				t.Errorf("zab, %s servers, trial %d, probed %t: %v rounds, best %v", n, r.Trial, r.Probed, r.Rounds, r.BestLeader)
+				t.Errorf("zab, %s servers, trial %d: %v rounds, best %v", n, r.Trial, r.Rounds, r.BestLeader)
 			}
 		}
 	}
-	per := func(system, n string) float64 { return median(t, all[system+" "+n], false, messages) }
+	per := func(system, n string) float64 { return median(t, all[system+" "+n], messages) }
 	if raft, zab := per("raft", "9")/per("raft", "3"), per("zab", "9")/per("zab", "3"); zab < 1.5*raft {
 		t.Errorf("from 3 to 9 servers Raft's messages grow %.1f times and Zab's %.1f times", raft, zab)
 	}
@@ -127,7 +136,7 @@ func TestVotesRepeatedWithinFinalizeWaitCount(t *testing.T) {
 	for n, trials := range all {
 		for _, r := range trials {
 			if r.Rounds != 1 || r.BestLeader != 1 {
-				t.Errorf("%s servers, trial %d, probed %t: %v rounds, best %v", n, r.Trial, r.Probed, r.Rounds, r.BestLeader)
+				t.Errorf("%s servers, trial %d: %v rounds, best %v", n, r.Trial, r.Rounds, r.BestLeader)
 			}
 			if r.VotesUnheard > 0 {
 				unheard++
@@ -143,7 +152,7 @@ func TestVotesRepeatedWithinFinalizeWaitCount(t *testing.T) {
 // the repetition interval of votes, the best server always wins.
 func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 	need.Slow(t)
-	simulated := scenario.Options{Trials: 300, Systems: []string{"zab"}} // The live run has only ZooKeeper.
+	simulated := scenario.Options{Trials: 600, Systems: []string{"zab"}} // The live run has only ZooKeeper.
 	all := trialsOf(t, "finalize-wait", simulated, func(c *run.Cell) string { return c.Case + " " + c.Swept[0].Value })
 	vote := func(r *results.Trial) results.Number { return r.VoteMS }
 	count := func(name string, is func(r *results.Trial) bool) (k int) {
@@ -161,13 +170,13 @@ func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 	again := func(r *results.Trial) bool { return r.Rounds > 1 }
 	waits := map[string]float64{"0s": 0, "20ms": 20, "50ms": 50, "100ms": 100, "200ms": 200, "400ms": 400}
 	for name, wait := range waits {
-		if got := median(t, all["no-jitter "+name], false, vote); math.Abs(got-wait-10) > 0.01 { // two delays and the wait
+		if got := median(t, all["no-jitter "+name], vote); math.Abs(got-wait-10) > 0.01 { // two delays and the wait
 			t.Errorf("finalizeWait %s: the vote took %v ms", name, got)
 		}
 		if w, a := count("no-jitter "+name, wrong), count("no-jitter "+name, again); w+a > 0 {
 			t.Errorf("finalizeWait %s, no jitter: another than the best won %d, %d took more than one round", name, w, a)
 		}
-		if got := median(t, all["jitter "+name], false, vote); got < wait || got > wait+25 {
+		if got := median(t, all["jitter "+name], vote); got < wait || got > wait+25 {
 			t.Errorf("finalizeWait %s, jitter: the vote took %v ms", name, got)
 		}
 	}
@@ -188,7 +197,7 @@ func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 // syncLimit does not change this time.
 func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 	need.Slow(t)
-	all := trialsOf(t, "stale-leader", scenario.Options{Trials: 30}, func(c *run.Cell) string {
+	all := busyAndIdle(t, "stale-leader", scenario.Options{Trials: 30}, func(c *run.Cell) string {
 		s := &c.Settings
 		if c.System == "raft" {
 			if *s.Raft.CheckQuorum {
@@ -245,7 +254,8 @@ func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 // ms.
 func TestRetriesAddFixedStepsToThePhasesOfZab(t *testing.T) {
 	need.Slow(t)
-	all := trialsOf(t, "zab-phases", scenario.Options{Trials: 300, Systems: []string{"zab"}}, func(c *run.Cell) string { return c.System })
+	o := scenario.Options{Trials: 300, Systems: []string{"zab"}}
+	all := busyAndIdle(t, "zab-phases", o, func(c *run.Cell) string { return c.System })
 	retried, unheard := 0, 0
 	for _, r := range all["zab"] {
 		if !(r.DetectMS <= 0.1) || (r.VoteMS > 399) != (r.VotesUnheard > 0) || (r.ActivateMS > 100) != (r.ConnectRetries > 0) {

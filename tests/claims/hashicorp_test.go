@@ -38,8 +38,8 @@ func TestHashicorpInstallsASnapshotRepeatedly(t *testing.T) {
 	need.Slow(t)
 	all := trialsOf(t, "snapshot-loop", scenario.Options{Trials: 5}, bySystemAndCase)
 	for name, loops := range map[string]bool{"hashicorp short": true, "hashicorp long": false} {
-		installed := median(t, all[name], true, func(r *results.Trial) results.Number { return r.Installed })
-		level := median(t, all[name], true, func(r *results.Trial) results.Number { return r.Level })
+		installed := median(t, all[name], func(r *results.Trial) results.Number { return r.Installed })
+		level := median(t, all[name], func(r *results.Trial) results.Number { return r.Level })
 		if loops && !(installed > 10 && level == 2) || !loops && !(installed == 0 && level == 3) {
 			t.Errorf("%s: %v snapshots were installed, and %v servers have caught up", name, installed, level)
 		}

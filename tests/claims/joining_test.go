@@ -20,17 +20,17 @@ func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 		t.Errorf("%d cells", len(all))
 	}
 	for name, trials := range all {
-		if len(trials) != 400 {
-			t.Errorf("%s: %d rows, want 400", name, len(trials))
+		if len(trials) != 200 {
+			t.Errorf("%s: %d rows, want 200", name, len(trials))
 		}
 		for _, r := range trials {
-			if r.Outcome != results.OK || r.Probed != (r.JoinMS > 0) {
-				t.Errorf("%s, trial %d: %v, probed %t, joined after %v ms", name, r.Trial, r.Outcome, r.Probed, r.JoinMS)
+			if r.Outcome != results.OK || !(r.JoinMS > 0) {
+				t.Errorf("%s, trial %d: %v, joined after %v ms", name, r.Trial, r.Outcome, r.JoinMS)
 			}
 		}
 	}
 	join := func(name string) float64 {
-		return median(t, all[name], true, func(r *results.Trial) results.Number { return r.JoinMS })
+		return median(t, all[name], func(r *results.Trial) results.Number { return r.JoinMS })
 	}
 	for _, which := range []string{"late", "crash", "power-off"} {
 		if zab := join("zab " + which); zab < 41 || zab > 46 { // 8 messages of 5 ms and a write of 1 ms

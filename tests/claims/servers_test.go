@@ -44,7 +44,7 @@ func TestClocksAndTimeoutsDecideRaftWinnerAndZabDuration(t *testing.T) {
 	}
 	elect := func(r *results.Trial) results.Number { return r.ElectMS }
 	for in, least := range map[string]float64{"alike": 440, "fast-clock": 620, "slow-clock": 560} {
-		if won, took := shareWon(all["zab "+in], 5), median(t, all["zab "+in], false, elect); won < 0.99 || took < least || took > least+60 {
+		if won, took := shareWon(all["zab "+in], 5), median(t, all["zab "+in], elect); won < 0.99 || took < least || took > least+60 {
 			t.Errorf("zab, %s: server 5 wins %.2f of the trials, in %.0f ms", in, won, took)
 		}
 	}
@@ -60,8 +60,8 @@ func TestTermsThatDifferCostRounds(t *testing.T) {
 		"raft alike": {1, 180, 205}, "raft one-ahead": {2, 235, 275}, "raft three-ahead": {1, 190, 220},
 		"etcd alike": {1, 180, 205}, "etcd one-ahead": {3, 400, 460}, "etcd three-ahead": {1, 190, 220},
 	} {
-		rounds := median(t, all[name], false, func(r *results.Trial) results.Number { return r.Rounds })
-		if took := median(t, all[name], false, elect); rounds != want.rounds || took < want.least || took > want.most {
+		rounds := median(t, all[name], func(r *results.Trial) results.Number { return r.Rounds })
+		if took := median(t, all[name], elect); rounds != want.rounds || took < want.least || took > want.most {
 			t.Errorf("%s: %v rounds and %.0f ms in the median", name, rounds, took)
 		}
 	}
@@ -81,7 +81,7 @@ func TestMessagesOfACommitGrowWithTheServers(t *testing.T) {
 				if system == "zab" && in == "follower" {
 					more = 1 // the follower forwards the write in a REQUEST message
 				}
-				if got := median(t, all[system+" "+in+" "+n], false, func(r *results.Trial) results.Number { return r.WriteMessages }); got != each*(voters-1)+more {
+				if got := median(t, all[system+" "+in+" "+n], func(r *results.Trial) results.Number { return r.WriteMessages }); got != each*(voters-1)+more {
 					t.Errorf("%s, %s servers, %s: %v messages", system, n, in, got)
 				}
 			}

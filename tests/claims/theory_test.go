@@ -146,7 +146,7 @@ func TestZabElectsTheBestInOneRound(t *testing.T) {
 			defer mu.Unlock()
 			n++
 			if r.Outcome != results.OK || r.Rounds != 1 && r.VoteMS < 500 {
-				t.Errorf("%s, trial %d, probed %t: %v, rounds %v in %v ms", delay, r.Trial, r.Probed, r.Outcome, r.Rounds, r.VoteMS)
+				t.Errorf("%s, trial %d: %v, rounds %v in %v ms", delay, r.Trial, r.Outcome, r.Rounds, r.VoteMS)
 			}
 			if r.Rounds == 1 {
 				once++

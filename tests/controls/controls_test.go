@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	scenarioCount = flag.Int("scenarios", 45, "number of scenarios")
+	scenarioCount = flag.Int("scenarios", 48, "number of scenarios")
 	firstSeed     = flag.Uint64("first", 1, "seed of the first scenario")
 	maxFindings   = flag.Int("findings", 5, "stop after this number of findings")
 )
@@ -51,6 +51,7 @@ var controls = []control{
 	{"order of regions", checkOrderOfRegions},
 	{"order of systems", checkOrderOfSystems},
 	{"shifted faults", checkShiftedFaults},
+	{"tiny loss", checkTinyLoss},
 }
 
 func controlOf(seed uint64) control { return controls[seed%uint64(len(controls))] }

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"testing"
 	"time"
+
+	"raftzab/internal/testenv/need"
 )
 
 // The controls of this file avoid the true exceptions, which docs/measurement.md lists.
@@ -33,7 +36,34 @@ func checkFailoverInstrument(d *draw) error {
 		a["link"] = a.slowLinks(1, 20*ms)
 		b = a.with(file{"link": a.slowLinks(a.voters(), 20*ms)})
 	}
-	return d.compareMeans(a, b, system, 400, 0, "elect_ms", "detect_ms")
+	return d.compareMeans(a, b, system, 400, 0, "elect_ms", "detect_ms", "outage_ms")
+}
+
+func TestATinyLossEqualsNone(t *testing.T) {
+	need.Slow(t)
+	if err := newDraw(1, 1).compareTinyLoss("etcd-server", "power-off"); err != nil {
+		t.Error(err)
+	}
+}
+
+func checkTinyLoss(d *draw) error {
+	return d.compareTinyLoss(pick(d, "raft", "etcd", "etcd-server", "zab"), pick(d, "crash", "power-off"))
+}
+
+// compareTinyLoss compares a failover with one on links that could lose a packet, but never do. The fault follows the first
+// writes closely, because TCP's windows are small then.
+func (d *draw) compareTinyLoss(system, kind string) error {
+	between := func(from, to int, roundTrip time.Duration) table {
+		return table{"from": []int{from}, "to": []int{to}, "both": true, "delay": roundTrip / 2}
+	}
+	a := file{"raft.election_timeout": "700ms-1400ms", "disk.fsync": "lognormal(1ms, 0.3)", "warmup": 6 * time.Second,
+		"link":           []table{between(1, 2, 65*ms), between(1, 3, 75*ms), between(2, 3, 135*ms)},
+		"probe.interval": 17 * ms, "probe.leader_only": false, "fault": leaderFault(kind, "uniform(6.051s, 6.191s)")}
+	columns := []string{"outage_ms", "rounds"}
+	if system != "zab" {
+		columns = append(columns, "failed_prevotes")
+	}
+	return d.compareMeans(a, a.with(file{"network.loss": 1e-9}), system, 600, 0, columns...)
 }
 
 // checkWorkloadInstrument compares a workload with one after a longer warm-up, or with another leader among equal servers.

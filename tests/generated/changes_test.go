@@ -82,7 +82,7 @@ func (g *generator) drawChanges() {
 func TestChangesMeanWhatTheySay(t *testing.T) {
 	need.Slow(t)
 	checkScenarios(t, generateWithChanges, func(dir string, g *generator, cell *run.Cell, _ *atomic.Int64) *finding {
-		return checkRun(dir, g, cell, checkChanges)
+		return checkRun(g, cell, checkChanges)
 	})
 }
 
@@ -119,11 +119,16 @@ func (o *changeOracle) checkQuantities(h *history, row *results.Trial) error {
 	if began, err := h.checkStart(row); !began || err != nil || len(h.changes) == 0 {
 		return err
 	}
+	h.beginProbes(h.changes[0].at)
 	err := h.checkLongestWait(row, h.changes[0].at, false)
+	sinceFault := float64(row.ElectMS)
+	if row.SurvivalMS > 0 {
+		sinceFault += float64(row.SurvivalMS)
+	}
 	for _, l := range h.leaderships() {
 		for _, c := range h.changes {
-			if l.successor != nil && c.at >= l.from && math.Abs(inMilliseconds(l.to-c.at)-float64(row.ElectMS)) < 0.0011 {
-				return firstError(err, h.newElection(c.at, l.epoch, l.successor, o.votersAt).check(row))
+			if l.successor != nil && c.at >= l.from && math.Abs(inMilliseconds(l.to-c.at)-sinceFault) < 0.0011 {
+				return firstError(err, h.checkFailoverTime(c.at, l, row), h.newElection(c.at, l.epoch, l.successor, o.votersAt).check(row))
 			}
 		}
 	}
@@ -174,12 +179,12 @@ func (o *changeOracle) checkRequest(at Time) {
 }
 
 // checkChanges replays a trial with all invariants, checks its changes and their columns, and returns its row.
-func checkChanges(cell *run.Cell, trial int, probed bool, _ int) (results.Trial, error) {
+func checkChanges(cell *run.Cell, trial, _ int) (results.Trial, error) {
 	s := &cell.Settings
 	o := &changeOracle{Settings: s, members: new(protocols.NumberedMembers(s.Cluster.Voters, s.Cluster.Observers)).Configuration()}
 	o.due = slices.DeleteFunc(slices.Clone(s.Faults), func(f settings.FaultSpec) bool { return !f.Kind.Has(fault.Changes) })
 	earliest := o.due[0].At.Least()
-	h := newHistory(cell, trial, probed)
+	h := newHistory(cell, trial)
 	row, _, violation, err := run.Replay(cell, trial, func(e *trace.Event) {
 		o.add(e)
 		h.add(e)

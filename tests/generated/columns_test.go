@@ -67,9 +67,12 @@ func firstError(errs ...error) error {
 
 func (o *columnOracle) check() error {
 	if len(o.plans) == 0 {
-		return firstError(o.checkFirstElection(), o.checkTraffic())
+		return firstError(o.checkProbes(), o.checkFirstElection(), o.checkTraffic())
 	}
-	return firstError(o.checkFailover(), o.checkWait(), o.checkOutcome(), o.checkObservation(), o.checkTraffic(),
+	if len(o.moments) > 0 {
+		o.beginProbes(o.moments[0].at)
+	}
+	return firstError(o.checkProbes(), o.checkFailover(), o.checkWait(), o.checkOutcome(), o.checkObservation(), o.checkTraffic(),
 		o.checkIdle(o.reading, o.row), o.checkStory())
 }
 
@@ -99,14 +102,15 @@ func (o *columnOracle) checkFailover() error {
 	var err error
 	for _, c := range causes {
 		index := o.plans[c.plan].index
-		if ok && c.successor != nil && math.Abs(inMilliseconds(c.to-c.at)-elect) < 0.0011 {
+		if ok && c.successor != nil && o.isMeasuredFrom(c.at, c.leadership, o.row) {
 			err = firstError(o.expect("cause", float64(index)), o.checkPhases(c), o.checkVoteMessages(c))
 			if err == nil {
 				return nil
 			}
 		}
 		if c.successor != nil {
-			texts = append(texts, fmt.Sprintf("%v (fault[%d] at %v)", inMilliseconds(c.to-c.at), index, time.Duration(c.at)))
+			length := inMilliseconds(c.to - o.lastCommit(c.at, c.leadership, o.row))
+			texts = append(texts, fmt.Sprintf("%v (fault[%d] at %v)", length, index, time.Duration(c.at)))
 		}
 	}
 	return firstError(err, fmt.Errorf("elect_ms is %v, but the trace allows only [%s]", elect, strings.Join(texts[max(0, len(texts)-6):], ", ")))
@@ -143,8 +147,10 @@ func (o *columnOracle) checkPhases(c cause) error {
 		}
 	}
 	detect, vote, activate := empty, empty, empty
+	start := o.lastCommit(c.at, c.leadership, o.row)
 	if detected != never {
-		detect = inMilliseconds(detected - c.at)
+		detected = max(detected, start)
+		detect = inMilliseconds(detected - start)
 	}
 	if detected <= elected && elected != never {
 		vote, activate = inMilliseconds(elected-detected), inMilliseconds(c.to-elected)
@@ -154,7 +160,7 @@ func (o *columnOracle) checkPhases(c cause) error {
 	}
 	return firstError(o.expect("leader", float64(c.successor.Node)), o.expect("leader_stayed", 0), o.expect("detect_ms", detect),
 		o.expect("vote_ms", vote), o.expect("activate_ms", activate), o.expect("votes", votes),
-		o.expect("outage_ms", o.outageAfter(c.at)), o.newElection(c.at, c.epoch, c.successor, o.fixedVoters).check(o.row))
+		o.checkFailoverTime(c.at, c.leadership, o.row), o.newElection(c.at, c.epoch, c.successor, o.fixedVoters).check(o.row))
 }
 
 func (o *columnOracle) fixedVoters(Time) set { return o.voters }
@@ -251,7 +257,7 @@ func (o *columnOracle) checkStayed(l leadership) error {
 	}
 	// The outage counts from some fault, and is at least as long as after each fault that stopped the leader.
 	outage, ok := o.number("outage_ms")
-	isExplained := !ok
+	isExplained := !ok || o.workloadWrites() // see TestAWorkloadMeasuresTheFailover
 	for i, m := range o.moments {
 		after := o.outageAfter(m.at)
 		if o.plans[m.plan].Fail { // times count from the fault, not from the fsync that fails

@@ -213,8 +213,8 @@ func (c *comparison) compareValue(short, long *results.Trial, column *results.Co
 	if why := c.exception(short, long, name); why != "" {
 		return why, nil
 	}
-	return "", fmt.Errorf("%s is %v %v, but later %v %v (trial %d, probed %v)",
-		name, short.Value(name), early, long.Value(name), late, short.Trial, short.Probed)
+	return "", fmt.Errorf("%s is %v %v, but later %v %v (trial %d)",
+		name, short.Value(name), early, long.Value(name), late, short.Trial)
 }
 
 // check compares each value, and the statistics of the trials without an exception.
@@ -238,10 +238,6 @@ func (c *comparison) check() error {
 			case early.Low > 0 && !isOpen(late):
 				c.counts.add("bounds above 0 with a later exact value")
 			}
-			// The column leader_stayed decides which pass of a trial counts; see analysis.Cell.Select.
-			if len(c.cell.Passes()) == 2 && usesProbes(c.short, short.Trial) != usesProbes(c.long, short.Trial) {
-				excepted[short.Trial] = true
-			}
 		}
 		errs = append(errs, first)
 		if column.Numeric && differs {
@@ -249,10 +245,6 @@ func (c *comparison) check() error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-func usesProbes(rows []results.Trial, trial int) bool {
-	return rows[2*trial].LeaderStayed == 1 && rows[2*trial+1].LeaderStayed == 0
 }
 
 func without(rows []results.Trial, trials map[int]bool) []results.Trial {
@@ -273,7 +265,11 @@ func (c *comparison) checkDerived() error {
 	if err := d.Read("", nil); err != nil {
 		return err
 	}
-	isNewer := func(column results.Column) bool { return column.Name == "failed_prevotes" }
+	newer := []string{"failed_prevotes", "survival_ms"}
+	if c.cell.Settings.Probe.Interval == 0 {
+		newer = append(newer, "outage_ms") // only probes measured it
+	}
+	isNewer := func(column results.Column) bool { return slices.Contains(newer, column.Name) }
 	for _, column := range slices.DeleteFunc(c.columns(), isNewer) {
 		for i := range d.Trials {
 			row := &d.Trials[i]
@@ -284,7 +280,7 @@ func (c *comparison) checkDerived() error {
 				c.counts.add("derived bounds")
 			}
 			if _, err := c.compareValue(row, &c.long[i], &column); err != nil {
-				why := c.exceptionForOldRow(&c.short[i], column.Name)
+				why := c.exceptionForOldRow(&c.short[i], &c.long[i], column.Name)
 				if why == "" {
 					return fmt.Errorf("derived: %w", err)
 				}
@@ -295,8 +291,11 @@ func (c *comparison) checkDerived() error {
 	return nil
 }
 
+// afterSurvival are the columns that begin when survival_ms ends.
+var afterSurvival = []string{"elect_ms", "detect_ms", "vote_ms", "paper_ms", "outage_ms"}
+
 // exceptionForOldRow returns why a derived state can be wrong, or "". The row has the recorded states.
-func (c *comparison) exceptionForOldRow(row *results.Trial, column string) string {
+func (c *comparison) exceptionForOldRow(row, long *results.Trial, column string) string {
 	s := &c.cell.Settings
 	if len(s.Faults) == 0 {
 		return ""
@@ -304,6 +303,8 @@ func (c *comparison) exceptionForOldRow(row *results.Trial, column string) strin
 	latest, _ := s.Faults[0].At.Most()
 	maySpareLeader := s.Faults[0].Target.Who != fault.Leader || s.Faults[0].Groups != nil // with groups, target only numbers them
 	switch isResume, elect := strings.HasPrefix(column, "resume_"), row.State("elect_ms"); {
+	case long.State("survival_ms").Low > 0 && slices.Contains(afterSurvival, column):
+		return "version 1.3 has counted from the fault"
 	case isResume && row.State(column).Low < inMilliseconds(s.Observe.Time()):
 		return "version 1.3 has filled this field with the first success"
 	case (isResume || column == "outage_ms") && row.LeaderStayed == 1 && maySpareLeader:

@@ -121,7 +121,6 @@ type finding struct {
 	cell     *run.Cell
 	sections []*section
 	trial    int
-	probed   bool
 }
 
 func (f *finding) String() string {
@@ -131,13 +130,13 @@ func (f *finding) String() string {
 			text += fmt.Sprintf("# %s has the lines %s\n", name, strings.Join(strings.Fields(table), " "))
 		}
 	}
-	return fmt.Sprintf("%s: %v\n\n%s\nraftzab replay %s --system %s --trial %d --probed=%v\nmake generated SEED=%d SCENARIOS=1",
-		file, f.err, text, file, f.cell.System, f.trial, f.probed, f.cell.Seed)
+	return fmt.Sprintf("%s: %v\n\n%s\nraftzab replay %s --system %s --trial %d\nmake generated SEED=%d SCENARIOS=1",
+		file, f.err, text, file, f.cell.System, f.trial, f.cell.Seed)
 }
 
 // checkScenario returns the first finding in a scenario, or nil. It counts the comparisons with a harmless fault.
 func checkScenario(dir string, g *generator, cell *run.Cell, compared *atomic.Int64) *finding {
-	if f := cmp.Or(checkRun(dir, g, cell, checkTrial), checkOrder(dir, g, cell)); f != nil {
+	if f := cmp.Or(checkRun(g, cell, checkTrial), checkOrder(dir, g, cell)); f != nil {
 		return f
 	}
 	harmless := g.drawHarmless()
@@ -158,23 +157,21 @@ func checkScenario(dir string, g *generator, cell *run.Cell, compared *atomic.In
 	return nil
 }
 
-// checkRun checks all passes of the last trial, and compares them with a run.
-func checkRun(dir string, g *generator, cell *run.Cell, checkTrial func(*run.Cell, int, bool, int) (results.Trial, error)) *finding {
+// checkRun checks the last trial, and compares it with a run.
+func checkRun(g *generator, cell *run.Cell, checkTrial func(*run.Cell, int, int) (results.Trial, error)) *finding {
 	last := cell.Trials - 1
-	var replayed, rows []results.Trial
-	for _, probed := range cell.Passes() {
-		row, err := checkTrial(cell, last, probed, g.measured)
-		if err != nil {
-			return &finding{err, cell, g.sections, last, probed}
-		}
-		replayed = append(replayed, row)
+	row, err := checkTrial(cell, last, g.measured)
+	if err != nil {
+		return &finding{err, cell, g.sections, last}
 	}
+	var rows []results.Trial
+	replayed := []results.Trial{row}
 	// In a run, the trial follows another one, which must leave no state behind.
-	_, err := run.Run(context.Background(), cell, run.Options{Jobs: 1, Ended: func(_ int, t *run.TrialResult) { rows = t.Rows }})
+	_, err = run.Run(context.Background(), cell, run.Options{Jobs: 1, Ended: func(_ int, t *run.TrialResult) { rows = t.Rows }})
 	if err == nil && fmt.Sprint(rows) != fmt.Sprint(replayed) {
 		err = fmt.Errorf("run and replay give different rows:\n%v\n%v", rows, replayed)
 	}
-	err = firstError(err, checkPrinted(dir, g, cell, rows))
+	err = firstError(err, checkPrinted(rows))
 	if err != nil {
 		return &finding{err: err, cell: cell, sections: g.sections, trial: last}
 	}
@@ -182,13 +179,13 @@ func checkRun(dir string, g *generator, cell *run.Cell, checkTrial func(*run.Cel
 }
 
 // checkTrial replays a trial, checks its faults and columns, and returns its row.
-func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row results.Trial, err error) {
+func checkTrial(cell *run.Cell, trial, measured int) (row results.Trial, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
 		}
 	}()
-	h := newHistory(cell, trial, probed)
+	h := newHistory(cell, trial)
 	row, _, violation, err := run.Replay(cell, trial, h.add)
 	switch {
 	case err != nil || h.err != nil:
@@ -201,7 +198,7 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 	if began, err := h.checkStart(&row); !began || err != nil {
 		return row, err
 	}
-	if err := firstError(h.checkClients(), h.checkProbes(), h.checkOwnWrites(&row)); err != nil {
+	if err := firstError(h.checkClients(), h.checkOwnWrites(&row)); err != nil {
 		return row, err
 	}
 	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), horizon: h.end, measured: measured}

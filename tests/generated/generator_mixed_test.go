@@ -154,6 +154,8 @@ func (g *generator) drawAllColumns(observes, hasWorkload bool) {
 			return repairs
 		case family == "join":
 			return g.probes && (restarts || g.hasFault("at", "add"))
+		case family == "survival":
+			return g.probes || hasWorkload
 		case family == "overlap":
 			return !observes && g.hasFault("at", "isolate", "partition", "cut", "pause")
 		case family == "level":

@@ -376,9 +376,13 @@ func (g *generator) drawProbes() {
 	case g.chance(65):
 		g.probes = true
 		s.set("interval", pick(g, 25*ms, 50*ms, 100*ms, 100*ms, 200*ms)*(1+g.timeout/(2*time.Second)))
-		g.maybe(10, s, "timeline", 100*ms)
+		if !g.maybe(10, s, "timeline", 100*ms) {
+			g.maybe(60, s, "from", "fault", "fault", "warmup")
+		}
 	case g.timeout > time.Second || g.IntN(4) > 0: // the default probes are expensive to trace
 		s.set("interval", 0*ms)
+	default:
+		g.maybe(30, s, "from", "fault", "warmup")
 	}
 }
 
@@ -458,6 +462,9 @@ func (g *generator) drawColumns(top *section, observes, hasWorkload bool) {
 	}
 	if has("") {
 		names = append(names, "follow_ms", "follow_votes", "follow_messages")
+	}
+	if len(g.faults) > 0 && g.probes {
+		names = append(names, "survival_ms", "survival_ms", "survival_ms")
 	}
 	if has("crash") && g.probes {
 		names = append(names, "join_ms", "recover_ms")

@@ -23,6 +23,7 @@ type history struct {
 	voters, servers set
 	postponed       Time // how long the schedule has waited for the first leader, and for its phase
 	probeStart      Time // when the first write of a probe is due
+	probePhase      Time
 
 	views    []view        // the cluster after each change, in the order of the trace
 	changes  []change      // what faults did, in the order of the trace
@@ -54,10 +55,10 @@ type change struct {
 	ongoing outages // the outages that were not interrupted during the instant
 }
 
-func newHistory(cell *run.Cell, trial int, probed bool) *history {
+func newHistory(cell *run.Cell, trial int) *history {
 	s := &cell.Settings
-	h := &history{Settings: s, cell: cell, trial: trial, probed: probed, state: initialState(s), heldBack: map[uint32]set{},
-		voters: 1<<s.Cluster.Voters - 1, servers: 1<<s.Cluster.Servers() - 1}
+	h := &history{Settings: s, cell: cell, trial: trial, probed: s.Probe.Interval > 0, state: initialState(s),
+		heldBack: map[uint32]set{}, voters: 1<<s.Cluster.Voters - 1, servers: 1<<s.Cluster.Servers() - 1}
 	h.state.down = setOf(s.Cluster.Absent...)
 	h.views = []view{{at: -1, outages: h.state.outages}}
 	return h

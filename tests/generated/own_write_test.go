@@ -32,7 +32,7 @@ func (h *history) operations() (all []tracedOperation) {
 	}
 	previous := map[int]Time{}
 	for _, e := range h.events {
-		session := int(e.Client) - h.Cluster.Voters - 2
+		session := int(e.Client) - h.probeCount() - 2
 		if e.Kind != trace.Reply || session < 0 || session >= 2*h.Workload.Clients || !strings.Contains(e.Text, " ok ") {
 			continue
 		}
@@ -125,7 +125,7 @@ func TestMissedOwnWritesEqualACountFromTheTrace(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, cell := range all[0].Cells {
-		h := newHistory(&cell, 0, false)
+		h := newHistory(&cell, 0)
 		row, _, _, err := run.Replay(&cell, 0, h.add)
 		if err := firstError(err, h.checkOwnWrites(&row)); err != nil {
 			t.Fatal(err)

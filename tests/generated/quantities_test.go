@@ -18,12 +18,16 @@ import (
 // A write is a successful write of a probe.
 type write struct{ sent, acknowledged Time }
 
+func (h *history) probeCount() int {
+	if h.ChangesMembers() {
+		return h.servers.size()
+	}
+	return h.Cluster.Voters
+}
+
 // probeDue returns when a probe's request was due, or never for that of another client. The probes take turns at even distances.
 func (h *history) probeDue(e *trace.Event) Time {
-	n := Time(h.Cluster.Voters)
-	if h.ChangesMembers() {
-		n = Time(h.servers.size())
-	}
+	n := Time(h.probeCount())
 	if !h.probed || Time(e.Client) > n {
 		return never
 	}

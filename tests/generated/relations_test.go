@@ -4,29 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"raftzab/analysis"
 	"raftzab/bench/run"
-	"raftzab/cmd/cli"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
-
-// TestMain turns the test binary into the command, for checkPrinted.
-func TestMain(m *testing.M) {
-	if os.Getenv("GENERATED_AS_COMMAND") != "" {
-		cli.Main()
-		return
-	}
-	os.Exit(m.Run())
-}
 
 // checkOrder replaces the faults of a scenario with several at one instant. Their order in the file must not change
 // the servers and links that they hit.
@@ -51,7 +37,7 @@ func checkOrder(dir string, g *generator, cell *run.Cell) *finding {
 		if err != nil {
 			return nil // for instance, a single server cannot be isolated
 		}
-		h := newHistory(c, 0, false)
+		h := newHistory(c, 0)
 		c.Settings.Limit = settings.Duration(g.warmup + 1100*ms)
 		if _, _, _, err := run.Replay(c, 0, h.add); err != nil {
 			return &finding{err: err, cell: cell, sections: slices.Concat(sections, faults)}
@@ -64,9 +50,8 @@ func checkOrder(dir string, g *generator, cell *run.Cell) *finding {
 	return nil
 }
 
-// checkPrinted checks the printed summary of the rows of one trial. Only a meter censors a value. If the leader has
-// stayed in only one of the two passes, a run whose figure uses both must warn.
-func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial) error {
+// checkPrinted checks the printed summary of the rows of one trial. Only a meter censors a value.
+func checkPrinted(rows []results.Trial) error {
 	var c analysis.Cell // the source of all printed values
 	for i := range rows {
 		c.Add(&rows[i])
@@ -77,22 +62,6 @@ func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial
 			return fmt.Errorf("%s is censored, but no meter has said so", column.Name)
 		}
 	}
-	if len(rows) < 2 || (rows[0].LeaderStayed == 1) == (rows[1].LeaderStayed == 1) {
-		return nil
-	}
-	path := filepath.Join(dir, cell.Scenario+".toml")
-	const figure = "[[figure]]\nname = 't'\nmark = 'table'\nmeasures = ['mean(elect_ms)', 'mean(outage_ms)']\n"
-	if err := os.WriteFile(path, []byte(format(g.sections)+figure), 0o644); err != nil {
-		return err
-	}
-	command := exec.Command(os.Args[0], "run", path, "--out", dir)
-	command.Env = append(os.Environ(), "GENERATED_AS_COMMAND=1")
-	printed, _ := command.CombinedOutput() // a violation after an empty disk sets the exit code
-	text := strings.Join(strings.Fields(string(printed)), " ")
-	hasFigure := !strings.Contains(text, "figure t is not drawn")
-	if hasFigure && !strings.Contains(text, "the leader survived only one") {
-		return fmt.Errorf("the passes disagree on the leader, without a warning:\n%s", printed)
-	}
 	return nil
 }
 
@@ -100,8 +69,7 @@ func checkPrinted(dir string, g *generator, cell *run.Cell, rows []results.Trial
 // Later requests can follow a failure.
 func (h *history) checkClients() error {
 	w := &h.Workload
-	start := max(0, h.Warmup.Time()-300*millisecond)
-	before := h.viewBefore(start)
+	before := h.viewBefore(h.workloadStart())
 	for _, e := range h.requests {
 		session := int(e.Client) - h.Cluster.Voters - 2
 		if session < 0 || session >= 2*w.Clients || !strings.HasSuffix(e.ID, ".1") || before.leader() == 0 {

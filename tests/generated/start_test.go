@@ -54,8 +54,9 @@ func (h *history) drawPhases() (boot, phase, step Time) {
 	chance, rng := run.ChanceOf(h.cell), random.Stream(h.cell.Seed, h.trial, random.Chance, 1)
 	ofHeartbeat, ofProbes := rng.Float64(), rng.Float64()
 	h.probeStart, step = h.Warmup.Time(), 1000*millisecond
-	if interval := h.Probe.Interval.Time(); chance.Probes {
-		h.probeStart += Time(ofProbes * float64(interval))
+	if chance.Probes {
+		h.probePhase = Time(ofProbes * float64(h.Probe.Interval))
+		h.probeStart += h.probePhase
 	}
 	if chance.Heartbeat {
 		boot, phase, step = h.heartbeatPhase(ofHeartbeat)
@@ -79,6 +80,22 @@ func (h *history) heartbeatPhase(share float64) (boot, phase, step Time) {
 	return 0, phase, step
 }
 
+// beginProbes applies probe.from.
+func (h *history) beginProbes(firstFault Time) {
+	if h.Probe.From == "fault" {
+		h.probeStart, h.writes = firstFault-h.probePhase, nil
+	}
+}
+
+// workloadStart returns when the workload begins. A written warm-up must leave two timeouts for the first election.
+func (h *history) workloadStart() Time {
+	lead := 10 * Time(settings.WriteLatency(h.Settings))
+	if !h.cell.AwaitsLeader {
+		lead = min(lead, h.Warmup.Time()-2*h.timeout())
+	}
+	return max(0, h.Warmup.Time()-max(lead, 300*millisecond))
+}
+
 // firstUse returns when the first fault or measured client is due.
 func (h *history) firstUse() Time {
 	due := h.Warmup.Time()
@@ -89,7 +106,7 @@ func (h *history) firstUse() Time {
 		due = min(due, h.probeStart)
 	}
 	if h.Workload.Clients > 0 {
-		due = min(due, max(0, h.Warmup.Time()-300*millisecond))
+		due = min(due, h.workloadStart())
 	}
 	for _, r := range h.Requests {
 		if r.At >= h.Warmup {

@@ -73,10 +73,14 @@ func (o *columnOracle) hasClockDrift() bool {
 	return slices.ContainsFunc(o.plans, func(p plan) bool { return p.Drift != 0 || p.Back != 0 })
 }
 
-// checkProbes checks that probe.leader_only keeps the probe of a follower from writing while its leader works.
+// checkProbes checks that probe.leader_only keeps the probe of a follower from writing while its leader works, and that no
+// probe writes before probe.from.
 func (h *history) checkProbes() error {
 	for _, e := range h.requests {
 		due := h.probeDue(&e)
+		if due != never && (due > e.At || h.Probe.From == "fault" && due < h.probeStart+h.probePhase) {
+			return fmt.Errorf("the write %s arrives at %v, which is too early", e.ID, time.Duration(e.At))
+		}
 		if !h.Probe.LeaderOnly || due == never || slices.ContainsFunc(h.changes, func(c change) bool { return c.at == due }) {
 			continue
 		}

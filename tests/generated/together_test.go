@@ -167,7 +167,7 @@ func checkShown(cell *run.Cell, row *results.Trial) error {
 	}
 	shown, err := runLab(lab.Of(cell, row.Trial), last.At+1)
 	if want := (labEvent{last.Order, inMilliseconds(last.At)}); err == nil && !slices.Contains(shown, want) {
-		return fmt.Errorf("the lab shows another trial: trial %d, probed %v, lacks the event %+v", row.Trial, row.Probed, want)
+		return fmt.Errorf("the lab shows another trial: trial %d lacks the event %+v", row.Trial, want)
 	}
 	return err
 }
