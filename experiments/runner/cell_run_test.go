@@ -10,7 +10,7 @@ import (
 
 const lagOfHashicorp = `observe = "1s"
 columns = ["apply_lag_mean_ms"]
-run = [{mode = "sim", systems = ["hashicorp"], trials = 1}]
+run = [{mode = "sim", systems = ["hashicorp", "raft"], trials = 1}]
 cluster.voters = 3
 workload = {clients = 1, rate = 2}`
 

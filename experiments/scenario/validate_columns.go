@@ -89,7 +89,11 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 	if own != nil && own.Protocol == "raft" {
 		names = append(names, column.HeldTimeouts)
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.Columns, name) })
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.Columns, name) })
+	if settings.HasWriters(s) && s.Probe.Interval == 0 && len(s.Faults) > 0 { // see run.Cell.TimesWrites
+		names = append(names, column.Outage)
+	}
+	return names
 }
 
 // WhyUnmeasured says what a cell needs to measure an optional column, as in "needs probes; use ...". It returns "" if
@@ -145,9 +149,10 @@ func (x *expansion) warnOfUnmeasured() {
 		list = &x.f.r.advice
 	}
 	hasAllCells := x.o.Tier != Quick && x.o.Mode == "" && x.o.Case == "" && x.o.Systems == nil
+	canReject := hasAllCells && len(x.f.r.errors) == 0 // another error can have the same cause
 	for _, r := range x.requests {
 		c, to := results.ColumnOf(r.column), list
-		if hasAllCells && !slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return WhyUnmeasured(&cell, r.column) == "" }) {
+		if canReject && !slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return WhyUnmeasured(&cell, r.column) == "" }) {
 			to = &x.f.r.errors
 		}
 		measures := func(cell run.Cell) bool { return needsColumn(&cell, &c) }

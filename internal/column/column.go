@@ -57,7 +57,7 @@ var kinds = map[string]Kind{"": Count, "amount": Amount, "share": Share, "differ
 // the warnings of its family.
 const (
 	Election     = "election"  // one election; if the leader stays, the trial has none of them
-	Outage       = "outage"    // how long the probes wait during a failover
+	Outage       = "outage_ms" // how long writes wait during a failover; also the column with the failover time
 	Resumption   = "resume"    // how long the clients of a workload wait
 	Stability    = "stability" // the leaders and the service in the observed window
 	Recovery     = "recovery"  // how long the servers need after a repair

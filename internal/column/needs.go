@@ -66,6 +66,12 @@ var Needs = []Need{
 	{"switch", "run", "needs the switch", "remove loopback = true", func(c *Cell) bool { return !c.Loopback }},
 	{"election", "fault", "needs an election", "add a leader fault", (*Cell).hasElection},
 	{"fault", "fault", "needs a fault", "add a leader fault", func(c *Cell) bool { return len(c.Faults) > 0 }},
+	{"detection", "fault", "needs a fault, because Zab looks for its first leader at once", "add a leader fault",
+		func(c *Cell) bool { return len(c.Faults) > 0 || c.System.Protocol != "zab" }},
+	{"outage", "fault", "needs a fault, if no probes write during the first election", "add a leader fault",
+		func(c *Cell) bool { return len(c.Faults) > 0 || c.Probe.Interval > 0 }},
+	{"warmup", "cluster", "needs a simulated warm-up or a chosen leader", "use leader in [cluster]",
+		(*Cell).checksWarmup},
 	{"start", "fault", `needs a fault that starts a server`, `add a fault of kind start, add "for" to a crash or power-off`,
 		hasFault(startsServer)},
 	{"repair", "fault", `needs a fault that repairs another one`, `add "for" to a fault`, hasFault(repairsOrEnds)},
@@ -102,7 +108,7 @@ var Needs = []Need{
 		(*Cell).mayReadAtFollowers},
 	{"local_reads", "workload", `needs reads that send no packets`, `use read_mode = "local" in [workload]`,
 		func(c *Cell) bool { return c.Workload.Reads == 0 || c.Workload.ReadMode == "local" }},
-	{"no_probes", "probe", "needs trials without probes, because their messages would count too", "remove [probe]",
+	{"no_probes", "probe", "needs trials without probes, because their messages would count too", `use interval = "0s" in [probe]`,
 		func(c *Cell) bool { return c.Probe.Interval == 0 }},
 	{"stock_clients", "clients", `needs the product's own clients`, `use library = "stock" in [clients]`,
 		func(c *Cell) bool { return c.Clients.IsStock() }},
@@ -175,6 +181,11 @@ func (c *Cell) runtime() catalog.Runtime {
 // servers have held before the trial, and which is arranged if the scenario chooses the leader.
 func (c *Cell) hasElection() bool {
 	return len(c.Faults) > 0 || (!c.Live && c.Cluster.Leader.Who == fault.Nobody)
+}
+
+// checksWarmup reports whether a trial notes if its cluster serves in time. Live trials wait for that before they begin.
+func (c *Cell) checksWarmup() bool {
+	return c.Cluster.Leader.Who != fault.Nobody || !c.Live && (len(c.Faults) > 0 || c.Observe > 0)
 }
 
 // canLoseWrites reports whether a loss would be noticed. ZooKeeper's logs show it without any client.
