@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"raftzab/analysis/outline"
+	"raftzab/internal/results"
+	"raftzab/plots/figure"
 )
 
 const styledScenario = `title = "T"
@@ -99,5 +101,24 @@ func TestAKeyThatAMarkIgnoresGivesAWarning(t *testing.T) {
 	s, err := loadStyled(t, cdfFigure+`expected = "split_votes()"`, Options{})
 	if err != nil || !strings.Contains(s.Warnings().Error(), "figure[0].expected: has no effect on the mark cdf") {
 		t.Errorf("scenario = %v (error %v), want a warning that expected has no effect on the mark cdf", s, err)
+	}
+}
+
+func TestDefaultFiguresLeadWithTheTimeWithoutWrites(t *testing.T) {
+	const crash = "fault = [{kind = 'crash', target = 'leader'}]\n"
+	for text, want := range map[string]string{
+		crash: "outage_ms",
+		"fault = [{kind = 'isolate', target = 'leader'}]":          "longest_wait_ms",
+		crash + "sweep.'fault[0].target' = ['leader', 'follower']": "median(longest_wait_ms)",
+	} {
+		if f := load(t, text, Options{}).Figures()[0]; f.Name != "outage" || f.Y != want {
+			t.Errorf("%s\nleads with %s of %s, want outage of %s", text, f.Name, f.Y, want)
+		}
+	}
+
+	d := load(t, crash, Options{}).withoutTrials()
+	d.Manifest.Format = results.Format20
+	if f := figure.Default(figure.ScopeOf(d), figure.FactsOf(d))[0]; f.Y != "longest_wait_ms" {
+		t.Errorf("stored results now lead with %s", f.Y)
 	}
 }

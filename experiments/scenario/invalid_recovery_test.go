@@ -40,4 +40,6 @@ timeline = "50ms"
 interval = "0s"
 `,
 		`x.toml:11: probe.timeline: needs probes; use interval = "20ms" in the same section, or remove it`},
+	{`a timeline that begins without writes`, "[probe]\ntimeline = '50ms'\nfrom = 'fault'\n",
+		`x.toml:12: probe.from: "fault" would leave the timeline without writes before the fault; use "warmup", or remove timeline`},
 }

@@ -89,6 +89,8 @@ func (v *validator) check() {
 	v.checkColumns()
 	if valid("probe") && s.Probe.Timeline > 0 && s.Probe.Interval == 0 {
 		v.fail("probe.timeline", "needs probes; use interval = \"20ms\" in the same section, or remove it")
+	} else if valid("probe") && s.Probe.Timeline > 0 && valueAt(v.tree, "probe.from") == settings.FromFault {
+		v.fail("probe.from", `"fault" would leave the timeline without writes before the fault; use "warmup", or remove timeline`)
 	}
 	if z := s.Zab; valid("zab") && z.MaxNotification < z.MinNotification {
 		v.fail("zab.max_notification_interval", "%v is less than min_notification_interval (%v); use a longer time", z.MaxNotification, z.MinNotification)

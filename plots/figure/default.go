@@ -31,6 +31,7 @@ type Facts struct {
 	preVotes   bool // A pre-vote has failed.
 	firstVote  bool // The first election is measured, and then the running cluster.
 
+	failover    bool   // The write stall is the failover time, because the only fault of every cell kills the leader.
 	elections   cases  // Elections are measured, with their rounds.
 	speed       string // Selects the cells whose throughput and latencies mean something; see whereCPUIsKnown.
 	staleWindow cases  // The staleness window is measured without a fault.
@@ -90,6 +91,9 @@ func FactsOf(d *results.Data) (f Facts) {
 	f.preVotes = slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return t.FailedPreVotes > 0 })
 	isKeptWithoutWait := func(t results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(&t) }
 	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !slices.ContainsFunc(d.Trials, isKeptWithoutWait)
+	hasOtherStall := func(c results.Cell) bool { return !settings.OnlyKillsLeader(settings.Of(c.Settings)) }
+	keepsFigures := d.Manifest.Format > 0 && d.Manifest.Format < results.Format30
+	f.failover = f.waits && !keepsFigures && !slices.ContainsFunc(d.Manifest.Cells, hasOtherStall)
 	return f
 }
 
@@ -115,7 +119,8 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 			return all
 		}
 	}
-	addIf(facts.waits, "outage", "Longest write stall", analysis.LongestWait)
+	addIf(facts.failover, "outage", "Failover time", "outage_ms")
+	addIf(facts.waits && !facts.failover, "outage", "Longest write stall", analysis.LongestWait)
 	latency := withDefaultMark(s, Figure{Name: "election-latency", Title: "Election latency"}, "elect_ms")
 	if s.Watched {
 		latency.Where = facts.elections.where
