@@ -18,6 +18,8 @@ func TestSamplesFollowTheRulesForProbesAndCensoring(t *testing.T) {
 	none := results.None
 	without, with := newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 110, 5)
 	without.FollowMS, with.FollowMS = 7, 8
+	without.Mode, with.Mode = "sim", "sim"
+	twice := results.JoinRuns([]results.Trial{without, with})
 	noWrite, noLeader := newRow(results.Censored, true, 300, none, 1), newRow(results.Censored, false, none, none, none)
 	noWrite.States, noLeader.States = "outage_ms:unfinished", "elect_ms:unfinished vote_ms:unfinished"
 	for _, c := range []struct {
@@ -25,10 +27,10 @@ func TestSamplesFollowTheRulesForProbesAndCensoring(t *testing.T) {
 		rows         []results.Trial
 		want         string
 	}{
-		{"an election is measured without probes", "elect_ms", []results.Trial{without, with}, "[100]"},
-		{"so is any column that needs none", "follow_ms", []results.Trial{without, with}, "[7]"},
-		{"an outage is measured with probes", "outage_ms", []results.Trial{without, with}, "[110]"},
-		{"a live trial has only one row", "elect_ms", []results.Trial{with}, "[900]"},
+		{"an old trial that ran twice has the election without probes", "elect_ms", twice, "[100]"},
+		{"and any column that needs none", "follow_ms", twice, "[7]"},
+		{"but the outage with probes", "outage_ms", twice, "[110]"},
+		{"a trial with one row has all columns from it", "elect_ms", []results.Trial{with}, "[900]"},
 		{"a write that never succeeded is censored", "outage_ms", []results.Trial{noWrite}, "[+Inf]"},
 		{"a phase that the system does not report is not", "vote_ms", []results.Trial{noWrite}, "[]"},
 		{"without a new leader all phases are censored", "vote_ms", []results.Trial{noLeader}, "[+Inf]"},

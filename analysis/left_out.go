@@ -7,12 +7,10 @@ import (
 	"raftzab/internal/results"
 )
 
-// LeftOut counts the trials that no statistic includes, by their reason. A trial that ran twice is among them only if
-// both its rows are left out.
+// LeftOut counts the trials that no statistic includes, by their reason.
 func (c *Cell) LeftOut() (noLeader, noFault int) {
-	counted := c.Counted()
-	noLeader = c.Count(func(t *results.Trial) bool { return t.LeftOut() != states.NoFault }) - counted
-	return noLeader, c.Count(func(*results.Trial) bool { return true }) - counted - noLeader
+	noFault = c.Count(func(t *results.Trial) bool { return t.LeftOut() == states.NoFault })
+	return c.Trials() - c.Counted() - noFault, noFault
 }
 
 // Counted returns the number of trials that have neither failed nor been left out.

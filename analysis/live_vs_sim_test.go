@@ -12,23 +12,14 @@ import (
 	"raftzab/internal/results"
 )
 
-// newSampledCell returns a cell with n trials. Trial i has a row with probing clients, in which each phase
-// takes value(i). A simulated trial also has a row without probing clients, in which the phases take ten
-// times as long.
+// newSampledCell returns a cell with n trials with probes. In trial i, each phase takes value(i).
 func newSampledCell(mode, system, in string, swept []results.Setting, n int, value func(i int) float64) *Cell {
 	s := &Cell{ID: ID{Mode: mode, System: system, Case: in, Swept: swept}}
 	for i := range n {
 		x := results.Number(value(i))
-		unprobed, probed := newRow(results.OK, false, 30*x, results.None, 1), newRow(results.OK, true, 3*x, 6*x, 1)
-		unprobed.DetectMS, unprobed.VoteMS, unprobed.ActivateMS = 10*x, 10*x, 10*x
-		probed.DetectMS, probed.VoteMS, probed.ActivateMS = x, x, x
-		unprobed.Trial, probed.Trial = i, i
-		if mode == "live" {
-			s.Add(&probed)
-		} else {
-			s.Add(&unprobed)
-			s.Add(&probed)
-		}
+		row := newRow(results.OK, true, 3*x, 6*x, 1)
+		row.Trial, row.DetectMS, row.VoteMS, row.ActivateMS = i, x, x, x
+		s.Add(&row)
 	}
 	return s
 }

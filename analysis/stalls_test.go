@@ -28,7 +28,6 @@ func TestTrialsRankByStallThenCensoredFirstThenByNumber(t *testing.T) {
 	add(2, results.None, atLeast(100))
 	add(4, results.None, atLeast(900))
 	add(5, 50, exact)
-	add(5, 9999, func(row *results.Trial) { row.Probed = false })
 	add(6, 9999, func(row *results.Trial) { row.Outcome = results.Failed })
 	add(7, 9999, func(row *results.Trial) {
 		row.States = states.List{{Column: states.Trial, Reason: states.NoFault}}.String()

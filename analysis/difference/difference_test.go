@@ -104,7 +104,7 @@ func TestEachCircumstanceAloneRaisesItsDoubt(t *testing.T) {
 		{"median(commit_p99_ms)", func(s *Side, _ *results.Trial) { inClosedLoop(s); s.Settings.Faults = pause }, "closed loop"},
 		{"mean(t_max_ms)", func(s *Side, _ *results.Trial) { s.X, s.Settings.Workload.ReadMode = 0, "local" }, "see clients.delay"},
 		{"mean(apply_lag_mean_ms)", func(s *Side, _ *results.Trial) { s.Settings.Cluster.Observers = 2 }, "omits observers"},
-		{"mean(outage_ms)", func(s *Side, _ *results.Trial) { s.Settings.Faults = pause }, "omits later stalls"},
+		{"mean(outage_ms)", func(s *Side, _ *results.Trial) { s.Settings.Faults = pause }, ""},
 		{"mean(longest_wait_ms)", func(s *Side, _ *results.Trial) { s.Settings.Probe.Interval = second }, "without an outage"},
 	} {
 		side, _ := sides()

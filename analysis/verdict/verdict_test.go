@@ -252,9 +252,14 @@ func TestUnreportedPhasesAreNotCensored(t *testing.T) {
 func TestTrialThatRanTwiceCountsOnce(t *testing.T) {
 	calm := newTestData(40, nil)
 	busy := newTestData(40, func(t *results.Trial) { t.Probed, t.ElectMS, t.OutageMS = true, 900, 950 })
-	for id, cell := range busy.cells {
-		for _, row := range cell.Rows {
-			calm.cells[id].Add(row)
+	for id, cell := range calm.cells {
+		var rows []results.Trial
+		for _, row := range slices.Concat(cell.Rows, busy.cells[id].Rows) {
+			rows = append(rows, *row)
+		}
+		cell.Rows = nil
+		for _, row := range results.JoinRuns(rows) {
+			cell.Add(&row)
 		}
 	}
 	for _, holds := range []string{

@@ -7,7 +7,6 @@ import (
 
 const (
 	fast     = writes + "network.delay = '100us'; cpu.costs = 'given'; "
-	busy     = "observe = '300ms'; workload.clients = 4; workload.rate = 2000; "
 	learner  = "cluster.voters = 3; cluster.observers = 1; "
 	patient  = "raft.election_timeout = '5s-10s'; workload.timeout = '10s'; "
 	etcdOnly = "run = [{mode = 'sim', systems = ['etcd'], trials = 2}]; "
@@ -31,9 +30,6 @@ func TestAWarningJudgesTheLinksAndServersThatMatter(t *testing.T) {
 		{"short-request-timeout", "writes_failed", raft + writes + far +
 			"link = [{from = 'a', to = 'b', both = true, delay = '§'}]; ", "600ms", "60ms"},
 		{"too few latencies", "throughput_ops_s", raft + writes + patient + slowLink("delay = '§'"), "400ms", "1ms"},
-		{"in-flight messages", "commit_p50_ms", both + busy + slowLink("delay = '60ms', from = '§'"), "leader", "follower"},
-		{"in-flight messages", "t_max_ms", both + learner + busy + "workload.reads = 0.5; " +
-			"link = [{from = [1, 2, 3], to = [4], both = true, delay = '§'}]; ", "60ms", "6ms"},
 		{"short-trial", "leader_changes", raft + cutOff("kind = 'isolate', target = '§'"), "follower", "observer"},
 		{"short-trial", "leader_changes", raft + cutOff("kind = 'partition', groups = §"),
 			"[[1, 2, 4], [2, 3]]", "[[1, 2, 3], [4]]"},

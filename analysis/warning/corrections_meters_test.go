@@ -1,6 +1,7 @@
 package warning
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,6 +85,51 @@ func TestOldResultsOfHostsAreDoubtedIfTheyLostPackets(t *testing.T) {
 		d.Manifest.Cells = []results.Cell{{Mode: "live", System: "raft", Settings: []byte("{}")}}
 		if got := strings.Join(In(d).Outdated(IDOf(&d.Manifest.Cells[0])), " "); got != want {
 			t.Errorf("a loss of %v has the corrections %q", loss, got)
+		}
+	}
+}
+
+func TestCorrectionsOfFailoversAndClients(t *testing.T) {
+	const (
+		probes  = `"Probe": {"Interval": "10ms"}, `
+		writes  = `"Workload": {"Clients": 1, "Rate": 100, "ValueSize": 1000}, `
+		syncs   = `"Workload": {"Clients": 1, "Rate": 100, "Reads": 1, "ReadMode": "sync"}`
+		crash   = `"Faults": [{"Kind": "crash", "Target": "leader"}]`
+		rejoin  = `"Faults": [{"Kind": "isolate", "Target": "follower", "For": "1s"}]`
+		follows = `"Columns": ["follow_ms"], ` + rejoin
+	)
+	for _, c := range []struct {
+		name, mode, system, settings string
+		ms                           results.Number // of outage_ms and follow_ms; the election takes 200
+		want                         bool
+	}{
+		{"served-election", "sim", "raft", probes + rejoin, 10, true},
+		{"served-election", "sim", "raft", probes + rejoin, 210, false},
+		{"served-election", "sim", "raft", writes + rejoin, results.None, true},
+		{"served-election", "sim", "raft", writes + crash, results.None, false},
+		{"served-election", "sim", "raft", rejoin, results.None, false},
+		{"early-follow", "sim", "raft", probes + follows, 300, true},
+		{"early-follow", "sim", "raft", follows, 300, false},
+		{"early-follow", "sim", "zab", probes + follows, 0, true},
+		{"early-follow", "sim", "zab", probes + follows, 300, false},
+		{"early-follow", "live", "zookeeper", probes + follows, 0, false},
+		{"client-start", "sim", "raft", writes + `"Network": {"Delay": "50ms"}`, results.None, true},
+		{"client-start", "sim", "raft", writes + `"Network": {"Delay": "5ms"}`, results.None, false},
+		{"client-start", "sim", "raft", `"Workload": {"Clients": 1, "Rate": 100}, "Network": {"Delay": "50ms"}`, results.None, false},
+		{"sync-queue", "live", "zookeeper", syncs, results.None, true},
+		{"sync-queue", "live", "zookeeper", syncs + `, "Clients": {"Library": "stock"}`, results.None, false},
+		{"sync-queue", "live", "zookeeper", strings.Replace(syncs, "sync", "local", 1), results.None, false},
+		{"sync-queue", "live", "zab", syncs, results.None, false},
+	} {
+		row := results.NewTrial()
+		row.Mode, row.System, row.States, row.Cause, row.Throughput = c.mode, c.system, "complete", 0, 100
+		row.ElectMS, row.DetectMS, row.VoteMS, row.OutageMS, row.FollowMS = 200, 150, 40, c.ms, c.ms
+		for number, want := range map[int]bool{results.Format30 - 1: c.want, results.Format30: false} {
+			d := &results.Data{Run: results.Run{Corrections: number}, Trials: []results.Trial{row}}
+			d.Manifest.Cells = []results.Cell{{Mode: c.mode, System: c.system, Settings: []byte("{" + c.settings + "}")}}
+			if got := In(d).Outdated(IDOf(&d.Manifest.Cells[0])); slices.Contains(got, c.name) != want {
+				t.Errorf("%+v of format %d has the corrections %q", c, number, got)
+			}
 		}
 	}
 }

@@ -152,7 +152,6 @@ func TestRareStallsOfAClosedLoopWarn(t *testing.T) {
 func TestHiddenLimitsOfTheSpeedGetAWarning(t *testing.T) {
 	const (
 		load      = `"Workload": {"Clients": 8, "Rate": 2000, "Timeout": "1s", "Attach": "leader"}, `
-		slowDisk  = `"Disk": {"Fsync": "50ms"}`
 		snapshots = `"Cluster": {"SnapshotEntries": 10}`
 	)
 	row := results.NewTrial()
@@ -161,8 +160,6 @@ func TestHiddenLimitsOfTheSpeedGetAWarning(t *testing.T) {
 	row.Throughput = 1500
 	row.LeaderChanges = 0
 	for _, x := range []struct{ text, column, with, without string }{
-		{"in-flight messages", "commit_p50_ms", slowDisk, `"Disk": {"Fsync": "2ms"}`},
-		{"in-flight messages", "commit_p50_ms", slowDisk, slowDisk + `, "Raft": {"Window": 512}`},
 		{"cost of snapshots", "commit_p50_ms", snapshots + `, "CPU": {"IO": "45us"}`, snapshots},
 	} {
 		for settings, want := range map[string]bool{x.with: true, x.without: false} {

@@ -42,8 +42,6 @@ var remedyCases = []remedyCase{
 	{"rounded-timeout", etcdOnly + "raft.election_timeout = '150ms-300ms'; raft.heartbeat = '20ms'; ", []string{"raft.heartbeat=15ms"}},
 	{"late-servers", raft + writes + "warmup = '100ms'; ", []string{"warmup=5s"}},
 	{"late-servers", raft + "warmup = '100ms'; ", []string{"warmup=5s"}},
-	{"probes-change-outcome", raft + probes + "limit = '5s'; await_recovery = false; raft = {check_quorum = true, heartbeats = 2}; " +
-		"fault = [{at = '1s', kind = 'link', from = 'leader', bandwidth = 10000}]; ", []string{"observe=3s"}},
 }
 
 var assignment = regexp.MustCompile(`[\w.\[\]]+ = ("[^"]*"|\w+)`)

@@ -14,10 +14,7 @@ func TestAMisleadingStaleTimeIsExplained(t *testing.T) {
 		stale, oldest results.Number
 		want          string
 	}{
-		{distant, 396, 840, "at the start of the workload"},
-		{distant, 304, 340, ""},
-		{distant + `, "Observe": "60s"`, 297, 840, ""},
-		{"", 396, 840, ""},
+		{distant, 396, 840, ""},
 		{`, "Cluster": {"Voters": 1}`, 9526, 10000, "only deposed leaders"},
 		{`, "Readers": {"Attach": "leader"}`, 900, 1000, "only deposed leaders"},
 		{`, "Readers": {"Attach": "leader"}`, 0, 0, ""},

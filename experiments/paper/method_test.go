@@ -45,7 +45,7 @@ func eachKey(v reflect.Value, prefix string, visit func(key string, field reflec
 }
 
 // described returns the method section and the notes of a run in which the last cell has the settings s.
-func described(key, place string, s *settings.Settings) [2]string {
+func described(key, place string, isOff bool, s *settings.Settings) [2]string {
 	text, _ := json.Marshal(s)
 	changed := results.Cell{Mode: "sim", System: "raft", Settings: text}
 	if strings.HasPrefix(key, "zab.") {
@@ -61,7 +61,8 @@ func described(key, place string, s *settings.Settings) [2]string {
 		other.Settings = []byte(`{"Limit": "1s"}`)
 		other.Swept, changed.Swept = []results.Setting{{Key: "x", Value: "1"}}, []results.Setting{{Key: "x", Value: "2"}}
 	}
-	d := &results.Data{Manifest: results.Manifest{Text: fmt.Sprintf("%q = 1", key), Cells: []results.Cell{other, changed}}}
+	written := fmt.Sprintf("%q = %t", key, !isOff) // stored settings omit false, so only the text has it
+	d := &results.Data{Manifest: results.Manifest{Text: written, Cells: []results.Cell{other, changed}}}
 	return [2]string{methodOf([]*scenario{{data: d}}, 1), string(caption.Notes(d, nil))}
 }
 
@@ -75,7 +76,7 @@ func wantChanges(t *testing.T, s *settings.Settings, key, place string, field re
 		if err := json.Unmarshal([]byte(value), field.Addr().Interface()); err != nil {
 			t.Fatal(err)
 		}
-		for _, text := range described(key, place, s) {
+		for _, text := range described(key, place, value == "false", s) {
 			if seen[text] != "" {
 				t.Errorf("%s = %s and %s in %s have the same description:\n%s", key, seen[text], value, place, text)
 			}
@@ -103,7 +104,7 @@ func TestEveryKeyOfEveryKindOfFaultIsDescribed(t *testing.T) {
 	for kind := range fault.AllKinds {
 		base := settings.FaultSpec{Kind: kind, Target: fault.Servers(5)}
 		s := settings.Settings{Faults: []settings.FaultSpec{base}}
-		seen[described("", "", &s)[0]] = true
+		seen[described("", "", false, &s)[0]] = true
 		eachKey(reflect.ValueOf(&s.Faults[0]).Elem(), "fault[0].", func(key string, field reflect.Value, values []string) {
 			s.Faults[0] = base
 			wantChanges(t, &s, key, "a fault of kind "+kind.String(), field, values)

@@ -40,7 +40,7 @@ func writeResults(t *testing.T, name string) string {
 	position := 0
 	for _, on := range []string{"true", "false"} {
 		c := results.Cell{Mode: "sim", Case: "crash & burn", System: "raft", Trials: 7, Swept: []results.Setting{{Key: swept[0], Value: on}}, Notes: []string{"it is 100 % _new_"}}
-		c.Settings = json.RawMessage(`{"Cluster":{"Voters":5},"Network":{"Delay":"uniform(4ms, 6ms)"},"Observe":"30s","Faults":[{"Kind":"crash","Target":"leader"}],"Probe":{"Interval":"2ms"}}`)
+		c.Settings = json.RawMessage(`{"Cluster":{"Voters":5},"Network":{"Delay":"uniform(4ms, 6ms)"},"Faults":[{"Kind":"crash","Target":"leader"}],"Probe":{"Interval":"2ms"}}`)
 		m.Cells = append(m.Cells, c)
 		for i, ms := range []results.Number{10, 20, 30, 40, 50, 60, results.None} {
 			for _, probed := range []bool{false, true} {
@@ -186,8 +186,8 @@ func TestAFigureThatTheDataDoNotGiveUsesItsPNG(t *testing.T) {
 	}
 }
 
-// A live cell makes the macros of the simulated cells stand for the trials with probing clients. The summary
-// describes the other trials.
+// In old results whose trials ran twice, a live cell makes the macros of the simulated cells stand for the run with probes.
+// The summary describes the other run.
 func TestMacrosHaveTheSameValuesWithoutDataFiles(t *testing.T) {
 	for _, live := range []bool{false, true} {
 		dir, with, without := writeResults(t, "some"), t.TempDir(), t.TempDir()
@@ -200,6 +200,7 @@ func TestMacrosHaveTheSameValuesWithoutDataFiles(t *testing.T) {
 			d.Manifest.Cells[0].Settings = json.RawMessage(`{"Probe":{"Interval":"2ms"}}`)
 			d.Manifest.Cells[1].Settings = d.Manifest.Cells[0].Settings
 		}
+		d.Manifest.Format = results.Format30 - 1
 		manifest, err1 := json.Marshal(d.Manifest)
 		_, err2 := results.WriteSummaries(dir, summary.Of(d))
 		if err := errors.Join(err1, err2, os.WriteFile(filepath.Join(dir, "manifest.json"), manifest, 0o666)); err != nil {

@@ -18,8 +18,7 @@ import (
 )
 
 const mediansIntro = `Medians across trials, with 95\% confidence intervals from six trials, and p5 and p95 from twenty. n includes censored
-trials, and a number that depends on them is given as bounds. Simulated elections are measured without probes, unless the
-scenario also runs that system live. Failover times always come from trials with probes.
+trials, and a number that depends on them is given as bounds.
 
 `
 

@@ -67,7 +67,11 @@ func recordTrial(t *testing.T, system string, probed bool) *trace.Trace {
 	if err := os.WriteFile(file, []byte(smallScenario), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	scenarios, err := experiments.Load([]string{file}, experiments.Options{Systems: []string{system}})
+	o := experiments.Options{Systems: []string{system}}
+	if !probed {
+		o.Set = []string{"probe.interval=0s"}
+	}
+	scenarios, err := experiments.Load([]string{file}, o)
 	if err != nil {
 		t.Fatal(err)
 	}

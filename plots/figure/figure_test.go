@@ -136,14 +136,13 @@ func TestLabelsUseTheSingularForOne(t *testing.T) {
 	}
 }
 
-// Live trials have probing clients, so they are compared with simulated trials that also have probing
-// clients.
+// Live trials have probes, so they are compared with the run with probes of an old trial that ran twice.
 func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100}}, testCell{"live", "", "raft", "1s", []float64{130}})
 	d.Trials[1].Probed = true
 	busy := d.Trials[0]
 	busy.Probed, busy.ElectMS = true, 110
-	d.Trials = append(d.Trials, busy)
+	d.Trials = results.JoinRuns(append(d.Trials, busy))
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "system", Y: "median(elect_ms)"})
 	if s := p[0].Series; len(s) != 2 || s[0].Mode != "sim" || s[0].Points[0].Values[0].X != 110 || s[1].Points[0].Values[0].X != 130 || s[0].Label != "simulated" || s[1].Label != "real" {
 		t.Errorf("series = %+v, want simulated at 110 ms (the probed trial) and real at 130 ms", s)

@@ -29,9 +29,8 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 			continue
 		}
 		rows := len(s.trials[c].Rows)
-		trials := min(rows, s.cells[c].Trials) // A simulated trial can have two rows.
 		isSampled := c.Mode != "conversation" && rows > 0
-		g.FewTrials = g.FewTrials || isPartial && isSampled && trials < results.LeastForInterval
+		g.FewTrials = g.FewTrials || isPartial && isSampled && rows < results.LeastForInterval
 		if c.Mode == "live" {
 			wanted = lists.AppendNew(wanted, c.System)
 		}

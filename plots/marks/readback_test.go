@@ -181,7 +181,7 @@ func spread(d *results.Data, rng *rand.Rand) {
 	decades, factor := []float64{0.1, 1, 3}[rng.IntN(3)], 1.0
 	for i := range d.Trials {
 		t := &d.Trials[i]
-		if t.Trial == 0 && !t.Probed && rng.IntN(3) > 0 {
+		if t.Trial == 0 && rng.IntN(3) > 0 {
 			factor = math.Pow(10, decades*(rng.Float64()-0.3))
 		}
 		t.ElectMS *= results.Number(factor * (0.5 + float64(t.Trial)/10))

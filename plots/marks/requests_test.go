@@ -165,7 +165,7 @@ func TestAHeatMapMarksRatiosWhoseIntervalContains1(t *testing.T) {
 }
 
 func TestAMissingValueHasAMessage(t *testing.T) {
-	d := measured(t, sectionBase+"mark = 'cdf'\ny = 'elect_ms'")
+	d := measured(t, "probe.interval = '0s'\n"+sectionBase+"mark = 'cdf'\ny = 'elect_ms'")
 	for keys, want := range map[string]string{
 		"mark = 'table'\nmeasures = ['mean(votes)', 'quantile(elect_ms, 0.99)']": "needs 1000 trials, and there are 7",
 		"mark = 'bar'\ny = 'mean(votes) / mean(split_rounds)'":                   "is 0, which causes a division by zero",

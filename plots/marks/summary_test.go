@@ -11,8 +11,7 @@ import (
 	"raftzab/internal/results"
 )
 
-// summaryData returns results with one cell of Raft and one of Zab. Each trial of Zab ran once without
-// clients and once with clients.
+// summaryData returns results with one cell of Raft and one of Zab. Only Zab has probes.
 func summaryData() *results.Data {
 	d := &results.Data{Manifest: results.Manifest{Scenario: "counted", Seed: 1, Cells: []results.Cell{{Mode: "sim", Case: "crash", System: "raft", Trials: 26}, {Mode: "sim", Case: "crash", System: "zab", Trials: 5}}}}
 	add := func(system string, probed bool, outcome results.Outcome, elect, outage float64) {
@@ -31,8 +30,7 @@ func summaryData() *results.Data {
 	}
 	add("raft", false, results.Failed, 1, 1)
 	for i := range 5 {
-		add("zab", false, results.OK, 10.00049, math.NaN())
-		add("zab", true, results.OK, 99, float64(i+1))
+		add("zab", true, results.OK, 10.00049, float64(i+1))
 	}
 	return d
 }

@@ -83,25 +83,23 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings})
 		level := 50 + 400*rng.Float64()
 		for i := range trials {
-			for _, probed := range []bool{false, true} {
-				r := results.NewTrial()
-				r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Probed, r.Outcome = s.Name, c.Case, string(c.Mode), c.System, c.Swept, i, probed, results.OK
-				r.Settled, r.MinorityWrite = results.Stable, results.Unknown
-				v := reflect.ValueOf(&r).Elem()
-				for k := range v.NumField() {
-					if v.Field(k).Type() == reflect.TypeFor[results.Number]() {
-						v.Field(k).SetFloat(level * (0.9 + 0.2*rng.Float64()))
-					}
+			r := results.NewTrial()
+			r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Probed, r.Outcome = s.Name, c.Case, string(c.Mode), c.System, c.Swept, i, true, results.OK
+			r.Settled, r.MinorityWrite = results.Stable, results.Unknown
+			v := reflect.ValueOf(&r).Elem()
+			for k := range v.NumField() {
+				if v.Field(k).Type() == reflect.TypeFor[results.Number]() {
+					v.Field(k).SetFloat(level * (0.9 + 0.2*rng.Float64()))
 				}
-				r.Leader, r.BestLeader, r.Up, r.Stale = results.Number(1+i%5), results.Number(i%2), results.Number(rng.Float64()), results.Number(rng.Float64()/10)
-				r.Level, r.SplitRounds, r.LeaderChanges = 5, results.Number(i%2), results.Number(i%2)
-				r.LateMS, r.RealLoss = 1, 0
-				if i == 7 { // about one trial in ten
-					r.Outcome, r.ElectMS, r.OutageMS, r.ActivateMS = results.Censored, results.None, results.None, results.None
-					r.States = "elect_ms>=Inf outage_ms>=Inf activate_ms:unfinished"
-				}
-				d.Trials = append(d.Trials, r)
 			}
+			r.Leader, r.BestLeader, r.Up, r.Stale = results.Number(1+i%5), results.Number(i%2), results.Number(rng.Float64()), results.Number(rng.Float64()/10)
+			r.Level, r.SplitRounds, r.LeaderChanges = 5, results.Number(i%2), results.Number(i%2)
+			r.LateMS, r.RealLoss = 1, 0
+			if i == 7 { // about one trial in ten
+				r.Outcome, r.ElectMS, r.OutageMS, r.ActivateMS = results.Censored, results.None, results.None, results.None
+				r.States = "elect_ms>=Inf outage_ms>=Inf activate_ms:unfinished"
+			}
+			d.Trials = append(d.Trials, r)
 		}
 		addSyntheticRows(d, s, &c, rng)
 	}
