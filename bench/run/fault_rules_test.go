@@ -29,11 +29,11 @@ const (
 	exactDelays   = "network.delay = '5ms'\nclients.near = false\n"
 )
 
-// loadFaults loads a scenario of three voters with the given top-level keys and faults.
+// loadFaults loads a scenario with the given top-level keys and faults.
 func loadFaults(t *testing.T, system string, trials int, keys string, faults ...string) *experiments.Scenario {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "x.toml")
-	text := fmt.Sprintf("title = \"t\"\nquestion = \"q\"\nseed = 1\n%s\nfault = [%s]\n[[run]]\nmode = \"sim\"\nsystems = [%q]\ntrials = %d\n",
+	text := fmt.Sprintf("title = 't'\nquestion = 'q'\nseed = 1\n%s\nfault = [%s]\n[[run]]\nmode = 'sim'\nsystems = [%q]\ntrials = %d\n",
 		keys, strings.Join(faults, ",\n"), system, trials)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)

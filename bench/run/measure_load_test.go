@@ -41,7 +41,8 @@ func collect(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	t.Helper()
 	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *TrialResult) {
 		p.Rows, p.Reads, p.Regions = append(p.Rows, t.Rows...), append(p.Reads, t.Reads...), append(p.Regions, t.Regions...)
-		p.Windows, p.Moments, p.Visible = append(p.Windows, t.Windows...), append(p.Moments, t.Moments...), append(p.Visible, t.Visible...)
+		p.Windows, p.Moments = append(p.Windows, t.Windows...), append(p.Moments, t.Moments...)
+		p.Visible = append(p.Visible, t.Visible...)
 		p.Latencies, p.Saturated = append(p.Latencies, t.Latencies...), p.Saturated || t.Saturated
 	}})
 	if err != nil {

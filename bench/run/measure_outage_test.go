@@ -43,7 +43,7 @@ func TestDefaultProbesLeaveTheElectionAlone(t *testing.T) {
 		without := runFaults(t, system, 20, noProbes+cluster, fault)
 		for i, r := range runFaults(t, system, 20, cluster, fault) {
 			if w := &without[i]; r.ElectMS != w.ElectMS || r.Rounds != w.Rounds || r.Leader != w.Leader || !(r.OutageMS > 0) {
-				t.Errorf("%s %s %s, trial %d: server %v wins after %v ms and %v rounds (outage %v), but without probes %v, %v and %v",
+				t.Errorf("%s %s %s, trial %d: leader %v after %v ms and %v rounds (outage %v); without probes %v, %v and %v",
 					system, cluster, fault, i, r.Leader, r.ElectMS, r.Rounds, r.OutageMS, w.Leader, w.ElectMS, w.Rounds)
 			}
 		}
@@ -57,7 +57,7 @@ func TestDefaultProbesLeaveHashicorpsElectionsAlone(t *testing.T) {
 		with := runFaults(t, "hashicorp", 200, shortTimeouts, fault)
 		without := runFaults(t, "hashicorp", 200, shortTimeouts+noProbes, fault)
 		if !haveOneDistribution(with, without, func(r *results.Trial) results.Number { return r.ElectMS }) {
-			t.Errorf("%s: the median election takes %v ms, but %v ms without probes", fault, medianFailover(with), medianFailover(without))
+			t.Errorf("%s: median election %v ms; without probes %v ms", fault, medianFailover(with), medianFailover(without))
 		}
 	}
 }
@@ -109,7 +109,7 @@ func TestAWorkloadsWritesGiveTheOutage(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		for _, r := range runFaults(t, system, 5, matched+"workload = {clients = 4, rate = 200}", leaderCrash) {
 			if r.Probed || !(r.OutageMS > r.ElectMS && r.OutageMS < r.ElectMS+200) {
-				t.Errorf("%s, trial %d, probed %t: outage %v ms, election %v ms", system, r.Trial, r.Probed, r.OutageMS, r.ElectMS)
+				t.Errorf("%s, trial %d, probed %t: outage %v, election %v", system, r.Trial, r.Probed, r.OutageMS, r.ElectMS)
 			}
 		}
 	}
@@ -128,8 +128,9 @@ func TestFollowersCanBeBehindIfWritesAreSlow(t *testing.T) {
 
 // No server notices such a short cut, but the follower lacks its writes.
 func TestFollowingIncludesCatchingUp(t *testing.T) {
+	const cut = `{kind = "isolate", target = "follower", for = "100ms"}`
 	for _, system := range []string{"raft", "zab"} {
-		for _, r := range runFaults(t, system, 10, "columns = ['follow_ms']", `{kind = "isolate", target = "follower", for = "100ms"}`) {
+		for _, r := range runFaults(t, system, 10, "columns = ['follow_ms']", cut) {
 			if !(r.FollowMS > 0) {
 				t.Errorf("%s, trial %d: followed after %v ms", system, r.Trial, r.FollowMS)
 			}

@@ -77,7 +77,8 @@ func TestHashicorpTrialsAwaitTheirRecovery(t *testing.T) {
 
 func TestOnlyTheProbeOfAWorkingLeaderWrites(t *testing.T) {
 	for keys, want := range map[string]int{"": 1, "probe.leader_only = false": 3} {
-		_, events := replayFirst(t, &loadFaults(t, "zab", 1, probing+keys, `{at = "2s", kind = "power-off", target = "leader", for = "1s"}`).Cells[0])
+		const fault = `{at = "2s", kind = "power-off", target = "leader", for = "1s"}`
+		_, events := replayFirst(t, &loadFaults(t, "zab", 1, probing+keys, fault).Cells[0])
 		writers := func(from, to time.Duration) int {
 			servers := map[run.NodeID]bool{}
 			for _, e := range events {
