@@ -61,22 +61,19 @@ func figureFile(t *testing.T, dir, name string) string {
 	return string(text)
 }
 
-func TestProbesAndRefusalsThatDecideAResultAreNamed(t *testing.T) {
-	const probes, held = "comparison depends on the probes' writes", "policy of eager was held back"
-	for keys, want := range map[string]string{
-		"":                         probes,
-		"eager.wait = '500ms'":     "",
-		"raft.prevote = true":      held,
-		"raft.check_quorum = true": held,
-		"raft.prevote = true; raft.check_quorum = true; eager.refusal = true":     probes,
-		"raft.clock_drift = 0.01; raft.check_quorum = true; eager.refusal = true": held,
+func TestRefusalsThatDecideAResultAreNamed(t *testing.T) {
+	const held = "policy of eager was held back"
+	for keys, want := range map[string]bool{
+		"":                         false,
+		"raft.prevote = true":      true,
+		"raft.check_quorum = true": true,
+		"raft.prevote = true; raft.check_quorum = true; eager.refusal = true":     false,
+		"raft.clock_drift = 0.01; raft.check_quorum = true; eager.refusal = true": true,
 	} {
 		_, out, caption := evaluate(t, "probe.interval = '20ms'; "+keys, "mark = 'table', y = 'mean(outage_ms)'")
 		wantTexts(t, caption, "Probes send 50 writes/s to the leader")
-		for _, text := range []string{probes, held} {
-			if strings.Contains(out, text) != (text == want) || strings.Contains(caption, text) != (text == want) {
-				t.Errorf("with %q, want only the warning %q:\n%s\n%s", keys, want, out, caption)
-			}
+		if strings.Contains(out, held) != want || strings.Contains(caption, held) != want {
+			t.Errorf("with %q, the warning %q should appear: %t\n%s\n%s", keys, held, want, out, caption)
 		}
 	}
 }

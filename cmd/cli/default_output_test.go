@@ -25,6 +25,7 @@ voters = 3
 `
 
 const leaderCrash = "[[fault]]\nat = \"1.2s\"\nkind = \"crash\"\ntarget = \"leader\"\n"
+const noProbes = "[probe]\ninterval = \"0s\"\n"
 
 func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 	need.Slow(t)
@@ -35,8 +36,8 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 		{workload + "reads = 0.5\n" + leaderCrash,
 			"election-latency election-rounds failed-reads failed-writes latency leader-changes read-latency staleness stalest-read throughput",
 			"elect_ms", "settled"},
-		{"[probe]\ninterval = \"50ms\"\n" + leaderCrash, "availability election-latency election-rounds leader-changes outage", "longest_wait_ms", ""},
-		{leaderCrash, "election-latency election-rounds leader-changes", "elect_ms", "settled"},
+		{leaderCrash, "availability election-latency election-rounds leader-changes outage", "outage_ms elect_ms", ""},
+		{noProbes + leaderCrash, "election-latency election-rounds leader-changes", "elect_ms", "settled"},
 	} {
 		t.Chdir(t.TempDir())
 		writeFile(t, "x.toml", observedScenario+c.add)
@@ -64,7 +65,10 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 
 func TestAnEmptyTextColumnIsNotMeasured(t *testing.T) {
 	t.Chdir(t.TempDir())
-	text := `claims = ["R3"]` + "\n" + observedScenario + leaderCrash
+	// Only Zab has probes. If no cell had them, the rules would be rejected.
+	text := "claims = ['R3']\ncase = [{name = 'idle'}, {name = 'probed', 'probe.interval' = '50ms'}]\n" +
+		strings.Replace(observedScenario, "trials = 6", "trials = 6\ncases = ['idle']", 1) + noProbes + leaderCrash +
+		"[[run]]\nmode = 'sim'\nsystems = ['zab']\ntrials = 1\ncases = ['probed']\n"
 	for _, rule := range []string{"share(raft.settled == 'stable') == 0", "share(raft.settled != 'stable') == 1", "n(where(raft.terms, settled != 'stable')) > 0", "n(where(raft.terms, up != 1)) > 0"} {
 		text += "[[verdict]]\nclaim = \"R3\"\nsays = \"s\"\nn = 1\nholds = \"" + rule + "\"\n"
 	}
@@ -94,5 +98,5 @@ func TestReferenceResultsWithoutDataPrintTheirSummary(t *testing.T) {
 	}
 	second := mustRun(t, args...)
 	stall := regexp.MustCompile(`(?m)^median\(longest_wait_ms\) +crash( +\S+ )`).FindStringSubmatch(first)[1]
-	wantText(t, "the second output", second, "elections without probes", "data files are missing", " "+strings.TrimLeft(stall, " "))
+	wantText(t, "the second output", second, "data files are missing", " "+strings.TrimLeft(stall, " "))
 }

@@ -41,23 +41,6 @@ func TestMisleadingElectionsHaveTheirWarningsAndNotes(t *testing.T) {
 	}
 }
 
-func TestReplayChoosesTheMeasuredPass(t *testing.T) {
-	const (
-		common = "cluster.voters = 3\nlimit = '5s'\nprobe.interval = '100ms'\nrun = [{mode = 'sim', systems = ['etcd'], trials = 1}]\n"
-		hang   = "fault = [{at = '2s', kind = 'disk', target = 'leader', fsync = '20s'}]\n"
-		crash  = "fault = [{at = '2s', kind = 'crash', target = 'leader'}]\n"
-	)
-	for keys, want := range map[string]string{hang: "true", crash: "false", crash + "observe = '1s'": "true"} {
-		writeSmallFile(t, common+keys)
-		chosen := mustRun(t, "replay", "small.toml")
-		for _, probed := range []string{"true", "false"} {
-			if same := chosen == mustRun(t, "replay", "small.toml", "--probed="+probed); same != (probed == want) {
-				t.Errorf("%s\nthe replay equals that with --probed=%s: %t", keys, probed, same)
-			}
-		}
-	}
-}
-
 func TestThePausesOfASlowDiskNeverBecomeUsual(t *testing.T) {
 	for fsync, want := range map[string]float64{"30ms": 0, "300ms": 4000, "800ms": 4000} {
 		_, _, dir := runKeys(t, "zab", "observe = '6s'\nprobe.interval = '20ms'\n"+

@@ -211,7 +211,7 @@ func TestNoIntervalOfTheFirstRunCanLeaveItsAxis(t *testing.T) {
 // their own sum, because hashicorp/raft needs much more time for them.
 func TestTheFirstRunDoesNotGrowUnnoticed(t *testing.T) {
 	need.Slow(t)
-	recorded := map[string]float64{"reproducible": 156, "hashicorp": 3.1} // millions of events
+	recorded := map[string]float64{"reproducible": 144, "hashicorp": 2.9} // millions of events
 	total := map[string]float64{}
 	for _, s := range firstRun(t) {
 		groups := map[string][]run.Cell{}

@@ -148,7 +148,7 @@ func TestRunJSONMatchesText(t *testing.T) {
 	_, stalls, _ := strings.Cut(mustRun(t, "run", "small.toml", "--verbose"), "median(longest_wait_ms)")
 	waits := 0
 	for _, c := range s.Cells {
-		if c.Measure == "longest_wait_ms" { // the terminal takes the elections from the run with probes too
+		if c.Measure == "longest_wait_ms" {
 			waits++
 			printed := regexp.MustCompile(c.Case + ` +` + catalog.Of(c.System).Title + ` +([\d.]+) \[`).FindStringSubmatch(stalls)[1]
 			// Both are rounded: the terminal to milliseconds, and JSON to a tenth.

@@ -153,7 +153,7 @@ func (r *replayer) checkFlags(cmd *cobra.Command) error {
 	return nil
 }
 
-// withOutput calls the function write and chosen it the destination of the output. The destination is the
+// withOutput calls the function write and passes it the destination of the output. The destination is the
 // file that --out names, or else standard output. If nothing is written, the file stays unchanged.
 func (r *replayer) withOutput(stdout io.Writer, write func(io.Writer) error) error {
 	if r.file == "" {

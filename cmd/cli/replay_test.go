@@ -15,7 +15,7 @@ import (
 // The replay command writes trials and swarm runs in the trace formats of other programs.
 func TestReplayWritesTraces(t *testing.T) {
 	writeSmallFile(t, sweptScenario)
-	trial := []string{"replay", "small.toml", "--case", "crash", "--set", "network.loss=0"}
+	trial := []string{"replay", "small.toml", "--case", "crash", "--set", "network.loss=0", "--set", "probe.interval=0s"}
 	random := []string{"replay", "--swarm", "5"}
 	for _, c := range []struct {
 		of    []string

@@ -244,7 +244,7 @@ func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
 		"one system":      func() { mustRun(t, append(args, "--systems", "raft")...) },
 		"interrupted":     func() { edit(t, dir, "manifest.json", `"seed"`, `"interrupted": true, "seed"`) },
 		"another program": func() { edit(t, dir, "run.json", `"program": "`, `"program": "0`) },
-		"a row less":      func() { edit(t, dir, "run.json", `"rows":6`, `"rows":5`) },
+		"a row less":      func() { edit(t, dir, "run.json", `"rows":3`, `"rows":2`) },
 		"a breach":        func() { edit(t, dir, "run.json", `"cells": [`, `"violated": 1, "cells": [`) },
 		"no run.json":     func() { os.Remove(filepath.Join(dir, "run.json")) },
 	} {

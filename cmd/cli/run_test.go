@@ -69,7 +69,7 @@ func TestRunWritesItsManifestAndTrials(t *testing.T) {
 		}
 	}
 	data := load(t, dir)
-	if want := 3 * 2 * 2 * 3 * 2; len(data.Trials) != want { // systems, cases, losses, trials, passes
+	if want := 3 * 2 * 2 * 3; len(data.Trials) != want { // systems, cases, losses, trials
 		t.Errorf("%d rows, want %d", len(data.Trials), want)
 	}
 	if data.Manifest.Text != sweptScenario || data.Manifest.Seed != 7 || data.Manifest.Interrupted {
@@ -79,7 +79,7 @@ func TestRunWritesItsManifestAndTrials(t *testing.T) {
 		t.Errorf("the manifest has %d cells, want 12", n)
 	}
 	for _, c := range data.Manifest.Cells {
-		if *c.Rows != 6 || c.Trials != 3 || len(c.Checksum) != 16 || !bytes.Contains(c.Settings, []byte("{")) {
+		if *c.Rows != 3 || c.Trials != 3 || len(c.Checksum) != 16 || !bytes.Contains(c.Settings, []byte("{")) {
 			t.Errorf("the manifest has the cell %+v", c)
 		}
 		line := fmt.Sprintf(`(?m) %s +%s( +[\d.]+){6}$`, c.Case, c.Swept[0].Value) // the mean and the slowest trial of three systems
@@ -191,7 +191,7 @@ func TestReplayOfARowGivesItsNumbers(t *testing.T) {
 	sums := map[string]string{}
 	for _, row := range load(t, filepath.Join("out", "small")).Trials {
 		args := []string{"replay", "small.toml", "--system", row.System, "--case", row.Case, "--set", "network.loss=" + row.Swept[0].Value,
-			"--seed", strconv.FormatUint(row.Seed, 10), "--trial", strconv.Itoa(row.Trial), "--probed=" + strconv.FormatBool(row.Probed)}
+			"--seed", strconv.FormatUint(row.Seed, 10), "--trial", strconv.Itoa(row.Trial)}
 		trace := strings.Split(strings.TrimSuffix(mustRun(t, args...), "\n"), "\n")
 		last := trace[len(trace)-1]
 		want := fmt.Sprintf(" trial %d, seed 7: %s; detect %s ms, vote %s ms, activate %s ms, elect %s ms, outage %s ms; leader %s; checksum ", row.Trial, row.Outcome,
@@ -205,7 +205,7 @@ func TestReplayOfARowGivesItsNumbers(t *testing.T) {
 		}
 		sums[sum] = strings.Join(args, " ")
 	}
-	if len(sums) != 72 {
+	if len(sums) != 36 {
 		t.Errorf("%d rows had a checksum", len(sums))
 	}
 }
@@ -271,7 +271,7 @@ func TestTwoShardsHoldAllRowsAndEvents(t *testing.T) {
 	if whole, both := rows("whole"), rows("one", "two"); !slices.Equal(whole, both) {
 		t.Errorf("the whole has %d rows, the shards %d, or others", len(whole), len(both))
 	}
-	if n := len(rows("two")); n != 24 { // of the trials 0 to 2, the second shard has only trial 1
+	if n := len(rows("two")); n != 12 { // of the trials 0 to 2, the second shard has only trial 1
 		t.Errorf("the second shard has %d rows", n)
 	}
 	sums := func(dir string) (sums []uint64) {
@@ -331,11 +331,11 @@ func TestCtrlCKeepsTheTrialsThatHadEnded(t *testing.T) {
 	if !data.Manifest.Interrupted {
 		t.Error("the manifest does not say that the run was interrupted")
 	}
-	if n := len(data.Trials); n < 100 || n >= 2*trials || n%2 != 0 {
-		t.Errorf("%d rows; want both passes of the trials that had ended", n)
+	if n := len(data.Trials); n < 100 || n >= trials {
+		t.Errorf("%d rows; want those of the trials that had ended", n)
 	}
 	for i, row := range data.Trials {
-		if row.Outcome != results.OK || math.IsNaN(float64(row.DetectMS)) || row.Probed != (i%2 == 1) {
+		if row.Outcome != results.OK || math.IsNaN(float64(row.DetectMS)) {
 			t.Fatalf("row %d is of a trial that had not ended: %+v", i, row)
 		}
 	}

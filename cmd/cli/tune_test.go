@@ -74,7 +74,7 @@ func TestTheAnswerOfTuneFitsAScreenWithAllWarnings(t *testing.T) {
 	need.Slow(t)
 	t.Chdir(t.TempDir())
 	writeFile(t, "kubeadm.yaml", "kind: ClusterConfiguration\n")
-	args := []string{"tune", "--config", "kubeadm.yaml", "--servers", "5", "--rtt", "90ms", "--max-failover", "1.7s", "--quick"}
+	args := []string{"tune", "--config", "kubeadm.yaml", "--servers", "5", "--rtt", "30ms", "--max-failover", "1.4s", "--quick"}
 	disks := []string{"first.txt", "second.txt", "third.txt", "fourth.txt", "fifth.txt"}
 	for i, name := range disks {
 		writeFile(t, name, strings.Repeat("2ms\n", 100<<i))

@@ -20,7 +20,7 @@ var decisive = strings.Fields(`cluster.voters cluster.leader cluster.shuffle net
 	raft.election_timeout raft.heartbeat raft.ticks raft.prevote raft.check_quorum raft.leader_lease_timeout raft.clock_drift
 	zab.tick zab.sync_limit zab.init_limit zab.jvm zab.jvm_warmup
 	disk.fsync cpu.request cpu.entry cpu.io cpu.syscall cpu.kilobyte
-	observe await_recovery limit probe.interval probe.leader_only clients.delay writers.attach readers.attach
+	warmup observe await_recovery limit probe.interval probe.from probe.leader_only clients.delay writers.attach readers.attach
 	workload.clients workload.rate workload.reads workload.read_mode workload.attach workload.monotonic
 	workload.shuffle workload.return workload.rebalance workload.leave_dead workload.timeout`)
 
@@ -47,7 +47,7 @@ func (c *cell) assumed(key string) string {
 	isOfSessions := key == "workload.timeout" || key == "workload.monotonic" || key == "readers.attach"
 	switch {
 	case !c.applies(key), c.isWritten(key), key == "workload.attach",
-		key == "limit" && c.text(key) == format(key, settings.DefaultOf(key)),
+		(key == "limit" || key == "warmup") && c.text(key) == format(key, settings.DefaultOf(key)),
 		isOfReads && w.Reads == 0,
 		isOfSessions && s.Clients.IsStock(),
 		key == "workload.monotonic" && s.Declared != nil,
@@ -69,13 +69,13 @@ func (c *cell) ownName(key string) string {
 }
 
 // assumption returns a line of a scenario that changes nothing in the cell, or "". It is a comment if the key is a request,
-// or follows one.
+// or follows other keys.
 func (c *cell) assumption(key string) string {
 	value, name := c.assumed(key), c.ownName(key)
 	switch {
 	case value == "":
 		return ""
-	case slices.Contains(requests, name), key == "zab.tick" && c.settings.Timeouts == "matched":
+	case slices.Contains(requests, name), key == "warmup", key == "zab.tick" && c.settings.Timeouts == "matched":
 		return "# " + name + " = " + value
 	}
 	return name + " = " + value

@@ -311,5 +311,8 @@ func (c *cell) probes() string {
 	if c.settings.Probe.Interval == 0 {
 		return ""
 	}
+	if c.settings.Probe.From == settings.FromFault {
+		return "probes write every " + c.text("probe.interval") + " from the first fault"
+	}
 	return "probes write every " + c.text("probe.interval")
 }

@@ -155,7 +155,8 @@ func hasFailover(c runner.Cell) bool {
 // hasOtherStall reports whether the failover time misses the longest write stall of some trial.
 func hasOtherStall(c runner.Cell) bool {
 	return !settings.OnlyKillsLeader(&c.Spec.Settings) && count(c, func(t *results.Trial) bool {
-		return t.LeaderStayed != 0 || analysis.RangeOf(t, analysis.LongestWait).Low > 1.2*analysis.RangeOf(t, "outage_ms").Low
+		isFailover := analysis.RangeOf(t, analysis.LongestWait).Low <= 1.2*analysis.RangeOf(t, "outage_ms").Low
+		return !isFailover || t.LeaderStayed == 1 || analysis.EndsWithoutMajority(t)
 	}) > 0
 }
 

@@ -162,7 +162,7 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 			`failed writes .* \?. .*closed loop hides stalls.*not compared: a closed loop .* set workload.rate`},
 		"more load": {"'raft'", load + "sweep = {'workload.rate' = [20, 200]}", "median(throughput_ops_s)", `rate 20 rate 200 Δ.* [\d.]+×`},
 		"an outage behind a median": {raftAndZab, load + crash + "probe.interval = '20ms'", "median(commit_p50_ms)",
-			`longest write stall.*write latency.*failed writes.*measured while requests failed`},
+			`failover time.*write latency.*failed writes.*measured while requests failed`},
 		"a dead cluster": {raftAndZab, "observe = '2s'; fault = [{at = '2s', kind = 'crash', target = 'majority'}]",
 			"mean(leader_changes)", `election latency \(ms\) no recovery no recovery .* no majority`},
 		"a split without a majority": {"'zab'", "probe.interval = '50ms'; limit = '5s'; " +

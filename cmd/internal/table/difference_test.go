@@ -15,7 +15,7 @@ import (
 func elections(system string, mode run.Mode, times ...results.Number) testCell {
 	c := testCell{Cell: run.Cell{System: system, Mode: mode}}
 	for _, ms := range times {
-		c.trials = append(c.trials, []results.Trial{newRow(results.OK, false, ms, results.None, results.None)})
+		c.trials = append(c.trials, []results.Trial{newRow(results.OK, ms, results.None)})
 	}
 	return c
 }

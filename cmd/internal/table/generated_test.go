@@ -62,8 +62,7 @@ func recompute(expression string, c testCell) truth {
 	}
 	var lows, highs []float64
 	for _, rows := range c.trials {
-		row := slices.MaxFunc(rows, func(a, b results.Trial) int { return strings.Compare(fmt.Sprint(a.Probed), fmt.Sprint(b.Probed)) })
-		s := row.State(m[2])
+		s := rows[0].State(m[2])
 		if math.IsNaN(s.Low) {
 			continue
 		}

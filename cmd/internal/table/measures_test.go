@@ -71,7 +71,7 @@ func TestEqualHeadingsNameTheirColumnsAndEqualTimesShareAHeading(t *testing.T) {
 	c := elections("raft", run.Sim, 100)
 	c.Settings.Columns = []string{"outage_ms", "recover_ms"}
 	c.trials[0][0].OutageMS, c.trials[0][0].RecoverMS = 110, 120
-	wantText(t, printCells("", c), "mean failover time (ms) 110 mean failover time (ms), recover_ms 120")
+	wantText(t, printCells("", c), "time (ms) 110 mean election latency (ms) 100 mean failover time (ms), recover_ms 120")
 	c.trials[0][0].OutageMS = 100
-	wantText(t, printCells("", c), "mean election latency (ms) = mean failover time (ms) 100")
+	wantText(t, printCells("", c), "time (ms) = mean election latency (ms) 100 mean failover time (ms), recover_ms 120")
 }

@@ -18,22 +18,27 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		quick     = "raft.election_timeout = '150ms-300ms'; " // for an election within the observed time
 
 		election = `\w+ election latency.*\n.*more than one round.*\n(  \(%\)\n)?`
+		failover = `^mean failover time.*\n` + election
 		window   = `mean staleness window.*\n`
 	)
 	for name, c := range map[string]struct{ keys, y, want, unwanted string }{
-		"a crash":               {far + crash, "", "^" + election, "time to|pre-vote|split vote"},
-		"the first election":    {far, "", "^" + election + "(?s).*first one after", ""},
-		"failed pre-votes":      {far + crash + probes + "raft.prevote = true; raft.election_timeout = '150ms-300ms'; sweep = {'cluster.voters' = [7]}", "", "^" + election + "(?s).*failed pre-vote", ""},
-		"a leader that stops":   {far + crash + probes, "", "^" + election + ".*longest write stall", ""},
-		"a leader that runs on": {far + isolation + probes + "observe = '2s'", "", "^" + election + ".*longest write stall", ""},
+		"a crash":            {far + crash, "", failover, "time to|pre-vote|split vote"},
+		"the first election": {far, "", "^" + election + "(?s).*first one after", ""},
+		"failed pre-votes": {far + crash + probes + "raft.prevote = true; raft.election_timeout = '150ms-300ms'; " +
+			"sweep = {'cluster.voters' = [7]}", "", failover + "(?s).*failed pre-vote", ""},
+		"a leader that stops":   {far + crash + probes, "", failover, "stall|survival"},
+		"a leader that runs on": {far + isolation + probes + "observe = '2s'", "", failover, "stall|survival"},
+		"a follower that stops": {far + "fault = [{kind = 'crash', target = 'follower'}]", "",
+			"longest write stall", "failover|survival"},
 		"rejected candidates": {jitter + quick + probes + "observe = '4s'; " +
-			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "", election + "(?s).*split vote", ""},
-		"another figure":              {far + crash, "mean(votes)", "^" + election + "mean votes", ""},
-		"a figure of a phase":         {crash, "mean(detect_ms)", "^" + election + "mean time to detect", ""},
+			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "",
+			failover + ".*longest write stall.*\\nmean survival(?s).*split vote", ""},
+		"another figure":              {far + crash, "mean(votes)", failover + "mean votes", ""},
+		"a figure of a phase":         {crash, "mean(detect_ms)", failover + "mean time to detect", ""},
 		"reads at followers":          {reads, "", "^" + window, "election|needs"},
 		"reads and a figure":          {reads, "median(read_p50_ms)", "^" + window + ".*maximum staleness.*\\nmedian read latency", ""},
 		"a requested column":          {reads + "columns = ['read_hops']", "mean(stale)", "hops per read", "also shows"},
-		"reads under a fault":         {reads + quick + crash, "", "^" + election + ".*maximum staleness", "window"},
+		"reads under a fault":         {reads + quick + crash, "", failover + ".*maximum staleness", "window"},
 		"reads at the leader":         {workload + "reads = 0.5, rate = 200, attach = 'leader'}", "", "read latency", "window"},
 		"reads in a closed loop":      {workload + "reads = 0.5}", "", "window needs reads at random times", "mean staleness"},
 		"reads without writes":        {workload + "reads = 1, rate = 200}", "", "^mean maximum staleness", "window"},

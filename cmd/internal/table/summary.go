@@ -110,7 +110,7 @@ func (s *summary) mergeEqualQuantities() {
 			all[i].heading += " = " + q.heading
 			continue
 		}
-		if slices.ContainsFunc(all, func(o *quantity) bool { return o.heading == q.heading }) {
+		if slices.ContainsFunc(all, func(o *quantity) bool { return slices.Contains(strings.Split(o.heading, " = "), q.heading) }) {
 			q.heading += ", " + q.column()
 		}
 		all = append(all, q)

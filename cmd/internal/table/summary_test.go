@@ -18,10 +18,9 @@ import (
 	"raftzab/internal/text/terminal"
 )
 
-// newRow returns the row of a trial that ran with or without probing clients.
-func newRow(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
+func newRow(outcome results.Outcome, elect, rounds results.Number) results.Trial {
 	t := results.NewTrial()
-	t.Outcome, t.Probed, t.ElectMS, t.OutageMS, t.Rounds = outcome, probed, elect, outage, rounds
+	t.Outcome, t.ElectMS, t.Rounds = outcome, elect, rounds
 	return t
 }
 
@@ -83,24 +82,10 @@ func wantText(t *testing.T, text string, wanted ...string) {
 
 func flat(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-func TestAllColumnsComeFromTheRunWithProbes(t *testing.T) {
-	none := results.None
-	ok := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 910, 5)}
-	c := testCell{Cell: run.Cell{System: "raft", Mode: run.Sim}, trials: [][]results.Trial{ok, ok}}
-	c.Settings.Probe.Interval = 1
-	for _, figure := range []string{"", figureOf("median(elect_ms)"), figureOf("median(raft.elect_ms)")} {
-		text := printCells(figure, c)
-		wantText(t, text, "simulated with probes", "election latency (ms) 900 elections needing more than one round (%) 100")
-		if strings.Count(text, "election latency") != 1 {
-			t.Errorf("want one election latency, got%s", text)
-		}
-	}
-}
-
 func TestCensoredTrialsAreCountedAndGiveBounds(t *testing.T) {
 	none := results.None
-	ok := []results.Trial{newRow(results.OK, false, 100, none, 1)}
-	never := []results.Trial{newRow(results.Censored, false, none, none, none)}
+	ok := []results.Trial{newRow(results.OK, 100, 1)}
+	never := []results.Trial{newRow(results.Censored, none, none)}
 	never[0].States = "elect_ms>=4000 rounds>=1"
 	wantText(t, table(ok, ok, never), "(ms) ≥ 1400 (1 censored) ≥ 4000", "(%) 0 to 33.4 (1 censored)")
 	wantText(t, table(ok, never, never), "(ms) ≥ 2700 (2 censored) ≥ 4000")
@@ -109,23 +94,23 @@ func TestCensoredTrialsAreCountedAndGiveBounds(t *testing.T) {
 
 func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	none := results.None
-	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1)}
-	failed := []results.Trial{newRow(results.Failed, false, none, none, none)}
-	good := []results.Trial{newRow(results.OK, false, 100, none, 1)}
+	bad := []results.Trial{newRow(results.Violated, 100, 1)}
+	failed := []results.Trial{newRow(results.Failed, none, none)}
+	good := []results.Trial{newRow(results.OK, 100, 1)}
 	wantText(t, table(bad, bad, failed, good), "simulated, 3 trials", "violated an invariant, included above: 2 of 4", "excluded above: 1 of 4")
 	wantText(t, table(failed), "trials that failed with an error, such as a server exiting, excluded above: 1 of 1")
 }
 
 // A trial without a leader at the time of the fault does not count as censored.
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
-	idle := []results.Trial{newRow(results.Censored, false, results.None, results.None, results.None)}
+	idle := []results.Trial{newRow(results.Censored, results.None, results.None)}
 	idle[0].States = "trial:no_leader"
 	wantText(t, table(idle, idle), "trials with no leader before the fault or workload began, excluded above: 2 of 2")
 }
 
 func TestAValueOfFewerTrialsStatesItsOwnN(t *testing.T) {
-	stayed := []results.Trial{newRow(results.OK, false, results.None, results.None, results.None)}
-	elected := []results.Trial{newRow(results.OK, false, 200, results.None, results.None)}
+	stayed := []results.Trial{newRow(results.OK, results.None, results.None)}
+	elected := []results.Trial{newRow(results.OK, 200, results.None)}
 	stayed[0].LeaderStayed, elected[0].LeaderStayed = 1, 0
 	wantText(t, table(stayed, stayed, elected), "3 trials unless stated", "(ms) 200 (n=1)", "trials with a leader change (%) 33.3")
 }
