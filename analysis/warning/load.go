@@ -47,7 +47,17 @@ func longerTimeout(g groups) string {
 		return "Raise clients.deadline"
 	}
 	ms := g.most(func(c *cell) float64 { return float64(max(time.Duration(c.Workload.Timeout), c.idleLatency())) / 1e6 })
-	return fmt.Sprintf(`Set workload.timeout = "%v"`, time.Duration(math.Ceil(5*ms))*time.Millisecond)
+	timeout := time.Duration(math.Ceil(5*ms)) * time.Millisecond
+	advice := fmt.Sprintf(`Set workload.timeout = "%v"`, timeout)
+	limit := time.Duration(g.most(func(c *cell) float64 {
+		advised := *c.Settings
+		advised.Workload.Timeout = settings.Duration(timeout)
+		return float64(settings.TimeNeeded(&advised, c.Protocol()))
+	}))
+	if slices.ContainsFunc(g.all(), func(c *cell) bool { return time.Duration(c.Limit) < limit }) {
+		advice += fmt.Sprintf(` and limit = "%v"`, limit)
+	}
+	return advice
 }
 
 var failedRequests = &kind{

@@ -20,7 +20,6 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
-	"raftzab/internal/settings"
 	"raftzab/internal/text/tomltree"
 )
 
@@ -109,7 +108,7 @@ func needsColumn(cell *run.Cell, c *results.Column) bool {
 	case "changes":
 		return s.ChangesMembers()
 	case "probes":
-		return settings.HasWriters(s) && len(s.Faults) > 0
+		return cell.TimesWrites() && len(s.Faults) > 0
 	case "observe":
 		return s.Observe > 0
 	case "workload":

@@ -134,7 +134,7 @@ func storedCells(m *results.Manifest, o Options) (cells []run.Cell) {
 			Scenario: m.Scenario, File: sourceOf(m).path, Flags: o.Set, Network: results.Network(o.Network), Seed: m.Seed,
 			Mode: run.Mode(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Trials: c.Trials,
 			Loopback: c.OnLoopback(), Turns: c.Turns, Boots: c.Boots, AwaitsLeader: c.AwaitsLeader,
-			Settings: *settings.Of(c.Settings), DefaultColumns: c.DefaultColumns, StoredNotes: c.Notes,
+			Settings: *settings.Of(c.Settings), DefaultColumns: c.DefaultColumns, StoredNotes: c.Notes, RanTwice: c.RanTwice,
 		})
 	}
 	return cells

@@ -112,7 +112,7 @@ func (s *Set) OnReply(now Time, r *bench.Reply) {
 // Record receives a finished operation of the workload, just after its last reply. Its writes stand in for probes.
 func (s *Set) Record(o *workload.Operation) {
 	s.Load.Record(o)
-	if s.cfg.ProbeInterval == 0 && o.Op == kv.Put && o.Outcome == bench.OK {
+	if s.cfg.HasWriters && s.cfg.ProbeInterval == 0 && o.Op == kv.Put && o.Outcome == bench.OK {
 		s.onWrite(ack{o.Start, o.End, s.reply.ID})
 	}
 }
