@@ -20,7 +20,9 @@ func stayedInOneRun(t *results.Trial) bool {
 func servedDuringElection(c *cell) bool {
 	return settings.HasWriters(c.Settings) && c.hasRow(func(t *results.Trial) bool {
 		if c.Probe.Interval > 0 || math.IsNaN(float64(t.Cause)) || int(t.Cause) >= len(c.Faults) {
-			return t.OutageMS < t.DetectMS+t.VoteMS
+			runs := t.AsStored()
+			probed := runs[len(runs)-1]
+			return probed.OutageMS < probed.DetectMS+probed.VoteMS
 		}
 		f := &c.Faults[int(t.Cause)]
 		disables := f.Kind.Has(fault.Stops|fault.Silences|fault.Splits) && (f.Target.Who == fault.Leader || f.Target.Who == fault.Minority)
