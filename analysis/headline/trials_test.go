@@ -54,12 +54,16 @@ raft = {election_timeout = "%dms-%dms", heartbeat = "%.0fms"%s}
 	if s.fault != "" {
 		return text + fmt.Sprintf(`fault = [{at = "uniform(%dms, %dms)", kind = %q, target = "leader"}]`, start+100, start+100+timeout/2, s.fault)
 	}
+	lag := `, "apply_lag_mean_ms"`
+	if system == "hashicorp" { // its simulation does not report that
+		lag = ""
+	}
 	return text + fmt.Sprintf(`observe = "2s"
-columns = ["stale_time_ms", "apply_lag_mean_ms"]
+columns = ["stale_time_ms"%s]
 workload = {clients = 20, keys = %d, rate = %f, reads = %f}
 writers = {attach = %q, delay = "200us"}
 readers = {attach = "followers", delay = "200us"}
-`, s.keys, s.writes+s.reads, s.reads/(s.writes+s.reads), s.writers)
+`, lag, s.keys, s.writes+s.reads, s.reads/(s.writes+s.reads), s.writers)
 }
 
 // An estimate is a number with its standard error.
