@@ -165,7 +165,7 @@ func TestOneWarningNamesAllDifferencesBetweenSystems(t *testing.T) {
 
 func TestADifferenceThatNoDefaultRemovesIsANote(t *testing.T) {
 	t.Parallel()
-	sheet := finderOf(t, both+reads+"columns = ['own_write_missed']; ").Sheet()
+	sheet := finderOf(t, both+reads+"columns = ['own_write_missed']; writers.attach = 'any'; ").Sheet()
 	sheet.AddAll("commit_p50_ms")
 	if notes := fmt.Sprint(sheet.Notes()); len(sheet.Warnings()) > 0 || !strings.Contains(notes, "where clients write") {
 		t.Errorf("got the warnings %s and the notes %s, want only a note about the writers", sheet.Warnings(), notes)

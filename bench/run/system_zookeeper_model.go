@@ -38,6 +38,9 @@ var openZooKeeperModel = simOpener("zab", func(s *settings.Settings, m simMember
 		if settings.SharesCores(&s.Zab) {
 			server.ShareCores()
 		}
+		if s.Probe.From == settings.FromFault {
+			server.ShieldElections()
+		}
 		return server
 	}
 }, zab.ElectionKind, zkmodel.KindName, nil, (*zkmodel.Message).Summary, func(cfg *sim.Config[zkmodel.Message]) {

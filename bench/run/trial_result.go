@@ -65,7 +65,7 @@ func (c *Cell) newRow(trial int) results.Trial {
 // identify fills the columns that say which trial a row describes, and sets the outcome "ok".
 func (c *Cell) identify(row *results.Trial, trial int) {
 	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
-	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, c.hasProbes(), results.OK
+	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, c.Settings.Probe.WritesEarly(), results.OK
 }
 
 // failedRow returns the row of a trial in which the driver failed.

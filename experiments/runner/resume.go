@@ -126,7 +126,7 @@ func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial
 // breachesOf converts violations to the form in which they are stored.
 func breachesOf(violations []*run.Violation) (all []results.Breach) {
 	for _, b := range violations {
-		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Cell.Settings.Probe.Interval > 0, What: b.What})
+		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Cell.Settings.Probe.WritesEarly(), What: b.What})
 	}
 	return all
 }

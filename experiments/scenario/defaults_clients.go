@@ -100,18 +100,19 @@ func (dr *draft) assumeClients() {
 }
 
 // assumeAttach removes the differences that come from the clients of a protocol. Raft's writers must use the leader, whereas
-// Zab's would pay for forwarding. A client that looks for its own writes needs both of its sessions at one server.
+// Zab's would pay for forwarding.
 func (dr *draft) assumeAttach(knowsLeader bool) {
 	s, w := &dr.Settings, &dr.Workload
 	hasRegion := s.Readers.Region != "" || s.Clients.Region != "" && s.Readers.Delay == nil
 	if hasRegion && w.Reads > 0 && !w.OfLeader() {
 		assume(dr, "readers.attach", &s.Readers.Attach, "nearest")
 	}
-	if dr.Conditions != "equal" || slices.Contains(s.Columns, "own_write_missed") {
+	if dr.Conditions != "equal" {
 		return
 	}
 	if knowsLeader && s.Declared == nil { // a declared program may hide its leader
 		assume(dr, "writers.attach", &s.Writers.Attach, "leader")
+		dr.partsSessions = !dr.requests("writers.attach") && (dr.facts.Forwards || s.Raft.Forward)
 	}
 	if w.ReadMode == "readindex" && (s.Raft.Forward || forwardsReads(dr.facts)) {
 		assume(dr, "readers.attach", &s.Readers.Attach, "any") // as for local reads and for Zab's sync

@@ -6,7 +6,6 @@ import (
 
 	"raftzab/internal/fault"
 	"raftzab/internal/random"
-	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
 
@@ -81,15 +80,7 @@ func hasStory(s *settings.Settings) bool { return len(s.Faults) > 0 && !settings
 // needsObserve reports whether a trial has something that no state of the cluster ends.
 func needsObserve(s *settings.Settings) bool {
 	isRolling := func(f settings.FaultSpec) bool { return f.Kind == fault.Rolling }
-	return len(s.Faults) == 0 || settings.HasClients(s) || slices.ContainsFunc(s.Faults, isRolling) || hasColumnWith(s, "observe")
-}
-
-// hasColumnWith reports whether a cell with faults lists a column that has a need.
-func hasColumnWith(s *settings.Settings, need string) bool {
-	return len(s.Faults) > 0 && slices.ContainsFunc(s.Columns, func(name string) bool {
-		c := results.ColumnOf(name)
-		return c.Has(need) || c.Group == need
-	})
+	return len(s.Faults) == 0 || settings.HasClients(s) || slices.ContainsFunc(s.Faults, isRolling)
 }
 
 // needsProbes reports whether a cell needs writes, and has no clients that write. A declared program always needs them, because

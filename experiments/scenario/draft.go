@@ -20,6 +20,8 @@ type draft struct {
 
 	variableKeys
 	overridden []overridden // by the key timeouts
+
+	partsSessions bool // a default has moved the writers away from their readers
 }
 
 func newDraft(tree *node, s *run.System, program *declared.Program, w run.World) *draft {

@@ -152,6 +152,10 @@ func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, path strin
 		scenarioHasReads: x.hasReads, forwardsReads: forwardsReads(dr.facts)}
 	v.resolveLinks(x.f)
 	dr.complete(d)
+	if dr.partsSessions && slices.Contains(dr.Columns, "own_write_missed") {
+		v.fail("columns", `own_write_missed depends on where clients write; use attach = "any" in [writers] to keep each client `+
+			`at one server, or "leader"`)
+	}
 	cell.Settings, v.s = dr.Settings, &cell.Settings
 	cell.Trials = x.trialCount(e, cell)
 	cell.Settings.Params = d.decodeParams(tree, s.Name)

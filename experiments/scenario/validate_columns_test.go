@@ -90,14 +90,12 @@ func isSilent(row *results.Trial, name string) bool {
 }
 
 // wantSameValues compares a trial with the one that it becomes if a column is listed.
-func wantSameValues(t *testing.T, listed string, before, after *results.Trial, isLonger bool) {
+func wantSameValues(t *testing.T, listed string, before, after *results.Trial) {
 	t.Helper()
 	for _, c := range measures {
 		switch {
 		case before.State(c.Name).Reason != "", before.Value(c.Name) == after.Value(c.Name):
 		case c.Name == "outcome", c.Name == "states": // they also describe the listed column
-		case isLonger && c.Window: // the column has brought a default of observe
-		case listed == "own_write_missed": // it keeps each writer with its reader
 		case isOfSplitBrain(listed) && c.Family == column.Outage: // its write can delay that of a probe
 		default:
 			t.Errorf("%s changes %s of %s from %v to %v", listed, c.Name, before.System, before.Value(c.Name), after.Value(c.Name))
@@ -120,7 +118,8 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 		restart + "observe = '1500ms'\nrequest = [{at = '900ms', write = 1, to = 'leader'}]\n"}
 	others := []string{"observe = '0s'\ncluster.leader = 'node:2'\n", "observe = '0s'\n" + probes, "observe = '1s'\n" + probes,
 		restart + silent, isolate + probes, restart + silent + "raft.prevote = true\n",
-		clients + "reads = 1}\n", clients + "reads = 0.5, attach = 'leader'}\n", "cluster.spare = 1\n" + clients + "reads = 0.5}\n",
+		clients + "reads = 1}\n", clients + "reads = 0.5, attach = 'leader'}\n", clients + "reads = 0.5, attach = 'any'}\n",
+		"cluster.spare = 1\n" + clients + "reads = 0.5}\n",
 		restart + clients + "reads = 0}\n", restart + probes + clients + "reads = 0.5}\n",
 		"observe = '1100ms'\nworkload = {clients = 2, rate = 2000, reads = 0.5}\n", // enough for a 99th percentile
 		"cluster.spare = 1\ncluster.snapshot_entries = 5\nfault = [{at = '1s', kind = 'add', target = 'node:4'}]\n" + probes,
@@ -150,8 +149,7 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 					}
 				}
 				s := accepted(ways[0])
-				isLonger := s != nil && s.Cells[0].Settings.Observe != plain.Cells[0].Settings.Observe
-				if s != nil && !isLonger { // it would affect the others
+				if s != nil {
 					together = append(together, c.Name)
 				}
 				if n >= len(usual) {
@@ -169,7 +167,7 @@ func TestASimulatedColumnIsEmptyExactlyIfItLacksANeed(t *testing.T) {
 				after := firstTrials(t, s)
 				wantValue(ways[0], after)
 				for i := range after {
-					wantSameValues(t, c.Name, &before[i], &after[i], isLonger)
+					wantSameValues(t, c.Name, &before[i], &after[i])
 				}
 			}
 

@@ -32,7 +32,7 @@ type Side struct {
 	N        int    `json:"n"` // number of trials, including censored trials
 	Censored int    `json:"censored,omitempty"`
 	Kept     int    `json:"kept,omitempty"` // disturbed trials that were accepted; see LiveRun.Kept
-	Probed   bool   `json:"probed"`         // the trials had probing clients; always true for a live cell with probes
+	Probed   bool   `json:"probed"`         // probes wrote from the warm-up on
 	Median   Number `json:"median_ms"`
 	Warning  string `json:"warning,omitempty"` // as in Summary
 

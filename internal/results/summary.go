@@ -24,7 +24,7 @@ type Summary struct {
 	System   string    `csv:"system" json:"system"`
 	Swept    []Setting `csv:"*" json:"swept,omitempty" doc:"one column per swept key"`
 	Measure  string    `csv:"measure" json:"measure" doc:"a column of the trials files; the next columns have its unit"`
-	N        int       `csv:"n" json:"n" doc:"number of trials, including censored ones. If a simulated cell ran both with and without probes, the runs without them are used, except for columns that need probes"`
+	N        int       `csv:"n" json:"n" doc:"number of trials, including censored ones"`
 	Censored int       `csv:"censored" json:"censored" doc:"trials that ended before the measure did, so that only a bound is known"`
 	Median   Number    `csv:"median" json:"median" doc:"empty if the censored trials can change it, like the next columns"`
 	Low      Number    `csv:"median_low" json:"median_low" doc:"lower end of its 95% interval from order statistics; empty below 6 trials, or if the end is open"`

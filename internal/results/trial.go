@@ -88,7 +88,7 @@ type Trial struct {
 	Trial          int       `csv:"trial" is:"key" doc:"trial number, starting at 0; the same number has the same seed in every system"`
 	Seed           uint64    `csv:"seed" is:"key" doc:"seed of the run; seed and trial determine a simulated trial"`
 	Outcome        Outcome   `csv:"outcome" is:"observed" doc:"ok: the trial ended normally, even if the leader stayed. censored: the trial reached its limit before a measurement was complete, or a membership change had no result. violated: an invariant was violated, or a conversation differed from its text. failed: the machine failed, not the system; the row has no measurements."`
-	Probed         bool      `csv:"probed" is:"key" doc:"true if the trial had probes."`
+	Probed         bool      `csv:"probed" is:"key" doc:"true if probes wrote from the warm-up on, and so could change the election. The default probes begin with the fault."`
 	DetectMS       Number    `csv:"detect_ms" unit:"ms" family:"election" needs:"detection" summary:"2" label:"detect" doc:"time from the fault until the first voter other than the old leader looks for a new one: (pre-)candidate in Raft, LOOKING in Zab"`
 	VoteMS         Number    `csv:"vote_ms" unit:"ms" is:"elects" family:"election" needs:"detection" summary:"3" label:"vote" doc:"time from then until the new leader has won the election, including earlier rounds"`
 	ActivateMS     Number    `csv:"activate_ms" unit:"ms" family:"election" needs:"detection" summary:"4" label:"activate" doc:"time from then until the winner can commit new writes"`

@@ -203,6 +203,9 @@ type Probe struct {
 	Timeline   Duration `toml:"timeline" json:",omitzero" least:"1ms" example:"\"50ms\"" doc:"resolution of timeline-MODE-SYSTEM.csv, which shows each server's leader and writes in trial 0, and in the trials that [figures choose](../figures.md#timelines). Default: no such file."`
 }
 
+// WritesEarly reports whether probes write before the first fault, and so can change its election.
+func (p *Probe) WritesEarly() bool { return p.Interval > 0 && p.From != FromFault }
+
 // Workload configures the clients that read and write. There is no workload if Clients is 0.
 type Workload struct {
 	Clients    int      `toml:"clients" least:"1" most:"10000" example:"10" doc:"number of clients; each has one session for reads and one for writes; default: 10"`

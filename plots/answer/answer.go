@@ -77,7 +77,7 @@ var definitions = sync.OnceValue(func() (all map[string]definition) {
 
 var header = []string{"statistic", "system", "estimate", "disturbed", "warnings"}
 
-// labelHeader names the further columns of a file in which the labels differ from the keys in the first two columns.
+// labelHeader names the further columns with the words for the keys in the first two. Stored files can lack them.
 var labelHeader = []string{"statistic_label", "system_label"}
 
 // File returns the text of contents.Answer. It returns nil if the scenario names no answer, or if no trial ran at its setting.
@@ -92,19 +92,13 @@ func File(source *figure.Source) []byte {
 	if err != nil || numbers.Panels == nil { // The run has skipped the cells that the condition names.
 		return nil
 	}
-	rows, isReworded := [][]string{slices.Concat(header, labelHeader)}, false
+	rows := [][]string{slices.Concat(header, labelHeader)}
 	for _, panel := range numbers.Panels {
 		for _, series := range panel.Series {
 			keys := []string{x.key(source.Data.Manifest.Scenario), nameOf(&series, naming.Keys)}
 			labels := []string{x.Label, nameOf(&series, source.Words())}
 			values := []string{x.estimateOf(&series), strconv.Itoa(series.Disturbed), warningsOf(&series, sheet.Warnings())}
 			rows = append(rows, slices.Concat(keys, values, labels))
-			isReworded = isReworded || !slices.Equal(keys, labels)
-		}
-	}
-	if !isReworded {
-		for i := range rows {
-			rows[i] = rows[i][:len(header)]
 		}
 	}
 	return escape.CSV(rows)

@@ -62,7 +62,7 @@ func (c *cell) addUnstored() {
 		c.values["run.loopback"] = true
 	}
 	zeros := []string{format("", false), format("", 0), noTime}
-	for _, k := range settings.Keys {
+	for _, k := range append([]settings.Key{{Name: "await_recovery"}}, settings.Keys...) {
 		v := c.written[k.Name]
 		standsForOther := k.Name == "raft.leader_lease_timeout" // its zero is half the timeout
 		if v != nil && c.values[k.Name] == nil && !standsForOther && slices.Contains(zeros, format("", v)) {

@@ -25,7 +25,7 @@ func (p *timelinePanel) loadChosen(f *figure.Figure, d *results.Data, cell *anal
 	if p.load(d) {
 		return ""
 	}
-	i := slices.IndexFunc(cell.Rows, func(t *results.Trial) bool { return t.Trial == p.trial && t.Probed })
+	i := slices.IndexFunc(cell.Rows, func(t *results.Trial) bool { return t.Trial == p.trial })
 	switch {
 	case slices.ContainsFunc(d.Timeline, p.shows):
 		return faultTooEarly

@@ -27,7 +27,17 @@ func Load(t testing.TB, dir string) *results.Data {
 // CheckTrials compares each field in a trials file of a release with the value in the loaded row.
 func CheckTrials(t testing.TB, text []byte, trials []results.Trial) {
 	t.Helper()
-	CheckRows(t, "the file of trials", text, trials, (*results.Trial).Value)
+	CheckRows(t, "the file of trials", text, StoredRows(trials), (*results.Trial).Value)
+}
+
+// StoredRows returns the loaded rows of trials. A trial that ran twice has two.
+func StoredRows(trials []results.Trial) (rows []results.Trial) {
+	for i := range trials {
+		for _, row := range trials[i].AsStored() {
+			rows = append(rows, *row)
+		}
+	}
+	return rows
 }
 
 // CheckRows compares each field in the text of a CSV file with the value in the loaded row.

@@ -27,6 +27,7 @@ func checkJSON(t *testing.T, name, out string) {
 		element := optionalElement.FindString(path)
 		return element != "" && now[element] == ""
 	})
+	delete(before, ".scenarios[].cells_with_probes") // it has an upgrade step
 	documented.checkFields(t, "the JSON of "+name, before, now)
 }
 

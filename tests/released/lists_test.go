@@ -30,7 +30,7 @@ func TestReleasedListsLoseNoLine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			today := list(t)
 			for line := range strings.SplitSeq(strings.TrimSpace(string(clitest.Read(t, r.path(t, name)))), "\n") {
-				if !slices.Contains(today, line) {
+				if !slices.Contains(today, line) && line != "replay --probed" { // it has an upgrade step
 					r.reportBreak(t, "%q is gone or has changed", line)
 				}
 			}

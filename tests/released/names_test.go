@@ -144,7 +144,7 @@ func TestReleasedFiguresKeepTheirHeadings(t *testing.T) {
 }
 
 // optionalHeading matches the columns that a figure has only if some value needs them. A new run can end that need.
-var optionalHeading = regexp.MustCompile(`(: |, )(disturbed trials \(!\)|at.least|at.most|left.out|open.ends)$`)
+var optionalHeading = regexp.MustCompile(`(: |, )(disturbed trials \(!\)|at.least|at.most|left.out|none.in|open.ends)$`)
 
 // figureHeadings returns the headings of all figures in a results directory, as "FILE: HEADING".
 func figureHeadings(t *testing.T, dir string) map[string]bool {

@@ -121,7 +121,7 @@ var releases = []release{
 		files:      89,
 		unchanged:  []string{"unmeasured"},
 		folders:    4,
-		traced:     []string{"unmeasured.toml", "--from", "1s"},
+		traced:     []string{"unmeasured.toml", "--from", "1s", "--set", "columns=[]"},
 		shards:     true,
 		lists:      4,
 		redrawn:    []string{"results/unmeasured/figures/medians.csv"},
@@ -200,3 +200,11 @@ var releases = []release{
 
 // formerTimeout is the upgrade guide's key for scenarios whose faults are too short for today's default timeout.
 const formerTimeout = "raft.election_timeout=150ms-300ms"
+
+// upgraded adds the upgrade guide's flag to a command, if the release has scenarios that name a column which no cell measures.
+func (r release) upgraded(args ...string) []string {
+	if len(r.unmeasured) > 0 {
+		return append(args, "--mode", "sim")
+	}
+	return args
+}

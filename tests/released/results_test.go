@@ -112,8 +112,8 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
-	got := len(d.Trials) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) + len(d.Latencies) + len(d.Replaced) +
-		len(d.Episodes)
+	got := len(clitest.StoredRows(d.Trials)) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) +
+		len(d.Latencies) + len(d.Replaced) + len(d.Episodes)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}
@@ -274,7 +274,7 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 		if _, err := os.Stat(scenario); err != nil {
 			scenario = oldest.path(t, "scenarios/interrupted.toml")
 		}
-		r.mustStillRun(t, "run", scenario, "--out", dir)
+		r.mustStillRun(t, r.upgraded("run", scenario, "--out", dir)...)
 		d := clitest.Load(t, filepath.Join(dir, "interrupted"))
 		if len(d.Trials) != 200 || d.Manifest.Interrupted {
 			r.reportBreak(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)

@@ -53,7 +53,7 @@ func TestReleasedReplacedAttemptsStay(t *testing.T) {
 		dir := r.copyFolder(t, "results")
 		r.mustStillRun(t, "run", r.path(t, "scenarios/live.toml"), "--keep-live", "--force", "--out", dir,
 			"--set", "conditions=given", "--set", "raft.heartbeats=2", // the upgrade guide's keys for the former defaults
-			"--set", "timeouts=given", "--set", "raft.election_timeout=150ms-300ms", "--set", "zab.tick=2s")
+			"--set", "timeouts=given", "--set", "raft.election_timeout=150ms-300ms", "--set", "zab.tick=2s", "--set", "probe.interval=0s")
 		after := clitest.Load(t, filepath.Join(dir, "live"))
 		if fmt.Sprint(after.Replaced) != fmt.Sprint(before.Replaced) || len(after.Trials) != len(before.Trials) {
 			r.reportBreak(t, "run --keep-live leaves %d trials and %d replaced attempts, want the stored %d and %d, unchanged",
@@ -195,7 +195,7 @@ func TestReleasedUnmeasuredColumnsAreListed(t *testing.T) {
 	need.Slow(t)
 	eachReleaseWith(t, func(r release) bool { return len(r.unmeasured) > 0 }, func(t *testing.T, r release) {
 		out := t.TempDir()
-		r.mustStillRun(t, "run", r.path(t, "scenarios/unmeasured.toml"), "--out", out)
+		r.mustStillRun(t, r.upgraded("run", r.path(t, "scenarios/unmeasured.toml"), "--out", out)...)
 		for _, dir := range []string{r.path(t, "results/unmeasured"), filepath.Join(out, "unmeasured")} {
 			if got := clitest.Load(t, dir).Manifest.Unmeasured; !slices.Equal(got, r.unmeasured) {
 				r.reportBreak(t, "%s lists the unmeasured columns %q, want %q", dir, got, r.unmeasured)

@@ -20,7 +20,7 @@ func TestReleasedScenariosLoad(t *testing.T) {
 		if len(paths) == 0 {
 			t.Fatal("the archive has no scenarios")
 		}
-		r.mustStillRun(t, append([]string{"check"}, paths...)...)
+		r.mustStillRun(t, append(r.upgraded("check"), paths...)...)
 	})
 }
 

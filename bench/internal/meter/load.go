@@ -360,7 +360,7 @@ func reportReads(row *Row, r *operationStats, all *check.Reads) {
 // reportPaths fills the mean number of hops and of messages per read and per write.
 func (m *Load) reportPaths(row *Row) {
 	s, ok := m.view.(messageCounter)
-	if !ok || row.Probed { // the counts would include the messages that probes cause
+	if !ok || m.trial.ProbeInterval > 0 { // the counts would include the messages that probes cause
 		return
 	}
 	var caused [2]uint64

@@ -67,7 +67,7 @@ func (m *Load) OnWriteMessage(kind uint8, size int) { m.ofWrites.add(kind, size)
 // reportWriteTraffic fills the columns on the messages of a write.
 func (m *Load) reportWriteTraffic(row *Row) {
 	switch {
-	case !m.trial.ShowsWriteMessages || row.Probed || m.byKind[writing].answered() == 0:
+	case !m.trial.ShowsWriteMessages || m.trial.ProbeInterval > 0 || m.byKind[writing].answered() == 0:
 	case m.sharesMessages():
 		lacks(row, states.SharedMessages, WriteTrafficColumns...)
 	default:

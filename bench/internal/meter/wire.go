@@ -42,7 +42,7 @@ func (m *Load) reportWire(row *Row) {
 	readsMaySend := m.ended[reading] > 0 && m.cfg.Mode != protocols.ReadLocal
 	switch {
 	case m.trial.Packets == nil || m.ackedWrites == 0:
-	case readsMaySend || row.Probed:
+	case readsMaySend || m.trial.ProbeInterval > 0:
 		lacks(row, states.SharedMessages, "write_wire_packets", "write_wire_bytes")
 	default:
 		all := m.trial.Packets.Between(m.start(), m.to, traffic.AnyPort)

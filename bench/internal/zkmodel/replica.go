@@ -34,6 +34,8 @@ type Replica struct {
 
 	dialed bool                            // the learner has dialed since the election
 	hello  protocols.Envelope[zab.Message] // FOLLOWERINFO or OBSERVERINFO that waits for the handshake, or zero
+
+	isShielded bool // see ShieldElections
 }
 
 // A task is work that is finished at a later time.
@@ -225,10 +227,12 @@ func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode
 	r.end(now, out)
 }
 
-// refusesClients includes a server that looks for a leader. Zab would refuse too, but that call would draw a cost, so clients
-// would change the random numbers of the election.
+// ShieldElections keeps requests from Zab while the server looks for a leader. Zab refuses them too, but each call draws a
+// cost, so clients would change the random numbers of the election.
+func (r *Replica) ShieldElections() { r.isShielded = true }
+
 func (r *Replica) refusesClients(now Time) bool {
-	return now < r.sessionsAt || r.isFlushing() || r.status.Role == protocols.Candidate
+	return now < r.sessionsAt || r.isFlushing() || r.isShielded && r.status.Role == protocols.Candidate
 }
 
 func (r *Replica) refuse(id protocols.RequestID, out *Output) {

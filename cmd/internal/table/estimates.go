@@ -180,6 +180,8 @@ func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
 		return fewReads
 	case x.column() == "settled" && x.isUsual && inAll(analysis.EndsWithoutMajority):
 		return noRecovery
+	case x.column() == column.Outage && x.isUsual && inAll(func(t *results.Trial) bool { return t.LeaderStayed == 1 }):
+		return noElection // its value is then a write stall
 	case v != nil && v.Bounds == nil:
 	case v != nil && (family == column.Election || family == column.Outage) && inAll(analysis.EndsWithoutMajority):
 		return noRecovery

@@ -46,9 +46,9 @@ func PrintLiveVsSim(out io.Writer, all []results.Comparison) {
 	if slices.ContainsFunc(all, func(c results.Comparison) bool {
 		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
 	}) {
-		terminal.PrintWrapped(out, "Both sides ran with probe clients.")
+		terminal.PrintWrapped(out, "On both sides, probe clients wrote from the warm-up on.")
 	} else {
-		terminal.PrintWrapped(out, "Neither side ran with probe clients. Any [workload] clients ran on both sides.")
+		terminal.PrintWrapped(out, "No probe client wrote before a fault. Any [workload] clients ran on both sides.")
 	}
 	var pairs []string
 	for _, c := range all {
