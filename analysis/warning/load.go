@@ -49,12 +49,14 @@ func longerTimeout(g groups) string {
 	ms := g.most(func(c *cell) float64 { return float64(max(time.Duration(c.Workload.Timeout), c.idleLatency())) / 1e6 })
 	timeout := time.Duration(math.Ceil(5*ms)) * time.Millisecond
 	advice := fmt.Sprintf(`Set workload.timeout = "%v"`, timeout)
-	limit := time.Duration(g.most(func(c *cell) float64 {
+	all := g.first().scenario.cells // the key also reaches the cells without this warning
+	var limit time.Duration
+	for _, c := range all {
 		advised := *c.Settings
 		advised.Workload.Timeout = settings.Duration(timeout)
-		return float64(settings.TimeNeeded(&advised, c.Protocol()))
-	}))
-	if slices.ContainsFunc(g.all(), func(c *cell) bool { return time.Duration(c.Limit) < limit }) {
+		limit = max(limit, settings.TimeNeeded(&advised, c.Protocol()))
+	}
+	if slices.ContainsFunc(all, func(c *cell) bool { return time.Duration(c.Limit) < limit }) {
 		advice += fmt.Sprintf(` and limit = "%v"`, limit)
 	}
 	return advice

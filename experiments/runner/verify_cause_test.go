@@ -18,7 +18,7 @@ func TestOnlyAffectedOldResultsBlameVersion2(t *testing.T) {
 		{18, "uniform(4ms, 6ms)", "uniform(2s, 3s)", "the simulation model was corrected"},
 		{19, "5ms", "2s", "the simulation model was corrected"},
 	} {
-		text := "network.delay = '" + c.delay + "'\nfault = [{kind = 'crash', target = 'leader', at = '" + c.at + "'}]"
+		text := "network.delay = '" + c.delay + "'\nprobe.interval = '0s'\nfault = [{kind = 'crash', target = 'leader', at = '" + c.at + "'}]"
 		s, err := scenario.LoadText("x.toml", []byte(text), scenario.Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -266,8 +266,8 @@ func (c *comparison) checkDerived() error {
 		return err
 	}
 	newer := []string{"failed_prevotes", "survival_ms"}
-	if c.cell.Settings.Probe.Interval == 0 {
-		newer = append(newer, "outage_ms") // only probes measured it
+	if !c.cell.Settings.Probe.WritesEarly() {
+		newer = append(newer, "outage_ms") // only such probes measured it
 	}
 	isNewer := func(column results.Column) bool { return slices.Contains(newer, column.Name) }
 	for _, column := range slices.DeleteFunc(c.columns(), isNewer) {

@@ -25,9 +25,9 @@ func checkJSON(t *testing.T, name, out string) {
 	before, now := documentFields(t, stored), documentFields(t, []byte(out))
 	maps.DeleteFunc(before, func(path, _ string) bool {
 		element := optionalElement.FindString(path)
-		return element != "" && now[element] == ""
+		hasUpgradeStep := strings.HasPrefix(path, ".scenarios[].cells_with_probes")
+		return hasUpgradeStep || element != "" && now[element] == ""
 	})
-	delete(before, ".scenarios[].cells_with_probes") // it has an upgrade step
 	documented.checkFields(t, "the JSON of "+name, before, now)
 }
 

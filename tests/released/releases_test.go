@@ -121,7 +121,7 @@ var releases = []release{
 		files:      89,
 		unchanged:  []string{"unmeasured"},
 		folders:    4,
-		traced:     []string{"unmeasured.toml", "--from", "1s", "--set", "columns=[]"},
+		traced:     []string{"unmeasured.toml", "--from", "1s", "--set", `columns=["winner_votes"]`},
 		shards:     true,
 		lists:      4,
 		redrawn:    []string{"results/unmeasured/figures/medians.csv"},
