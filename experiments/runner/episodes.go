@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftzab/internal/episode"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -13,7 +14,7 @@ const episodeBytes = 90_000
 
 // chooseEpisodes returns the episodes that a cell stores. For each quantity, these are the longest and the median one, and as
 // far as there is room, the next longest and the quartiles. A merge or a later run chooses among them again, so its longest
-// episode is still exact, and its median one is near.
+// episode is still exact, and its median one is near. Without new trials, it keeps them all.
 func chooseEpisodes(all []results.Episode) (chosen []results.Episode) {
 	slices.SortFunc(all, func(a, b results.Episode) int {
 		return cmp.Or(cmp.Compare(b.Length, a.Length), cmp.Compare(a.Trial, b.Trial))
@@ -26,10 +27,10 @@ func chooseEpisodes(all []results.Episode) (chosen []results.Episode) {
 	for turn := range 6 {
 		for _, q := range episode.Quantities {
 			last := len(ranked[q]) - 1
-			ranks := []int{0, last / 2, 1, last / 4, 3 * last / 4, 2}
-			if ranks[turn] > last || slices.Contains(ranks[:turn], ranks[turn]) {
+			if turn > last {
 				continue
 			}
+			ranks := lists.AppendNew([]int{}, 0, last/2, min(1, last), last/4, 3*last/4, 2, 3, 4, 5)
 			e := ranked[q][ranks[turn]]
 			if size := e.Size(); size <= room {
 				chosen, room = append(chosen, e), room-size

@@ -24,3 +24,14 @@ func TestACellKeepsItsWorstAndMedianEpisodesWithin100KB(t *testing.T) {
 		t.Errorf("of episodes with 14 KB it keeps the trials %v, want %v", trials, want)
 	}
 }
+
+func TestALaterRunKeepsAllStoredEpisodes(t *testing.T) {
+	var all []results.Episode
+	for trial := range 40 {
+		all = append(all, results.Episode{Trial: trial, Quantity: "election", Length: results.Number(trial)})
+		stored := chooseEpisodes(all)
+		if kept := chooseEpisodes(stored); len(kept) != len(stored) {
+			t.Errorf("of %d trials, %d episodes are stored, and %d kept", len(all), len(stored), len(kept))
+		}
+	}
+}
