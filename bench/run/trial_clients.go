@@ -55,23 +55,20 @@ func (h *trialHandler) probesConnect(now Time) bool {
 // isProbeFutile reports whether no server could accept a write that is sent now.
 func (h *trialHandler) isProbeFutile() bool {
 	return h.skipsProbes && !slices.ContainsFunc(h.members().Voters, func(id NodeID) bool {
-		if h.isDead(id) {
-			return false
-		}
 		status, up := h.sys.Status(id)
+		if !up {
+			return !h.schedule.State.IsDown(id)
+		}
 		hasDeadLeader := status.Role == protocols.Follower && status.Leader != protocols.None && h.isDead(status.Leader)
 		looks := status.Role == protocols.Candidate && h.config.Protocol == "zab" // its leader must first synchronize
-		return !up || !hasDeadLeader && !looks
+		return !hasDeadLeader && !looks
 	})
 }
 
 // isDead reports whether a fault has stopped a server. One with a failing disk runs until it gets a write.
 func (h *trialHandler) isDead(id NodeID) bool {
-	if !h.schedule.State.IsDown(id) {
-		return false
-	}
 	_, runs := h.sys.Status(id)
-	return !runs
+	return !runs && h.schedule.State.IsDown(id)
 }
 
 // maySkipProbes reports whether a simulated probe reaches its server before any election could end.
