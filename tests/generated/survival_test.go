@@ -135,7 +135,7 @@ func TestAWorkloadMeasuresTheFailover(t *testing.T) {
 			}
 		}
 		if err != nil {
-			t.Errorf("%v: %v", &cell, err)
+			t.Errorf("the failover of %v: %v", &cell, err)
 		}
 		if row.SurvivalMS > 0 {
 			survivors++
