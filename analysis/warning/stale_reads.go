@@ -1,7 +1,6 @@
 package warning
 
 import (
-	"raftzab/internal/column/states"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
@@ -24,11 +23,6 @@ var unreadServers = &kind{
 }
 
 func hasUnreadServer(t *results.Trial) bool { return t.UnreadServers != "" }
-
-func endsBehind(t *results.Trial) bool {
-	_, reason := states.Find(t.States, "t_max_ms")
-	return reason == states.Unfinished
-}
 
 var brokenLease = &kind{
 	name:    "broken-lease",
