@@ -43,7 +43,7 @@ func replayCommand() *cobra.Command {
 		Example: `  raftzab replay election-latency --system zab --case crash --trial 12
   raftzab replay results/my --trial worst --from 3s --to 3.5s
   raftzab replay election-latency --system raft,zab --case crash --trial 12 \
-      --trace html --out crash.html
+      --set probe.interval=0s --trace html --out crash.html
   raftzab replay election-latency --case crash --trace json --from 3s --to 3.5s
   raftzab replay --swarm 4711 --system raft
   raftzab replay --swarm 4711 --system zab --trace perfetto --out swarm.json`,

@@ -45,16 +45,19 @@ func (r *Report) Replay(files string) error {
 			return nil
 		}
 	}
+	const noProbes = "probe.interval=0s" // they leave the election alone, and their messages would hide it
 	for _, shows := range []struct{ of, title, says string }{
 		{"crash", "An election after a crash", "The leader's process dies and its connections close. Our Zab's followers react to this, but our Raft's do not."},
 		{"power-off", "An election after a silent failure", "The leader's machine stops, and its connections stay open. Both protocols wait for a timeout."},
 	} {
 		e := Election{Title: shows.title, Says: shows.says}
-		scenarios, err := scenario.Load([]string{path}, scenario.Options{Systems: []string{"raft", "zab"}, Mode: string(run.Sim), Case: shows.of})
+		scenarios, err := scenario.Load([]string{path}, scenario.Options{Systems: []string{"raft", "zab"}, Mode: string(run.Sim),
+			Case: shows.of, Set: []string{noProbes}})
 		if err != nil {
 			return err
 		}
-		e.Command = fmt.Sprintf("raftzab replay election-latency --system raft,zab --case %s --trial %d --trace html --out election.html", shows.of, shownTrial)
+		e.Command = fmt.Sprintf("raftzab replay election-latency --system raft,zab --case %s --trial %d --set %s --trace html --out election.html",
+			shows.of, shownTrial, noProbes)
 		var titles []string
 		var traces []*trace.Trace
 		var from, to trace.Time

@@ -139,6 +139,6 @@ func withSign(label string, s *figure.Series) string {
 // drawSigns draws the signs of a point beside its marker.
 func drawSigns(c draw.Canvas, signs string, at vg.Point) {
 	if signs != "" && isInside(c, at) {
-		c.FillText(rowStyle, at.Add(vg.Point{X: 3, Y: 3}), signs)
+		c.FillText(rowStyle, vg.Point{X: min(at.X+3, c.Max.X-rowStyle.Width(signs)), Y: at.Y + 3}, signs)
 	}
 }

@@ -24,7 +24,7 @@ func electionTraces(t *testing.T) (titles []string, traces []*trace.Trace) {
 	t.Helper()
 	for _, system := range []string{"raft", "zab"} {
 		scenarios, err := experiments.Load([]string{filepath.FromSlash("../../experiments/election-latency.toml")},
-			experiments.Options{Systems: []string{system}, Mode: "sim", Case: "crash"})
+			experiments.Options{Systems: []string{system}, Mode: "sim", Case: "crash", Set: []string{"probe.interval=0s"}})
 		if err != nil {
 			t.Fatal(err)
 		}
