@@ -56,8 +56,8 @@ func (r *Report) Replay(files string) error {
 		if err != nil {
 			return err
 		}
-		e.Command = fmt.Sprintf("raftzab replay election-latency --system raft,zab --case %s --trial %d --set %s --trace html --out election.html",
-			shows.of, shownTrial, noProbes)
+		e.Command = fmt.Sprintf("raftzab replay election-latency --system raft,zab --case %s --trial %d "+
+			"--set %s --trace html --out election.html", shows.of, shownTrial, noProbes)
 		var titles []string
 		var traces []*trace.Trace
 		var from, to trace.Time
