@@ -227,7 +227,7 @@ live: setup ## run the full live tests: kills, slow disks and switch accuracy; n
 # These packages coordinate goroutines, and have short tests. The named tests of the command cover the other such code:
 # the parallel trials, the swarms, and a live failover of each system.
 CONCURRENT := ./bench/live ./bench/live/clock ./bench/live/guest ./bench/live/host ./bench/live/lan ./bench/load \
-	./bench/baseline/hashicorpnode ./experiments/nemesis ./bench/internal/adapter ./internal/machine/limit ./bench/internal/pool
+	./bench/baseline/hashicorpnode ./experiments/nemesis ./bench/live/adapter ./internal/machine/limit ./bench/internal/pool
 CONCURRENT_TESTS := CtrlCKeepsTheTrialsThatHadEnded|SwarmRunsEachSeedOfEachSystem|SwarmKeepsTheEvidenceOfAViolation|LiveSystemsReplaceTheirLeader|LiveClustersRunSideBySide|OneFailedClusterDoesNotEndItsCell
 
 test-race:

@@ -11,6 +11,7 @@
 //
 //	confidence  the methods of the 95 % intervals
 //	estimate    from computed or stored statistics to the one type that all outputs print
+//	summary     the medians of all cells, which results store in summary.csv.gz
 //	warning     the list of reasons to doubt a number, with the table of corrections
 //	difference  whether two values differ, and why one can mislead
 //	expression  the tree of an expression; verdict evaluates expressions and rules, and theory has their formulas

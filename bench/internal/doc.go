@@ -16,8 +16,5 @@
 // Live runs:
 //
 //	pool      when clusters start, how many run side by side, and which trials run on them
-//	adapter   the clients of declared programs, one file for each protocol
-//	stock     clients that use the usual Go library of ZooKeeper or etcd
-//	slowdisk  delays for the syncs of unmodified servers
 //	znode     how keys are stored in ZooKeeper, and a snapshot with many keys
 package internal

@@ -22,4 +22,13 @@
 //     sorted is passed on at once and counted; see Observed.
 //
 // Status returns the state as of the last event passed to Observe.
+//
+// The packages in this directory are the other parts of a live run:
+//
+//	host, wal, wire  the process of a node, its log, and its messages
+//	guest, adapter   other products' servers as nodes; the clients of declared programs, one file for each protocol
+//	stock            clients that use the standard Go library of ZooKeeper or etcd
+//	lan              the network; relay and socks provide it without privileges
+//	slowdisk         delays for the syncs of unmodified servers
+//	clock            the clock that all processes share
 package live

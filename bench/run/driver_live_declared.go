@@ -12,9 +12,9 @@ import (
 	"slices"
 	"time"
 
-	"raftzab/bench/internal/adapter"
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
+	"raftzab/bench/live/adapter"
 	"raftzab/internal/catalog"
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/fault"

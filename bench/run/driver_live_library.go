@@ -7,7 +7,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/internal/meter"
-	"raftzab/bench/internal/stock"
+	"raftzab/bench/live/stock"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftzab/bench/internal/meter"
-	"raftzab/bench/internal/stock"
+	"raftzab/bench/live/stock"
 	"raftzab/internal/settings"
 )
 

@@ -14,9 +14,9 @@ import (
 	"slices"
 	"syscall"
 
-	"raftzab/bench/internal/adapter"
 	"raftzab/bench/internal/pool"
 	"raftzab/bench/live"
+	"raftzab/bench/live/adapter"
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/internal/catalog"

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftzab/bench/internal/adapter"
+	"raftzab/bench/live/adapter"
 	"raftzab/bench/safety"
 	"raftzab/internal/machine/limit"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/baseline/etcdraft"
-	"raftzab/bench/internal/stock"
+	"raftzab/bench/live/stock"
 	"raftzab/internal/machine/proctree"
 	"raftzab/internal/settings"
 )

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"raftzab/bench/internal/pool"
-	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/lan"
+	"raftzab/bench/live/stock"
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
 )

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
 )
 

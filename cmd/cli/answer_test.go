@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"raftzab/analysis/verdict"
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/exit"
 	"raftzab/experiments/report"
 	"raftzab/internal/metric"
 	"raftzab/internal/testenv/need"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
 )
 

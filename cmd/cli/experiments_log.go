@@ -6,11 +6,11 @@ import (
 
 	"raftzab/analysis/headline"
 	"raftzab/bench/run"
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/runner"
 	"raftzab/internal/results"
 	"raftzab/internal/text/prose"
 	"raftzab/internal/text/terminal"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
 )
 

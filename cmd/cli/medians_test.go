@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"raftzab/analysis"
+	"raftzab/analysis/summary"
 	"raftzab/analysis/verdict"
 	"raftzab/experiments/report"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
 	"raftzab/plots/figure"
-	"raftzab/plots/summary"
 	"raftzab/tests/clitest"
 )
 

@@ -5,12 +5,12 @@ import (
 	"io/fs"
 
 	"raftzab/analysis"
+	"raftzab/analysis/summary"
 	"raftzab/analysis/warning"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/plots/marks"
-	"raftzab/plots/summary"
 )
 
 // A scenarioResult is the output of "run --json" for one scenario. All fields come from the scenario and its

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/analysis/summary"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
 	"raftzab/plots"
-	"raftzab/plots/summary"
 	"raftzab/tests/clitest"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/store"
-	"raftzab/plots/conclusion"
 )
 
 // Conclusion returns the summary that the page shows, and that ends the command experiments. It returns nil if the results

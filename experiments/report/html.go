@@ -12,10 +12,10 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
+	"raftzab/experiments/conclusion"
 	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/figure"
 )
 

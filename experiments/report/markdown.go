@@ -13,10 +13,10 @@ import (
 	"raftzab"
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/store"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/contents"
 	"raftzab/plots/figure"
 )

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"raftzab/analysis/headline"
+	"raftzab/experiments/conclusion"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
-	"raftzab/plots/conclusion"
 )
 
 func TestThePageOpensWithTheUsersAnswers(t *testing.T) {

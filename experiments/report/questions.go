@@ -8,9 +8,9 @@ import (
 	"raftzab"
 	"raftzab/analysis/headline"
 	"raftzab/analysis/outline"
+	"raftzab/experiments/conclusion"
 	"raftzab/internal/catalog"
 	"raftzab/internal/text/number"
-	"raftzab/plots/conclusion"
 )
 
 // A question is one of the three main questions at the top of the page.

@@ -19,6 +19,8 @@ import (
 	"raftzab"
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
+	"raftzab/analysis/summary"
+	"raftzab/experiments/conclusion"
 	"raftzab/experiments/store"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
@@ -28,10 +30,8 @@ import (
 	"raftzab/internal/text/textfile"
 	"raftzab/internal/text/tomltree"
 	"raftzab/plots/answer"
-	"raftzab/plots/conclusion"
 	"raftzab/plots/contents"
 	"raftzab/plots/figure"
-	"raftzab/plots/summary"
 )
 
 // A Report holds the contents of report.html and CLAIMS.md.

@@ -7,9 +7,9 @@ import (
 	"raftzab"
 	"raftzab/analysis/outline"
 	"raftzab/analysis/published"
+	"raftzab/experiments/conclusion"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
-	"raftzab/plots/conclusion"
 )
 
 // standing says how the results bear on the reference verdict of a claim. A built-in side rule cannot contradict it,

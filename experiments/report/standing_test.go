@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"raftzab/experiments/conclusion"
 	"raftzab/internal/results"
-	"raftzab/plots/conclusion"
 )
 
 func TestARunConfirmsOrContradictsTheReferenceVerdict(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/summary"
 	"raftzab/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/machine/parallel"
@@ -31,7 +32,6 @@ import (
 	"raftzab/plots/caption"
 	"raftzab/plots/contents"
 	"raftzab/plots/figure"
-	"raftzab/plots/summary"
 )
 
 // A Request specifies what to draw.

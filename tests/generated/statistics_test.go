@@ -9,10 +9,10 @@ import (
 	"sync"
 
 	"raftzab/analysis"
+	"raftzab/analysis/summary"
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
 	"raftzab/internal/results"
-	"raftzab/plots/summary"
 )
 
 // dataOf returns results with one cell.

@@ -15,8 +15,8 @@ import (
 	"go.uber.org/zap"
 
 	"raftzab/bench"
-	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/guest"
+	"raftzab/bench/live/stock"
 	"raftzab/internal/kv"
 	"raftzab/protocols"
 )

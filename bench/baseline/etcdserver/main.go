@@ -23,8 +23,8 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 
-	"raftzab/bench/internal/stock"
 	"raftzab/bench/live/guest"
+	"raftzab/bench/live/stock"
 	"raftzab/protocols"
 )
 

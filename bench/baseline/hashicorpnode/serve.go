@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/baseline/hashicorp"
-	"raftzab/bench/internal/socks"
 	"raftzab/bench/live/guest"
+	"raftzab/bench/live/socks"
 	"raftzab/bench/live/wire"
 	"raftzab/internal/catalog/effective"
 )

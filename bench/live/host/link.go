@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"raftzab/bench/internal/socks"
+	"raftzab/bench/live/socks"
 	"raftzab/bench/live/wire"
 	"raftzab/protocols"
 )

@@ -6,7 +6,7 @@ import (
 	"os/exec"
 	"sync"
 
-	"raftzab/bench/internal/slowdisk"
+	"raftzab/bench/live/slowdisk"
 	"raftzab/internal/fault"
 	"raftzab/internal/random"
 )

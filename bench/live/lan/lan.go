@@ -6,7 +6,7 @@
 // between the devices, and adds delay, loss, cuts and power failures (switch_linux.go). The programs
 // therefore run unmodified, with real retransmissions and timeouts. Loopback connects the processes directly
 // over the loopback interface, without network faults. A relay (NewRelay) also runs on loopback and needs no
-// privileges, but proxies the TCP connections over the same links as the switch; see bench/internal/relay.
+// privileges, but proxies the TCP connections over the same links as the switch; see bench/live/relay.
 //
 // A cut drops the packets that are sent while it lasts. Packets already in flight arrive, as in the
 // simulator. link.go decides everything else about a packet, including the order of arrival. A delay starts

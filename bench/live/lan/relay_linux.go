@@ -14,8 +14,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"raftzab/bench/internal/relay"
-	"raftzab/bench/internal/socks"
+	"raftzab/bench/live/relay"
+	"raftzab/bench/live/socks"
 	"raftzab/internal/catalog"
 	"raftzab/internal/fault"
 	"raftzab/internal/network"

@@ -1,5 +1,5 @@
 // Package declared describes a server program that a scenario declares in [[system]]. It checks and fills in
-// the templates, finds the program's files, and asks for its version. Package bench/internal/adapter runs it.
+// the templates, finds the program's files, and asks for its version. Package bench/live/adapter runs it.
 //
 // People share scenarios and results, so loading one must never run a command. Program.Launch and
 // Program.Allow are the only ways to a command that can run, and Launch fails unless Allow was called.

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"raftzab/bench/internal/socks"
+	"raftzab/bench/live/socks"
 	"raftzab/internal/model/tcp"
 )
 
