@@ -70,7 +70,7 @@ func (e Estimate) String() string {
 // Short is like String, for a crowded table. It gives a narrow and even interval by its longer side, as in "271 ±4%", and rounds that up.
 // A percentage keeps its brackets, because per cent of a percentage would be ambiguous.
 func (e Estimate) Short() string {
-	const widest, mostSkew = 50, 15 // per cent of the value
+	const widest = 50 // per cent of the value
 	t := e.Texts()
 	if !e.IsExact() || t.Brackets() == "" || e.HasOpenEnd() || e.Value == 0 {
 		return e.String()
@@ -78,10 +78,11 @@ func (e Estimate) Short() string {
 	r := e.Interval
 	above, below := 100*(r.High-e.Value)/math.Abs(e.Value), 100*(e.Value-r.Low)/math.Abs(e.Value)
 	side := max(above, below)
+	isLopsided := side > 1.5*min(above, below)+1 // the short form would suggest values far beyond the nearer end
 	switch {
 	case e.Unit == Percent && r.High-r.Low >= 3 && shareDecimals(e.Value, 100) == 0:
 		return e.WithDecimals(0).String()
-	case e.Unit == Percent || side > widest || math.Abs(above-below) > mostSkew:
+	case e.Unit == Percent || side > widest || isLopsided:
 		return e.String()
 	case e.Value > 0.9 && e.Value < 1: // one per cent can be all that an availability lacks
 		return t.Value + " ±" + roundWith(math.Ceil, side, 1) + Percent
