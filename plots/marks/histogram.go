@@ -15,8 +15,8 @@ import (
 	"raftzab/plots/figure"
 )
 
-// The series of a histogram lie over each other as transparent areas with an outline. Bars side by side would not span
-// their bins.
+// The series of a histogram lie over each other as outlines. Bars side by side would not span their bins, and the colours of
+// transparent areas would mix into one that no series has. So only a single series is filled.
 
 func (b *builder) histogram() bool {
 	p := b.chart
@@ -100,7 +100,7 @@ func (p *chart) reportUnbinned() {
 	p.reportHidden(limits, values)
 }
 
-// drawBins draws the series of a panel. Beside real data, simulated ones have only their outline.
+// drawBins draws the series of a panel. Beside simulated data, real ones have a wider outline.
 func (p *chart) drawBins(c draw.Canvas, all []figure.Series, bothModes bool, at transform) {
 	var curves []curve
 	for _, s := range all {
@@ -113,13 +113,13 @@ func (p *chart) drawBins(c draw.Canvas, all []figure.Series, bothModes bool, at 
 			for _, x := range bars {
 				left, right := at(x.Bin[0], leastOf(x.Values[0])), at(x.Bin[1], leastOf(x.Values[0]))
 				outline = append(outline, left, right)
-				if gap := min(0.3, (right.X-left.X)/10); !bothModes || s.Mode == "live" {
+				if gap := min(0.3, (right.X-left.X)/10); len(all) == 1 {
 					fillBox(c, color.NRGBA{ink.R, ink.G, ink.B, 0x50}, left.X+gap, right.X-gap, at(0, 0).Y, left.Y)
 				}
 			}
 			outlines = append(outlines, append(outline, at(bars[len(bars)-1].Bin[1], 0)))
 		}
-		style.line.Width = 0.9
+		style.line.Width = 1.2
 		if bothModes && s.Mode == "live" {
 			style.line = rangeLine(ink)
 		}
