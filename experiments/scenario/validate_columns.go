@@ -82,6 +82,9 @@ func (x *expansion) defaultColumns(cell *run.Cell) (names []string) {
 	if lacking(cell, column.Survival) == nil && !settings.OnlyKillsLeader(s) && !x.isBuiltIn() {
 		names = append(names, column.Survival)
 	}
+	if lacking(cell, column.StaleReads) == nil && !settings.IsSteady(s) && !x.isBuiltIn() {
+		names = append(names, column.StaleReads, column.OldestRead)
+	}
 	if len(s.Faults)+len(s.Cluster.Absent) > 0 && !x.isBuiltIn() {
 		names = append(names, column.NoMajority)
 	}

@@ -5,6 +5,9 @@ import "regexp"
 // StalenessWindow is the column that outputs use for the staleness of a healthy cluster.
 const StalenessWindow = "stale_time_ms"
 
+// StaleReads and OldestRead are the columns that outputs use for the staleness under a fault.
+const StaleReads, OldestRead = "stale_reads", "oldest_read_ms"
+
 // Survival is the column with the time for which the old leader still committed after a fault.
 const Survival = "survival_ms"
 

@@ -16,6 +16,13 @@ type Column struct {
 	Numeric         bool   // the field is a Number
 	Summary         int    // position in summaries, from 1; 0 if the column is not summarized
 
+	// Rank says how much the column matters, from 1. It is 0 if outputs show the column only on request.
+	Rank int
+
+	// Statistic is the expression by which all outputs summarize the column. It is empty for a text or an ID.
+	Statistic string
+	Heading   string // the same in words, if they do not follow from Label
+
 	// Group says which files have the column. All files have it if Group is empty. The groups are
 	// "columns" (the scenario names it), "probes", "observe", "workload", "phase", "changes", "live", "hosts", "declared",
 	// "counters", "types" and "added".
@@ -28,6 +35,7 @@ type Column struct {
 	Lasting  bool // the measurement can end after the new leader is active
 	Observed bool // the column describes no single election, so it suits trials that the key "observe" gives a fixed length
 	Window   bool // the column describes the whole time of a trial, so another limit or observe gives another value
+	Steady   bool // the healthy time around a fault dilutes the value, as it does a rate or a percentile
 	Added    bool // a stored file can lack the column; see Manifest.Added
 
 	column.Facts // its kind, range and family, and what a trial needs to measure it
@@ -47,15 +55,41 @@ var Columns = func() (all []Column) {
 			Observed: slices.Contains(is, "observed") || group == "observe" || group == "workload",
 			Window:   slices.Contains(is, "window") || group == "observe" || group == "workload" || group == "live" || group == "hosts",
 			Added:    slices.Contains(is, "added") || group == "added",
-			Facts:    column.Describe(f.Tag),
+			Steady:   slices.Contains(is, "steady"),
+			Heading:  f.Tag.Get("heading"), Statistic: f.Tag.Get("statistic"),
+			Facts: column.Describe(f.Tag),
 		}
 		c.Summary, _ = strconv.Atoi(f.Tag.Get("summary"))
+		c.Rank, _ = strconv.Atoi(f.Tag.Get("rank"))
+		if c.Statistic == "" && !c.HasNames() {
+			c.Statistic = "mean(" + c.Name + ")"
+		}
 		if c.Name != "*" {
 			all = append(all, c)
 		}
 	}
 	return all
 }()
+
+// Ranked lists the columns that outputs show without a request, the most important first.
+var Ranked = slices.SortedFunc(
+	slices.Values(slices.DeleteFunc(slices.Clone(Columns), func(c Column) bool { return c.Rank == 0 })),
+	func(a, b Column) int { return a.Rank - b.Rank })
+
+// HasNames reports whether the values of the column are texts or IDs, which have no mean.
+func (c Column) HasNames() bool {
+	return c.Name != "" && (!c.Numeric || c.Name == "leader" || c.Name == "cause")
+}
+
+// StatisticOf returns the expression by which outputs summarize a column of d. Results without a latencies file have only the
+// percentiles of each trial.
+func (d *Data) StatisticOf(name string) string {
+	text := ColumnOf(name).Statistic
+	if column.NamesRequests(text) && d.Trials != nil && d.Latencies == nil {
+		return "median(" + name + ")"
+	}
+	return text
+}
 
 // ColumnOf returns the column with a name. It returns the zero Column if there is none.
 func ColumnOf(name string) Column {

@@ -40,7 +40,7 @@ func describeCounter(name string) Column {
 	}
 	c := *family
 	words := strings.ReplaceAll(name[len(family.Name):], "_", " ")
-	c.Name = name
+	c.Name, c.Statistic = name, "mean("+name+")"
 	c.Label = strings.Replace(c.Label, "NAME", words, 1)
 	return c
 }

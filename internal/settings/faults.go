@@ -42,6 +42,14 @@ func OnlyLosesLeader(s *Settings) bool { return failsOnlyLeader(s) && s.Faults[0
 // IsUndisturbed reports whether the servers of a trial meet neither faults nor clients, apart from probes.
 func IsUndisturbed(s *Settings) bool { return len(s.Faults) == 0 && !HasClients(s) }
 
+// IsSteady reports whether the conditions of a trial stay the same once its faults have begun. Each fault then makes a link, a
+// disk or a clock worse for good, so no healthy time dilutes a rate or a percentile.
+func IsSteady(s *Settings) bool {
+	return !slices.ContainsFunc(s.Faults, func(f FaultSpec) bool {
+		return f.For > 0 || f.Fail || f.Kind != fault.Link && f.Kind != fault.Disk && f.Kind != fault.Clock
+	})
+}
+
 // StudiesElection reports whether a trial's election is a result. A trial that only serves clients has an election too, but
 // that is merely its start.
 func StudiesElection(s *Settings) bool { return len(s.Faults) > 0 || !HasClients(s) }

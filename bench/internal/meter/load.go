@@ -67,6 +67,7 @@ type Load struct {
 	behind      staleServerMeter
 	unread      unreadMeter
 	stalest     stalestRead
+	disruption  disruptionMeter
 }
 
 // These constants index the arrays that have one element per kind of operation.
@@ -127,6 +128,7 @@ func (m *Load) reset(c *Config) bool {
 	m.stale.Reset()
 	m.staleTime.reset()
 	m.behind.reset(c)
+	m.disruption = disruptionMeter{timeout: c.Timeout}
 	m.unread.reset(c)
 	m.ownWrite.reset()
 	m.regions.reset()
@@ -174,6 +176,7 @@ func (m *Load) Violation() string {
 func (m *Load) Record(o *workload.Operation) {
 	isMeasured, ok := o.Due >= m.start(), o.Outcome == bench.OK
 	m.staleTime.recordRole(o)
+	m.disruption.record(o)
 	if o.Op == kv.Put || isMeasured { // a later read can miss an earlier write
 		m.stale.Record(o)
 		if o.Op == kv.Get && ok {
@@ -254,6 +257,7 @@ type messageCounter interface {
 func (m *Load) onFault(now Time, f *faultReport) {
 	m.faultAt = min(m.faultAt, now)
 	m.unread.onFault(f, m.cluster)
+	m.disruption.onFault(now)
 	if w := m.windowAt(now); w != nil {
 		w.faults = append(w.faults, f.Kind)
 		if m.cfg.WindowServers {

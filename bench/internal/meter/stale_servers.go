@@ -122,12 +122,16 @@ func (m *Load) onRead(o *workload.Operation, lag check.ReadLag) {
 			episode.Read{Server: o.Node, Role: o.Role, Key: o.Key, Missed: lag.Versions, Applied: o.At}}
 	}
 	m.behind.record(o, lag, m.to)
+	m.disruption.onRead(o, lag)
 	m.staleTime.recordMissed(o, lag.Versions)
 }
 
 // reportStaleTimes fills the stale time, and marks the columns that were still growing as lower bounds.
 func (m *Load) reportStaleTimes(row *Row) {
 	server, follower := m.behind.fallingBehind(m.start(), m.to)
+	if m.faultAt != never && m.trial.hasColumn("stale_reads", "oldest_read_ms") {
+		m.disruption.report(row, !server && m.faults.Next() == 0 && !m.faults.IsRolling())
+	}
 	isDisrupted := follower || (m.behind.sawOld && m.trial.HasFaults)
 	row.StaleTime = m.staleTime.mean(m.to-m.start(), isDisrupted)
 	if m.staleTime.hasFewReads() {
