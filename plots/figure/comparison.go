@@ -19,10 +19,11 @@ import (
 //	median(raft.elect_ms) / median(zab.elect_ms)  several values: the expression spans the dimension, and is drawn once
 //	median(elect_ms) / median(zab.elect_ms)       each series is compared with one value
 type comparison struct {
-	named   map[string][]string // for each dimension that all operands name, their distinct values
-	keys    []string            // the dimensions in which the operands differ
-	formula string              // the expression in names, as in "Raft / Zab", if it is alone and spans a dimension
-	text    string              // the expression behind formula
+	named    map[string][]string // for each dimension that all operands name, their distinct values
+	keys     []string            // the dimensions in which the operands differ
+	relative []string            // those of them that cannot be pooled
+	formula  string              // the expression in names, as in "Raft / Zab", if it is alone and spans a dimension
+	text     string              // the expression behind formula
 
 	// A swept key can apply to only some of the compared systems. This has its values, which the others are drawn at too.
 	swept map[string][]string
@@ -46,6 +47,14 @@ func (s *Source) comparisonOf(f *Figure, group []int) comparison {
 		operands = append(operands, s.operandsOf(f.X)...)
 	}
 	c := s.compare(operands)
+	c.relative = c.keys
+	if f.Mark == Table { // each of its columns can compare another dimension, and pool the rest
+		c.relative = nil
+		for _, i := range group {
+			own := s.compare(s.operandsOf(f.expressions()[i]))
+			c.relative = append(c.relative, slices.DeleteFunc(own.keys, own.spans)...)
+		}
+	}
 	if len(group) == 1 && slices.ContainsFunc(c.keys, c.spans) {
 		c.text = f.expressions()[group[0]]
 		c.formula = s.inNames(f, c.text, c.keys)

@@ -1,11 +1,14 @@
 package figure
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"raftzab/analysis"
+	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
@@ -25,7 +28,6 @@ type Facts struct {
 	waits      bool // The trials have the column longest_wait_ms, also those that a run has kept.
 	writes     bool // Workload clients write.
 	staleReads bool // Workload clients write, and read in a mode that can return an old value.
-	ownWrites  bool // The key columns has own_write_missed.
 	windows    bool // The key workload.window is set.
 	timeline   bool // The key probe.timeline is set.
 	preVotes   bool // A pre-vote has failed.
@@ -35,6 +37,9 @@ type Facts struct {
 	elections   cases  // Elections are measured, with their rounds.
 	speed       string // Selects the cells whose throughput and latencies mean something; see whereCPUIsKnown.
 	staleWindow cases  // The staleness window is measured without a fault.
+
+	asked []string // The optional columns that the scenario names, and those of the harm that a fault does.
+	data  *results.Data
 }
 
 // cases says which cases of a scenario have a feature.
@@ -60,6 +65,7 @@ func casesWith(d *results.Data, has func(*results.Cell, *settings.Settings) bool
 
 // FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
+	f.data = d
 	for _, c := range d.Manifest.Cells {
 		s := settings.Of(c.Settings)
 		w := s.Workload
@@ -70,7 +76,12 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.faults = f.faults || w.Clients > 0 && len(s.Faults) > 0
 		f.writes = f.writes || w.Clients > 0 && w.Reads < 1
 		f.staleReads = f.staleReads || w.Reads > 0 && w.Reads < 1 && w.ReadMode != "readindex"
-		f.ownWrites = f.ownWrites || slices.Contains(s.Columns, "own_write_missed")
+		for _, name := range slices.Concat(s.Columns, c.DefaultColumns) {
+			x := results.ColumnOf(name)
+			if x.Group == "columns" && x.Numeric && (slices.Contains(s.Columns, name) || x.Rank > 0 && x.Bursts) {
+				f.asked = lists.AppendNew(f.asked, name)
+			}
+		}
 		f.firstVote = f.firstVote || s.Observe > 0 && settings.IsUndisturbed(s)
 		f.windows = f.windows || w.Window > 0
 		f.timeline = f.timeline || s.Probe.Timeline > 0
@@ -92,71 +103,43 @@ func FactsOf(d *results.Data) (f Facts) {
 	isKeptWithoutWait := func(t results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(&t) }
 	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !slices.ContainsFunc(d.Trials, isKeptWithoutWait)
 	hasOtherStall := func(c results.Cell) bool { return !settings.OnlyKillsLeader(settings.Of(c.Settings)) }
-	keepsFigures := d.Manifest.Format > 0 && d.Manifest.Format < results.Format30
-	f.failover = f.waits && !keepsFigures && !slices.ContainsFunc(d.Manifest.Cells, hasOtherStall)
+	f.failover = f.waits && !slices.ContainsFunc(d.Manifest.Cells, hasOtherStall)
 	return f
 }
 
 // maxTimeSeries is the largest number of cells for which Default draws a time series of each cell.
 const maxTimeSeries = 6
 
-// Default returns the figures for a scenario that declares no figures, the most important first. A sweep is
-// drawn as a line against the swept key. Cases are drawn as rows of dots, and a single cell as a distribution.
+// A defaultFigure shows one column.
+type defaultFigure struct {
+	Figure
+	column results.Column
+}
+
+// Default returns the figures for a scenario that declares no figures, the most important first. Each shows the statistic of its
+// column. A sweep is drawn as a line against the swept key, cases as rows of dots, and a single cell as a distribution.
 func Default(s verdict.Scope, facts Facts) (all []Figure) {
-	addIf := func(wanted bool, name, title, column string) {
-		if wanted {
-			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
-		}
-	}
-	addSpeedIf := func(wanted bool, name, title, column string) {
-		if wanted && facts.speed != noCell {
-			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title, Where: facts.speed}, column))
-		}
-	}
 	if key := partitionKey(s); key != "" && s.Watched && facts.Probed {
 		all = append(all, defaultMap(s))
 		if countValues(s, key) > maxPartitionRows {
 			return all
 		}
 	}
-	addIf(facts.failover, "outage", "Failover time", "outage_ms")
-	addIf(facts.waits && !facts.failover, "outage", "Longest write stall", analysis.LongestWait)
-	latency := withDefaultMark(s, Figure{Name: "election-latency", Title: "Election latency"}, "elect_ms")
-	if s.Watched {
-		latency.Where = facts.elections.where
-	}
-	if facts.elections.some || !s.Watched {
-		all = append(all, latency)
-	}
-	if facts.elections.some {
-		all = append(all, defaultRounds(s, facts))
-	}
-	if facts.staleWindow.some && facts.staleReads {
-		window := Figure{Name: "staleness-window", Title: "Staleness window", Where: facts.staleWindow.where}
-		all = append(all, withStatistic(s, window, "mean("+column.StalenessWindow+")"))
+	figures := facts.figuresOfColumns(s)
+	rank := func(f defaultFigure) int { return cmp.Or(f.column.Rank, math.MaxInt32) }
+	slices.SortStableFunc(figures, func(a, b defaultFigure) int { return rank(a) - rank(b) })
+	for _, f := range figures {
+		all = append(all, f.Figure)
 	}
 	if !s.Watched || facts.firstVote { // some trials end with an election
-		addIf(facts.Probed && !facts.waits, "outage", "Failover time", "outage_ms")
-		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Election phases"}, "elect_ms")
+		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Election phases"}, "mean(elect_ms)")
 		phases.Mark, phases.Y, phases.Measures = Phases, "", []string{"detect_ms", "vote_ms", "activate_ms"}
 		all = append(all, phases)
 		if facts.Regions {
-			all = append(all, Figure{Name: "regions", Title: "Election latency by the new leader's region", Mark: Dots, X: "leader", Y: "median(elect_ms)"})
+			all = append(all, Figure{Name: "regions", Title: "Election latency by the new leader's region", Mark: Dots, X: "leader",
+				Y: results.ColumnOf("elect_ms").Statistic})
 		}
 	}
-	reads := facts.Clients && s.Reads
-	writes := facts.writes || facts.Clients && !s.Reads
-	disrupted := facts.faults || !facts.Clients && (s.Watched || facts.observed)
-	addIf(disrupted && facts.Probed, "availability", "Write availability", "up")
-	addIf(facts.faults && writes, "failed-writes", "Writes that failed", "writes_failed")
-	addIf(facts.faults && facts.staleReads, "stalest-read", "Maximum staleness", "t_max_ms")
-	addIf(facts.faults && reads, "failed-reads", "Reads that failed", "reads_failed")
-	addIf(disrupted, "leader-changes", "Leader changes", "leader_changes")
-	addSpeedIf(reads, "read-latency", "Read latency", "read_p50_ms")
-	addIf(facts.staleReads, "staleness", "Stale reads", "stale")
-	addIf(facts.ownWrites, "own-writes", "Reads that miss the client's own write", "own_write_missed")
-	addSpeedIf(facts.Clients, "throughput", "Throughput", "throughput_ops_s")
-	addSpeedIf(writes, "latency", "Write latency", "commit_p50_ms")
 	if facts.windows && len(s.Cells) <= maxTimeSeries {
 		all = append(all, Figure{Name: "throughput-over-time", Title: "Operations per second", Mark: Rate})
 	}
@@ -166,13 +149,51 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	return all
 }
 
-// defaultRounds shows how often an election needs a second round, and beside it the failed pre-votes that replace such rounds.
-func defaultRounds(s verdict.Scope, facts Facts) Figure {
-	f := Figure{Name: "election-rounds", Title: "Elections needing more than one round", Where: facts.elections.where}
-	f = withStatistic(s, f, "share(rounds > 1)")
-	label := "elections needing more than one round (%)"
-	if facts.preVotes {
-		f.Y, f.Measures, label = "", []string{f.Y, "share(failed_prevotes > 0)"}, "elections (%)"
+// figuresOfColumns returns a figure for each column that says something about the scenario.
+func (facts Facts) figuresOfColumns(s verdict.Scope) (all []defaultFigure) {
+	addIf := func(wanted bool, name, title, column, where string) {
+		isNew := !slices.ContainsFunc(all, func(f defaultFigure) bool { return f.column.Name == column })
+		if wanted && isNew && where != noCell {
+			f := withDefaultMark(s, Figure{Name: name, Title: title, Where: where}, facts.data.StatisticOf(column))
+			if column == "rounds" {
+				f = withPreVotes(f, facts.preVotes)
+			}
+			all = append(all, defaultFigure{f, results.ColumnOf(column)})
+		}
+	}
+	reads := facts.Clients && s.Reads
+	writes := facts.writes || facts.Clients && !s.Reads
+	disrupted := facts.faults || !facts.Clients && (s.Watched || facts.observed)
+	endsWithElection := !s.Watched || facts.firstVote
+	addIf(facts.failover || facts.Probed && !facts.waits && endsWithElection, "outage", "Failover time", column.Outage, "")
+	addIf(facts.waits && !facts.failover, "outage", "Longest write stall", analysis.LongestWait, "")
+	addIf(!s.Watched, "election-latency", "Election latency", "elect_ms", "")
+	addIf(facts.elections.some, "election-latency", "Election latency", "elect_ms", facts.elections.where)
+	addIf(facts.elections.some, "election-rounds", "Elections needing more than one round", "rounds", facts.elections.where)
+	addIf(facts.staleWindow.some && facts.staleReads, "staleness-window", "Staleness window", column.StalenessWindow, facts.staleWindow.where)
+	addIf(disrupted && facts.Probed, "availability", "Write availability", "up", "")
+	addIf(facts.faults && writes, "failed-writes", "Writes that failed", "writes_failed", "")
+	addIf(facts.faults && facts.staleReads, "stalest-read", "Maximum staleness", "t_max_ms", "")
+	addIf(facts.faults && reads, "failed-reads", "Reads that failed", "reads_failed", "")
+	addIf(disrupted, "leader-changes", "Leader changes", "leader_changes", "")
+	addIf(reads, "read-latency", "Read latency", "read_p50_ms", facts.speed)
+	addIf(facts.staleReads, "staleness", "Stale reads", "stale", "")
+	addIf(slices.Contains(facts.asked, "own_write_missed"), "own-writes", "Reads that miss the client's own write", "own_write_missed", "")
+	addIf(facts.Clients, "throughput", "Throughput", "throughput_ops_s", facts.speed)
+	addIf(writes, "latency", "Write latency", "commit_p50_ms", facts.speed)
+	for _, name := range facts.asked {
+		c := results.ColumnOf(name)
+		title := strings.ToUpper(c.Label[:1]) + strings.TrimSuffix(c.Label[1:], " ("+c.Unit+")")
+		addIf(c.Family != column.Staleness || facts.staleReads, strings.ReplaceAll(strings.TrimSuffix(name, "_ms"), "_", "-"), title, name, "")
+	}
+	return all
+}
+
+// withPreVotes labels the figure of second rounds, and adds the failed pre-votes that replace such rounds.
+func withPreVotes(f Figure, haveFailed bool) Figure {
+	label := results.ColumnOf("rounds").Heading + " (%)"
+	if haveFailed {
+		f.Y, f.Measures, label = "", []string{f.Y, results.ColumnOf("failed_prevotes").Statistic}, "elections (%)"
 	}
 	if f.Mark == Line { // Unlike the key labels, a style leaves the keys of the CSV file alone.
 		f.YLabel = label
@@ -182,35 +203,23 @@ func defaultRounds(s verdict.Scope, facts Facts) Figure {
 	return f
 }
 
-// withStatistic is like withDefaultMark, for a number that has no distribution worth drawing.
-func withStatistic(s verdict.Scope, f Figure, y string) Figure {
-	f = withDefaultMark(s, f, "")
-	f.Y = y
-	if f.Mark == CDF || f.Mark == Line && getsDefaultRowsOfStatistic(cellsIn(s), f.X) {
-		f.Mark = Dots
-	}
-	return f
-}
-
-// withDefaultMark returns f with settings that plot one column of the trial data. It chooses the mark and the
+// withDefaultMark returns f with settings that plot a statistic, or the distribution behind it. It chooses the mark and the
 // axes according to what the scenario varies.
-func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
+func withDefaultMark(s verdict.Scope, f Figure, statistic string) Figure {
 	cells, keys := cellsIn(s), sweptKeys(s)
 	dimensions := varyingDimensions(cells, keys)
 	count := func(key string) int { return distinctValues(cells, key) }
-	f.Mark, f.Y = CDF, column
+	f.Mark, f.Y = Dots, statistic
 	for _, key := range keys {
-		hasAxis := isNumericKey(cells, key) && !getsDefaultRows(cells, key)
-		if slices.Contains(dimensions, key) && hasAxis && (f.X == "" || count(key) > count(f.X)) {
-			f.Mark, f.X, f.Y = Line, key, "median("+column+")"
+		if slices.Contains(dimensions, key) && isNumericKey(cells, key) && (f.X == "" || count(key) > count(f.X)) {
+			f.Mark, f.X = Line, key
 		}
 	}
-	if f.X == "" && len(dimensions) > 0 && !slices.Equal(dimensions, []string{"system"}) &&
-		!slices.Equal(dimensions, []string{"system", "mode"}) {
-		f.Mark, f.Y = Dots, "median("+column+")"
-	}
-	if f.Mark != CDF && results.ColumnOf(column).Unit == "" { // The median of a share or a count is mostly 0 or 1.
-		f.Y = "mean(" + column + ")"
+	x := expression.Parse(statistic).Statistic()
+	hasDistribution := x.IsBare() && x.Name != "share" && x.Column != column.StalenessWindow // a trial's window is mostly noise
+	hasOneSetting := dimensions == nil || slices.Equal(dimensions, []string{"system"}) || slices.Equal(dimensions, []string{"system", "mode"})
+	if hasDistribution && hasOneSetting {
+		f.Mark, f.Y = CDF, x.Column
 	}
 	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.
 		if f.Mark == Line && f.Panel == "" && key != f.X && slices.Contains(dimensions, key) && count(key) <= 9 {

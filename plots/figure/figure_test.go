@@ -199,16 +199,16 @@ func TestDefaultFiguresDependOnVaryingSettings(t *testing.T) {
 		panel, y string
 	}{
 		"a single cell": {cells(nil, at("", "raft"), at("", "zab")), CDF, "", "", "elect_ms"},
-		"cases":         {cells(nil, at("a", "raft"), at("b", "raft"), at("c", "raft")), Dots, "", "", "median(elect_ms)"},
-		"a sweep":       {cells([]string{"network.loss"}, at("", "raft", "0"), at("", "raft", "0.1")), Line, "network.loss", "", "median(elect_ms)"},
+		"cases":         {cells(nil, at("a", "raft"), at("b", "raft"), at("c", "raft")), Dots, "", "", "mean(elect_ms)"},
+		"a sweep":       {cells([]string{"network.loss"}, at("", "raft", "0"), at("", "raft", "0.1")), Line, "network.loss", "", "mean(elect_ms)"},
 		"two sweeps": {cells([]string{"cluster.voters", "network.delay"}, at("", "raft", "3", "constant(1ms)"), at("", "raft", "5", "constant(1ms)"), at("", "raft", "7", "constant(2ms)")),
-			Line, "cluster.voters", "network.delay", "median(elect_ms)"},
+			Line, "cluster.voters", "network.delay", "mean(elect_ms)"},
 		"equal means": {cells([]string{"disk.fsync"}, at("", "raft", "2ms"), at("", "raft", "uniform(1ms, 3ms)")),
-			Dots, "disk.fsync", "", "median(elect_ms)"},
-		"files": {cells([]string{"network.rtt"}, at("", "raft", "1-a.csv"), at("", "raft", "2-b.csv")), Dots, "", "", "median(elect_ms)"},
-		"words": {cells([]string{"raft.prevote"}, at("", "raft", "true"), at("", "raft", "false")), Dots, "", "", "median(elect_ms)"},
+			Dots, "disk.fsync", "", "mean(elect_ms)"},
+		"files": {cells([]string{"network.rtt"}, at("", "raft", "1-a.csv"), at("", "raft", "2-b.csv")), Dots, "", "", "mean(elect_ms)"},
+		"words": {cells([]string{"raft.prevote"}, at("", "raft", "true"), at("", "raft", "false")), Dots, "", "", "mean(elect_ms)"},
 	} {
-		f := Default(c.scope, Facts{})[0]
+		f := Default(c.scope, Facts{data: new(results.Data)})[0]
 		if f.Name != "election-latency" || f.Mark != c.mark || f.X != c.x || f.Panel != c.panel || f.Y != c.y {
 			t.Errorf("default figure of %s = %+v, want election-latency with mark %q, x %q, panel %q and y %q",
 				name, f, c.mark, c.x, c.panel, c.y)

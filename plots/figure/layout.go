@@ -36,7 +36,6 @@ type layout struct {
 
 	measure string            // the value of the dimension measureKey
 	along   map[string]string // for some systems, the swept key that takes the place of x; see followOwnKeys
-	frozen  frozenLayout      // only for CSV files
 
 	cells      []*verdict.Cell // the cells that are shown
 	swept      []string        // the keys that the scenario sweeps
@@ -55,8 +54,6 @@ func (s *Source) layoutOf(f *Figure, group []int) (layout, error) {
 	l.chooseDefaults(f)
 	l.distributeRest(f)
 	switch {
-	case f.measuresX() && s.isForCSV():
-		l.traceForCSV(f)
 	case f.measuresX():
 		l.trace(f)
 	case f.hasOwnData():
@@ -160,7 +157,7 @@ func (l *layout) distributeRest(f *Figure) {
 func (l *layout) isPooled(f *Figure, key string) bool {
 	listsSeries := f.By != nil && !slices.Equal(f.By, []string{measureKey})
 	isOmitted := listsSeries && key != "system" && key != "mode" && !f.hasOwnData()
-	return (f.pools(key) || isOmitted) && !l.comparison.compares(key)
+	return (f.pools(key) || isOmitted) && !slices.Contains(l.comparison.relative, key)
 }
 
 // fitOwnData removes the splits that the mark's data file lacks. Observers get their own curves of visibility.

@@ -12,6 +12,7 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/metric"
+	"raftzab/internal/results"
 )
 
 // A measurer evaluates the expressions of a panel.
@@ -262,7 +263,7 @@ func (m *measurer) distribution(p placement, series *Series, name string) (err e
 // trialQuantiles are those that the CSV file of a cdf of trials has.
 var trialQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 
-// describeTrials adds the quantiles and the lower bounds to a series that has its sample.
+// describeTrials adds the quantiles and the lower bounds to a series that has its sample, and the mean if tables show that.
 func (m *measurer) describeTrials(p placement, series *Series) error {
 	count, err := m.s.compile("min(" + m.numbers[0].text + ")") // unlike n, it says whether trials had not recovered
 	if err != nil {
@@ -281,6 +282,15 @@ func (m *measurer) describeTrials(p placement, series *Series) error {
 	for _, q := range trialQuantiles {
 		v.X, v.Bounds = quantileOf(lower, series.Sample, q)
 		series.Quantiles[q] = v
+	}
+	if text := m.numbers[0].text; results.ColumnOf(text).Statistic == "mean("+text+")" {
+		mean, err := m.s.compile("mean(" + text + ")")
+		if err != nil {
+			return err
+		}
+		v, err = mean.Value(m.s.rows, p.series, 0)
+		series.Mean = &v
+		return err
 	}
 	return nil
 }

@@ -63,6 +63,7 @@ type Series struct {
 	Lower        metric.Sample             `json:"-"`          // the same with unfinished ones at their least; nil if none is censored
 	Steps        []latency.Step            `json:"-"`          // instead of Sample, if the values are those of single requests
 	Quantiles    map[float64]verdict.Value `json:"-"`          // some quantiles of the trials or requests
+	Mean         *verdict.Value            `json:"-"`          // of the trials; can be nil
 	Key          string                    `json:",omitempty"` // raw scenario values that distinguish the series
 	Look         results.Look              `json:",omitzero"`  // set only if the system is not built in
 	Color        *color.RGBA               `json:",omitempty"` // colour from the style of the figure, or nil

@@ -101,9 +101,6 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		if l.comparison.spans("system") {
 			p.system = ""
 		}
-		if l.along[c.System] != "" && l.frozen.keepsPooledRow {
-			expand(p, l.keys())
-		}
 		p.along = l.along[c.System]
 		expand(p, l.keys())
 	}
@@ -132,7 +129,7 @@ func (s *Source) seriesOf(c *verdict.Cell, l *layout) *verdict.Series {
 	series := &verdict.Series{System: c.System, RanTwice: s.cells[c].RanTwice,
 		Cell: s.cells[c].Settings, Live: c.Mode == "live"}
 	for _, key := range l.comparison.keys {
-		if key != "system" && !l.comparison.spans(key) && !slices.Contains(l.keys(), key) {
+		if key != "system" && !l.comparison.spans(key) && !slices.Contains(l.keys(), key) && !slices.Contains(l.pooled, key) {
 			series.Settings = append(series.Settings, results.Setting{Key: key, Value: dimensionValue(c, key)})
 		}
 	}

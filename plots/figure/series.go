@@ -44,7 +44,7 @@ func (s *Source) newSeries(f *Figure, l layout, p placement, varying variation) 
 		if name := f.labelOf(terms[0]); !slices.Contains(parts, name) {
 			parts = slices.Insert(parts, 0, name)
 		}
-	case f.measuresX() && len(s.operandsOf(l.comparison.text)) == 1 && !l.frozen.namesOperand:
+	case f.measuresX() && len(s.operandsOf(l.comparison.text)) == 1:
 		// Only the two axes differ in their cases, so there is no ratio to name.
 	case f.Measures == nil && f.Labels == nil: // Otherwise the titles or the user's labels name the ratio.
 		parts, x.OnlyMode = append(parts, formula), false

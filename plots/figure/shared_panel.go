@@ -52,7 +52,7 @@ func (s *Source) sharedAxisOverTime(f *Figure, text string) string {
 			return s.Words().Latency
 		case expression.Parse(text).Unit() == "ms":
 			return s.Words().Time
-		case err == nil && estimate.IsShare(m) && s.joinsFractionsOverTime():
+		case err == nil && estimate.IsShare(m):
 			return s.Words().Fraction
 		}
 		return ""

@@ -44,6 +44,9 @@ func (p *chart) longTable() []byte {
 					add(panel.Axis, "p"+number.Setting(100*q), s.Quantiles[q])
 				}
 			}
+			if s.Mean != nil && p.f.Mark != figure.Histogram {
+				add(panel.Axis, "mean", *s.Mean)
+			}
 			for _, x := range s.Points {
 				at, more := number.Field(x.X, csvDigits), []string(nil)
 				if panel.Rows != nil {
