@@ -110,13 +110,15 @@ func whyIncomparable(measure *expression.Tree, a, b Side) string {
 
 // dependsOnLength reports whether a longer observation would change the measure. That always holds for a count or a maximum over
 // the observed period. With a fault it also holds for rates and percentiles, because healthy time dilutes them.
+// But what clients suffer from a fault ends with the recovery.
 func (s Side) dependsOnLength(measure *expression.Tree) bool {
 	return slices.ContainsFunc(measure.Columns(), func(name string) bool {
 		c := expression.FactsOf(name)
 		hasOwnFile := c.Name == ""
 		coversPeriod := c.Group == "observe" || c.Group == "workload" || c.Family == column.Staleness || hasOwnFile
 		accumulates := c.Kind == column.Count && c.Unit == "" || c.Bursts || strings.HasSuffix(name, "_max_ms")
-		return coversPeriod && (accumulates || len(s.Settings.Faults) > 0)
+		endsWithRecovery := c.Bursts && !c.Steady && !settings.IsSteady(s.Settings) && !s.Provisional
+		return coversPeriod && !endsWithRecovery && (accumulates || len(s.Settings.Faults) > 0)
 	})
 }
 

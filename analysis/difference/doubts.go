@@ -43,8 +43,8 @@ func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Dou
 		"the readers are far from their server, which hides brief staleness; see clients.delay", "")
 	add(c.Family == column.Visibility && s.Settings.Cluster.Observers > 0, "replication lag covers followers, and omits observers", "")
 	add(isProbed(c) && measure.Statistic().Name == "share", "probes blur the threshold by up to one probe interval", "")
-	add(c.Name == analysis.LongestWait && s.X <= s.HealthyStall(measure),
-		"even without an outage, a write stall lasts one write latency plus one probe interval", "")
+	add(c.Name == analysis.LongestWait && s.X <= s.scaled(measure.Statistic(), HealthyStall(s.Settings)),
+		"even without an outage, a write stall lasts one write latency plus the time between two writes", "")
 	return all
 }
 
@@ -59,7 +59,9 @@ func (s Side) hasDistantReaders() bool {
 // serves no stale reads.
 func (s Side) presupposesWork(c results.Column) bool {
 	switch c.Family {
-	case column.Staleness, column.Visibility, column.ReadLatency, column.WriteLatency, column.WriteTraffic:
+	case column.Staleness:
+		return !c.Has("fault") // the failed requests of a fault have their own rows
+	case column.Visibility, column.ReadLatency, column.WriteLatency, column.WriteTraffic:
 		return true
 	case column.Throughput: // in a closed loop, quickly rejected writes make room for more reads, and vice versa
 		return settings.HasClosedLoop(s.Settings) && s.Settings.Workload.Reads > 0 && s.Settings.Workload.Reads < 1
@@ -112,8 +114,13 @@ func meanOf(rows []*results.Trial, name string) (mean float64) {
 	return mean
 }
 
-// HealthyStall returns the longest stall that needs no outage: a probe interval, and a write that a follower forwards.
-func (s Side) HealthyStall(measure *expression.Tree) float64 {
-	write := settings.Duration(settings.QuorumRoundTrip(s.Settings)) + settings.Duration(s.Settings.Disk.Fsync.Mean())
-	return s.scaled(measure.Statistic(), s.Settings.Probe.Interval+3*write)
+// HealthyStall returns the longest stall in ms that needs no outage: the time between two writes, and a write that a follower
+// forwards.
+func HealthyStall(s *settings.Settings) float64 {
+	const longestGap = 15 // in mean gaps; one in three million random gaps is longer
+	gap := settings.Milliseconds(s.Probe.Interval)
+	if rate := s.Workload.Rate * (1 - s.Workload.Reads); gap == 0 && rate > 0 {
+		gap = longestGap * 1000 / rate
+	}
+	return gap + 3*settings.Milliseconds(settings.Duration(settings.QuorumRoundTrip(s))+settings.Duration(s.Disk.Fsync.Mean()))
 }

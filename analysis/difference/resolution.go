@@ -18,7 +18,7 @@ func isProbed(c results.Column) bool {
 // shows how many probes get through: all of them if followers forward writes, and otherwise only the leader's.
 func (s Side) resolution(measure *expression.Tree) float64 {
 	x := measure.Statistic()
-	step := s.scaled(x, s.Settings.Probe.Interval)
+	step := s.scaled(x, settings.Milliseconds(s.Settings.Probe.Interval))
 	switch {
 	case !isProbed(results.ColumnOf(x.Column)):
 		return 0
@@ -37,12 +37,12 @@ func bucketOf(measure *expression.Tree, value float64) float64 {
 	return 2 * latency.Resolution * value
 }
 
-// scaled returns by how much a statistic of milliseconds grows if each trial takes d longer.
-func (s Side) scaled(x expression.Statistic, d settings.Duration) float64 {
+// scaled returns by how much a statistic of milliseconds grows if each trial takes some more.
+func (s Side) scaled(x expression.Statistic, ms float64) float64 {
 	if x.Name == "sum" {
 		x.Factor *= float64(s.N)
 	}
-	return x.Factor * settings.Milliseconds(d)
+	return x.Factor * ms
 }
 
 // unseenLoss returns by how much packet loss could raise a mean whose trials were all equal, and so met no loss. By the rule

@@ -2,86 +2,104 @@ package table
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftzab/analysis"
+	"raftzab/analysis/difference"
 	"raftzab/experiments/runner"
 	"raftzab/internal/column"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
 
-// A rank says where a quantity stands, and how long a table may be to show it.
+// A rank says which quantities a long table keeps.
 type rank int
 
 const (
-	essential rank = iota // our three quantities, what clients notice of a fault, and the first figure's
+	essential rank = iota // the most important usual quantities, and those of the first figure
 	asked                 // by the key columns, or by another figure
-	ofRequests
-	ofEvents
-	detail // shown only in a short table
+	usual
 )
 
-// A usual measure needs no request. It is shown if the trials have it, and its condition holds in some cell.
-type usual struct {
-	rank       rank
-	expression string // a bare column stands for its mean
-	condition  func(runner.Cell) bool
-}
+// These limit the quantities that nobody has asked for.
+const mostUsual, mostEssential = 6, 3
 
-var usualMeasures = []usual{
-	{essential, "outage_ms", hasFailover},
-	{essential, "elect_ms", nil},
-	{essential, "share(rounds > 1)", nil},
-	{essential, analysis.LongestWait, hasOtherStall},
-	{essential, column.Survival, outlivesFault},
-	{essential, column.StalenessWindow, nil},
-	{essential, "t_max_ms", nil},
-	{essential, "share(settled != 'stable')", hasTrial(isUnstable)},
-	{essential, "leader_changes", hasOtherChanges},
-	{essential, "share(leader_stayed == 0)", sometimesKeepsLeader},
-	{ofRequests, throughput, func(c runner.Cell) bool { return settings.HasClosedLoop(&c.Spec.Settings) }},
-	{ofRequests, "median(read_latency_ms)", nil},
-	{ofRequests, "quantile(read_latency_ms, 0.99)", nil},
-	{ofRequests, "median(write_latency_ms)", nil},
-	{ofRequests, "quantile(write_latency_ms, 0.99)", nil},
-	{ofEvents, "down_ms", hasOtherDowntime},
-	{ofEvents, "stale", isAboveZero("stale")},
-	{ofEvents, "reads_failed", isAboveZero("reads_failed")},
-	{ofEvents, "writes_failed", isAboveZero("writes_failed")},
-	{detail, "share(split_votes > 0)", hasTrial(func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes == 0 })},
-	{detail, "share(failed_prevotes > 0)", isAboveZero("failed_prevotes")},
-	{detail, "leader", hasUnequalServers},
+// addsNews has the conditions of the ranked columns that often repeat another one, or have an obvious value. Such a column is
+// shown only if some cell meets its condition.
+var addsNews = map[string]func(runner.Cell) bool{
+	column.Outage:        hasFailover,
+	analysis.LongestWait: hasOtherStall,
+	column.Survival:      outlivesFault,
+	throughput:           func(c runner.Cell) bool { return settings.HasClosedLoop(&c.Spec.Settings) },
+	"settled":            hasTrial(isUnstable),
+	"leader_changes":     hasOtherChanges,
+	"leader_stayed":      sometimesKeepsLeader,
+	"down_ms":            hasOtherDowntime,
+	"stale":              func(c runner.Cell) bool { return c.Spec.Settings.Workload.Reads < 1 },
+	"split_votes":        hasTrial(func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes == 0 }),
+	"failed_prevotes":    hasTrial(func(t *results.Trial) bool { return t.FailedPreVotes > 0 }),
+	"leader":             hasUnequalServers,
 }
 
 // chooseQuantities fills the table. A statistic that a figure asks for takes the place of the usual one of its subject.
 func (s *summary) chooseQuantities() {
 	wanted := s.askedMeasures()
-	for _, u := range usualMeasures {
-		x := newMeasure(u.expression)
-		x.rank, x.place, x.isUsual = u.rank, u.rank, true
-		i := slices.IndexFunc(wanted, func(o measure) bool { return o.subject() == x.subject() })
-		switch {
-		case i >= 0:
-			wanted[i].rank, wanted[i].place, wanted[i].selects = min(x.rank, wanted[i].rank), x.place, nil
-			s.add(wanted[i])
-		case u.condition == nil || slices.ContainsFunc(s.Cells, u.condition):
-			s.add(x)
+	for _, q := range s.usualQuantities() {
+		if i := slices.IndexFunc(wanted, func(o measure) bool { return o.subject() == q.subject() }); i >= 0 {
+			wanted[i].rank, wanted[i].selects = min(q.rank, wanted[i].rank), nil
+		} else {
+			s.quantities = append(s.quantities, q)
 		}
 	}
-	s.quantities = append(s.quantities, s.replies()...)
 	for _, x := range wanted {
-		x.place = asked
 		s.add(x)
 	}
+	slices.SortStableFunc(s.quantities, func(a, b *quantity) int { return a.place() - b.place() })
+	s.quantities = append(s.quantities, s.replies()...)
 	if s.Verbose {
-		for _, text := range verboseMeasures {
-			x := newMeasure(text)
-			x.rank, x.place, x.isUsual = asked, detail, true
-			s.add(x)
+		s.addDetails()
+	}
+}
+
+// usualQuantities returns the first ranked columns that have something to say. It keeps the others for the notes.
+func (s *summary) usualQuantities() (all []*quantity) {
+	for _, c := range results.Ranked {
+		if isNews := addsNews[c.Name]; isNews != nil && !slices.ContainsFunc(s.Cells, isNews) {
+			continue
+		}
+		x := measureOf(c)
+		if c.Steady {
+			x.selects = func(c runner.Cell) bool { return settings.IsSteady(&c.Spec.Settings) }
+		}
+		if len(all) < mostEssential {
+			x.rank = essential
+		}
+		switch q := s.estimate(x); {
+		case q == nil:
+		case c.Bursts && q.all(reading.isZero), all != nil && q.all(func(r reading) bool { return r.words == noElection }):
+			s.unseen = append(s.unseen, c)
+		case len(all) == mostUsual:
+			s.surplus = append(s.surplus, c)
+		default:
+			all = append(all, q)
 		}
 	}
-	slices.SortStableFunc(s.quantities, func(a, b *quantity) int { return cmp.Compare(a.place, b.place) })
+	return all
+}
+
+// addDetails adds each summarized or ranked column, and the median and the tail of the ranked times.
+func (s *summary) addDetails() {
+	for _, c := range results.Columns {
+		if c.Summary > 0 || c.Rank > 0 {
+			s.add(measureOf(c))
+		}
+		if c.Rank > 0 && c.Unit == "ms" && !c.Steady {
+			for _, text := range []string{"median(%s)", "quantile(%s, 0.95)"} {
+				s.add(measureOf(results.Column{Statistic: fmt.Sprintf(text, c.Name)}))
+			}
+		}
+	}
 }
 
 // askedMeasures returns the statistics of the figures, and the usual one for each other subject that the scenario names.
@@ -141,10 +159,6 @@ func hasTrial(match func(*results.Trial) bool) func(runner.Cell) bool {
 	return func(c runner.Cell) bool { return count(c, match) > 0 }
 }
 
-func isAboveZero(name string) func(runner.Cell) bool {
-	return hasTrial(func(t *results.Trial) bool { return t.State(name).Low > 0 })
-}
-
 func isUnstable(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }
 func hasFault(c runner.Cell) bool      { return len(c.Spec.Settings.Faults) > 0 }
 
@@ -154,8 +168,9 @@ func hasFailover(c runner.Cell) bool {
 
 // hasOtherStall reports whether the failover time misses the longest write stall of some trial.
 func hasOtherStall(c runner.Cell) bool {
+	healthy := difference.HealthyStall(&c.Spec.Settings)
 	return !settings.OnlyKillsLeader(&c.Spec.Settings) && count(c, func(t *results.Trial) bool {
-		isFailover := analysis.RangeOf(t, analysis.LongestWait).Low <= 1.2*analysis.RangeOf(t, "outage_ms").Low
+		isFailover := analysis.RangeOf(t, analysis.LongestWait).Low <= max(healthy, 1.2*analysis.RangeOf(t, "outage_ms").Low)
 		return !isFailover || t.LeaderStayed == 1 || analysis.EndsWithoutMajority(t)
 	}) > 0
 }

@@ -159,14 +159,14 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 		"workload.clients = 4; workload.rate = 100; workload.reads = 0.8; workload.keys = 1; workload.from = 'fault'; "
 	for name, c := range map[string]struct{ systems, keys, y, want string }{
 		"failures in a closed loop": {raftAndZab, jitter + crash + "observe = '2s'; workload.clients = 3", "mean(writes_failed)",
-			`failed writes .* \?. .*closed loop hides stalls.*not compared: a closed loop .* set workload.rate`},
+			`failed writes .* \?. .*not compared: a closed loop .* set workload.rate`},
 		"more load": {"'raft'", load + "sweep = {'workload.rate' = [20, 200]}", "median(throughput_ops_s)", `rate 20 rate 200 Δ.* [\d.]+×`},
 		"an outage behind a median": {raftAndZab, load + crash + "probe.interval = '20ms'", "median(commit_p50_ms)",
-			`failover time.*write latency.*failed writes.*measured while requests failed`},
+			`failover time.*failed writes.*write latency.*measured while requests failed`},
 		"a dead cluster": {raftAndZab, "observe = '2s'; fault = [{at = '2s', kind = 'crash', target = 'majority'}]",
 			"mean(leader_changes)", `election latency \(ms\) no recovery no recovery .* no majority`},
 		"a split without a majority": {"'zab'", "probe.interval = '50ms'; limit = '5s'; " +
-			"fault = [{at = '2s', kind = 'partition', groups = [[1], [2], [3]]}]", "elect_ms", `latency \(ms\) no recovery .* stall \(ms\) no recovery`},
+			"fault = [{at = '2s', kind = 'partition', groups = [[1], [2], [3]]}]", "elect_ms", `stall \(ms\) no recovery .* latency \(ms\) no recovery`},
 		"a majority that returns": {raftAndZab, "observe = '4s'; fault = [{at = '2s', kind = 'crash', target = 'majority', for = '2s'}]",
 			"elect_ms", `left no majority running and connected: for 2000 ms`},
 		"a leader that stays": {raftAndZab, load + crash + "sweep = {'fault[0].target' = ['leader', 'follower']}", "mean(writes)",
@@ -178,7 +178,7 @@ func TestTheTableShowsWhatHappened(t *testing.T) {
 		"an unreplaced leader": {"'zab'", "observe = '2s'; zab.tick = '2s'; " + strings.Replace(crash, "crash", "power-off", 1),
 			"mean(leader_changes)", `latency \(ms\) ≥ 2000`},
 		"fresh by rejecting reads": {raftAndZab, "observe = '3s'; workload = {clients = 6, rate = 200, reads = 0.8, keys = 1, stay = true}; " +
-			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(writes)", `% of reads[^;]* \(Zab\)`},
+			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "mean(stale)", `% of reads[^;]* \(Zab\)`},
 		"fresh by accepting no writes": {"'raft', 'etcd-server'", hungDisk, "mean(stale)", `100% of writes \(etcd model\)`},
 		"fresh by stalling writes": {"'raft', 'etcd-server'", hungDisk + "workload.timeout = '9s'", "mean(stale)",
 			`writes waited for \d+ ms \(etcd model\)`},

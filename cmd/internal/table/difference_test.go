@@ -111,7 +111,7 @@ func TestATimeShowsItsMeanAndItsSlowestTrialUnlessAFigureAsksForTheMedian(t *tes
 func TestAFigureShowsThatNoEventOccurred(t *testing.T) {
 	reads := func(system string, staleTrials int) testCell {
 		c := elections(system, run.Sim, shifted(0)...)
-		c.Settings.Observe, c.Settings.Workload = 1, settings.Workload{Clients: 1, Reads: 0.5}
+		c.Settings.Observe, c.Settings.Workload = 1, settings.Workload{Clients: 1, Reads: 0.5, ReadMode: "leader"}
 		for i, rows := range c.trials {
 			rows[0].Stale = 0
 			if i < staleTrials {
@@ -120,7 +120,7 @@ func TestAFigureShowsThatNoEventOccurred(t *testing.T) {
 		}
 		return c
 	}
-	for staleTrials, want := range map[int]string{8: " 0 -1pt", 1: " 0 ~", 0: "stale reads (%) 0 0 ~"} {
+	for staleTrials, want := range map[int]string{8: " 0/8 -1pt", 1: " 0/8 ~", 0: "stale reads (%) 0/8 0/8 ~"} {
 		wantText(t, printCells(figureOf("stale"), reads("raft", staleTrials), reads("zab", 0)), want)
 	}
 }

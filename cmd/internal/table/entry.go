@@ -30,6 +30,8 @@ const (
 	quorumBounds // it could not
 	lostQuorum
 	tooFewReads
+	noneSeen
+	noStall
 )
 
 // An entry is the text of a reading.
@@ -50,6 +52,9 @@ func (s *summary) entryOf(q *quantity, cell int) (x entry) {
 	}
 	if r.Value == nil {
 		x.value, x.symbols = r.words, map[string]symbol{noRecovery: lostQuorum, fewReads: tooFewReads}[r.words]
+		if strings.HasPrefix(r.words, "≤") {
+			x.symbols = noStall
+		}
 		return x
 	}
 	v, e := *r.Value, q.estimateOf(r.Value)
@@ -59,6 +64,8 @@ func (s *summary) entryOf(q *quantity, cell int) (x entry) {
 		return entry{value: "too many failed"}
 	case q.inPercent && v.Bounds != nil && v.Bounds.High-v.Bounds.Low == 1:
 		x.value = number.Unknown
+	case !s.Verbose && estimate.NoneSeen(q.expression, v) && !expression.FactsOf(q.column()).Good:
+		return entry{value: fmt.Sprint("0/", v.N), symbols: noneSeen} // a bare 0 would hide how little few trials show
 	case !s.Verbose && (estimate.NoneSeen(q.expression, v) || e.IsExact() && (e.Texts().Brackets() == "" || s.isConstant(q, cell))):
 		e.Interval = nil // it would only say what more trials could show
 		x.value = e.String()
@@ -154,7 +161,8 @@ func (p *page) doubts(q *quantity, cell int) (marks []string) {
 func (p *page) slowTrials(q *quantity, cell int) (marks []string) {
 	const farFromMedian, mostCells = 3, 8
 	x := q.tree().Statistic()
-	if q.readings[cell].slowest == nil || x.OfRequests() || len(p.Cells) > mostCells && !p.Verbose {
+	isTaken := !x.OfRequests() && expression.FactsOf(x.Column).Family != column.Staleness // a time that a trial takes
+	if q.readings[cell].slowest == nil || !isTaken || len(p.Cells) > mostCells && !p.Verbose {
 		return nil
 	}
 	sample := p.Cells[cell].Sample(x.Column)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/analysis"
+	"raftzab/analysis/difference"
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/verdict"
 	"raftzab/analysis/warning"
@@ -15,6 +16,7 @@ import (
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
 )
 
 // An estimator gets estimates from the trials of a scenario. If the data files are missing, it uses the summaries.
@@ -60,8 +62,14 @@ type quantity struct {
 	measure
 	readings []reading // by cell
 	isShare  bool      // 1 means 100%, although the table may not say so
-	inShort  string    // a line that stands for it if it has no room; can be empty
 }
+
+// all reports whether all readings that are not empty meet a condition.
+func (q *quantity) all(meet func(reading) bool) bool {
+	return !slices.ContainsFunc(q.readings, func(r reading) bool { return !r.isEmpty() && !meet(r) })
+}
+
+func (q *quantity) isEmpty() bool { return q.all(reading.isEmpty) }
 
 // A reading is what a cell has of a measure: a number, or words in its place, or nothing.
 type reading struct {
@@ -86,21 +94,13 @@ func leastOf(v *verdict.Value) float64 {
 	return v.X
 }
 
-// estimate returns nil if no cell has a reading. Results without a pooled latency or without trials have a median instead.
+// estimate returns nil if no cell has a reading. Without trials, only the medians of the summary file are known.
 func (s *summary) estimate(x measure) *quantity {
-	stored := x.expression
-	if s.Data == nil {
-		stored = strings.Replace(stored, "mean(", "median(", 1)
+	if c := summarizedBy[x.expression]; c.Numeric && (s.Data == nil || isPercentile(c.Name) && !s.scope.Latencies) {
+		median := newMeasure("median(" + c.Name + ")")
+		x.expression, x.heading, x.inPercent = median.expression, median.heading, median.inPercent
 	}
-	for name, pooled := range pooledFor {
-		if pooled == stored && (s.Data == nil || !s.scope.Latencies) {
-			stored = "median(" + name + ")"
-		}
-	}
-	if stored != x.expression {
-		x.expression, x.heading = stored, newMeasure(stored).heading
-	}
-	if q := s.read(x); slices.ContainsFunc(q.readings, func(r reading) bool { return !r.isEmpty() }) {
+	if q := s.read(x); !q.isEmpty() {
 		return q
 	}
 	return nil
@@ -117,7 +117,7 @@ func (s *summary) read(x measure) *quantity {
 	for i, c := range s.Cells {
 		r, settings := &q.readings[i], &c.Spec.Settings
 		switch {
-		case x.selects != nil && !x.selects((*verdict.Cell)(&c.ID)), !x.suits(settings):
+		case x.selects != nil && !x.selects(c), !x.suits(settings):
 		case hasNames(x.expression):
 			r.words = s.frequencies(c, x.expression, namer(x.expression, settings))
 		default:
@@ -131,12 +131,28 @@ func (s *summary) read(x measure) *quantity {
 			}
 		}
 	}
-	if !slices.ContainsFunc(q.readings, reading.hasSpread) {
-		for i := range q.readings {
-			q.readings[i].slowest = nil
+	hasSpread := slices.ContainsFunc(q.readings, reading.hasSpread)
+	for _, g := range s.grids {
+		if !hasSpread || !q.hasEqualSamples(g.cells) {
+			for _, i := range g.cells {
+				q.readings[i].slowest = nil
+			}
 		}
 	}
 	return q
+}
+
+// hasEqualSamples reports whether the slowest values of some cells can be compared. A maximum grows with its sample.
+func (q *quantity) hasEqualSamples(cells []int) bool {
+	const nearlyEqual = 1.1 // random arrivals give each cell a few more or fewer requests
+	least, most := math.MaxInt, 0
+	for _, i := range cells {
+		if v := q.readings[i].slowest; v != nil {
+			n := max(v.N, v.Requests)
+			least, most = min(least, n), max(most, n)
+		}
+	}
+	return float64(most) <= nearlyEqual*float64(least)
 }
 
 // valueIn returns the value of an expression in a cell. If the cell has too little data for it, the words say so.
@@ -173,8 +189,10 @@ var tooFew = map[analysis.Cause]string{
 // whyNoValue returns what happened in a cell instead of the measurement, or "".
 func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
 	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, len(c.Begun())) }
+	healthy := difference.HealthyStall(&c.Spec.Settings)
+	hasNoStall := func(t *results.Trial) bool { return analysis.RangeOf(t, analysis.LongestWait).High <= healthy }
 	switch family := results.ColumnOf(x.column()).Family; {
-	case v != nil && slices.ContainsFunc(x.tree().Columns(), isOfSpeed) && needsCPU(c):
+	case v != nil && x.isOfSpeed() && needsCPU(c):
 		return noCPU
 	case v != nil && x.column() == "t_max_ms" && inAll(isFresh) && analysis.HasFewReads(c.Begun(), &c.Spec.Settings):
 		return fewReads
@@ -182,6 +200,8 @@ func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
 		return noRecovery
 	case x.column() == column.Outage && x.isUsual && inAll(func(t *results.Trial) bool { return t.LeaderStayed == 1 }):
 		return noElection // its value is then a write stall
+	case x.column() == analysis.LongestWait && x.isUsual && c.Spec.Settings.Observe > 0 && inAll(hasNoStall):
+		return number.Bounded(math.Inf(-1), healthy, 2) // the longest gap between healthy writes grows with observe
 	case v != nil && v.Bounds == nil:
 	case v != nil && (family == column.Election || family == column.Outage) && inAll(analysis.EndsWithoutMajority):
 		return noRecovery

@@ -32,7 +32,8 @@ func randomScenario(random *rand.Rand) (systems, keys, figure string) {
 			oneOf(random, "crash", "power-off", "isolate"), oneOf(random, "leader", "leader", "random", "majority"))
 	ys := []string{"mean(elect_ms)", "elect_ms", "share(rounds > 1)", "100 * share(rounds > 1)", "max(detect_ms)", "mean(votes)"}
 	if random.IntN(2) == 0 {
-		keys += "observe = '" + oneOf(random, "1500ms", "300ms") + "'; workload = {clients = 3, keys = 2, rate = 100, reads = 0.5}; "
+		keys += "observe = '" + oneOf(random, "1500ms", "300ms") + "'; workload = {clients = 3, keys = 2, rate = 100, reads = 0.5}; " +
+			oneOf(random, "", "columns = ['read_p50_ms', 'commit_p50_ms']; ")
 		ys = append(ys, "mean(t_max_ms)", "mean(commit_p50_ms)", "median(writes_failed)", "median(t_max_ms)")
 	}
 	keys += oneOf(random, "", "case = [{name = 'quick'}, {name = 'slow', 'disk.fsync' = '20ms'}]; ") +
@@ -145,6 +146,8 @@ func (x truth) check(text string) (kind string, ok bool) {
 	switch m := bounds.FindStringSubmatch(text); {
 	case math.IsInf(x.low, 1):
 		return "failure", strings.HasSuffix(text, "failed")
+	case strings.HasPrefix(text, "0/"):
+		return "none", x.low == 0 && x.high == 0
 	case m != nil:
 		low, high := orElse(m[1]+m[2], 0), orElse(m[3], math.Inf(1))
 		return "bound", x.low < x.high && low <= x.low+1e-9 && low >= 0.99*x.low && high >= x.high-1e-9 && high <= 1.01*x.high
@@ -240,7 +243,7 @@ func read(t *testing.T, figure string, cells []testCell, kinds map[string]int) m
 		}
 		line := strings.Join(slices.Concat(fields, []string{regexp.QuoteMeta(got.value), regexp.QuoteMeta(change)}), `.*`)
 		isSaid := regexp.MustCompile(regexp.QuoteMeta(q.heading) + ": .*" + regexp.QuoteMeta(got.value)).MatchString(flat(text))
-		if !isSaid && !regexp.MustCompile(line).MatchString(text) && !(got.value == "0" && strings.Contains(text, " other rows")) {
+		if !isSaid && !regexp.MustCompile(line).MatchString(text) && !(strings.HasPrefix(got.value, "0") && strings.Contains(text, " other rows")) {
 			t.Errorf("no line has %s:%s", line, text)
 		}
 	}
@@ -263,7 +266,7 @@ func TestEveryNumberFollowsFromTheTrialsAndNoFigureChangesIt(t *testing.T) {
 		}
 	}
 	t.Logf("recomputed: %v", kinds)
-	for kind := range strings.FieldsSeq("number interval bound failure pooled slowest") {
+	for kind := range strings.FieldsSeq("none number interval bound failure pooled slowest") {
 		if kinds[kind] == 0 {
 			t.Errorf("no table has a value of the kind %s", kind)
 		}

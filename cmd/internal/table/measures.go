@@ -11,6 +11,7 @@ import (
 	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
+	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
@@ -21,15 +22,15 @@ import (
 
 // A measure is a number or a name that the table has for each cell.
 type measure struct {
-	expression  string // in its canonical spelling; a bare column if its values are names
-	heading     string // the same in words, with the unit
-	rank, place rank   // its claim to room, and its order; a usual subject keeps its place, whoever asks for it
-	inPercent   bool   // it is a share
+	expression string // in its canonical spelling; a bare column if its values are names
+	heading    string // the same in words, with the unit
+	rank       rank
+	inPercent  bool // it is a share
 
 	isUsual          bool // nobody has asked for it, so it is left out for the first election of an observed cluster
 	namesOnlySubject bool // the table has chosen its statistic
 
-	selects func(*verdict.Cell) bool // the cells for which a figure shows it; nil for all
+	selects func(runner.Cell) bool // the cells for which it is shown; nil for all
 }
 
 // newMeasure returns the form in which the table shows an expression: times in ms, shares in per cent, and IDs as names.
@@ -49,40 +50,50 @@ func newMeasure(text string) (m measure) {
 		tree = unscaled
 	}
 	m.expression = tree.String()
-	m.heading = cmp.Or(headings[m.expression], analysis.Heading(m.expression))
+	m.heading = cmp.Or(summarizedBy[m.expression].Heading, analysis.Heading(m.expression))
 	if m.inPercent {
 		m.heading = strings.NewReplacer("mean fraction of ", "", "fraction of ", "", "fraction ", "trials ").Replace(m.heading) + " (%)"
 	}
 	return m
 }
 
+// usualStatistic returns the statistic of a column that is named alone, or with max.
 func usualStatistic(x expression.Statistic) string {
-	switch pooled := pooledFor[x.Column]; {
-	case pooled != "":
-		return pooled
+	switch {
 	case x.OfRequests() && x.Name == "max":
 		return "quantile(" + x.Column + ", 0.99)"
 	case x.OfRequests():
 		return "median(" + x.Column + ")"
 	}
-	return "mean(" + x.Column + ")"
+	return cmp.Or(results.ColumnOf(x.Column).Statistic, "mean("+x.Column+")") // the reads file has further columns
 }
 
-// pooledFor has the statistic of all requests for each column with a trial's own percentile.
-var pooledFor = map[string]string{
-	"read_p50_ms": "median(read_latency_ms)", "read_p99_ms": "quantile(read_latency_ms, 0.99)",
-	"commit_p50_ms": "median(write_latency_ms)", "commit_p99_ms": "quantile(write_latency_ms, 0.99)",
+// summarizedBy has the columns by their statistics.
+var summarizedBy = func() map[string]results.Column {
+	all := map[string]results.Column{}
+	for _, c := range results.Columns {
+		all[expression.Parse(c.Statistic).String()] = c
+	}
+	return all
+}()
+
+// isPercentile reports whether a column has a trial's own percentile of requests.
+func isPercentile(name string) bool { return column.NamesRequests(results.ColumnOf(name).Statistic) }
+
+// place orders the typical values of the columns by their rank. Other quantities come last.
+func (m measure) place() int {
+	i := slices.IndexFunc(results.Ranked, func(c results.Column) bool { return measureOf(c).subject() == m.subject() })
+	if i < 0 {
+		return len(results.Ranked)
+	}
+	return i
 }
 
-var headings = map[string]string{
-	"share(rounds > 1)":                "elections needing more than one round",
-	"share(split_votes > 0)":           "elections with a split vote",
-	"share(failed_prevotes > 0)":       "elections with a failed pre-vote",
-	"share(leader_stayed == 0)":        "trials with a leader change",
-	"median(read_latency_ms)":          "median read latency (ms)",
-	"median(write_latency_ms)":         "median write latency (ms)",
-	"quantile(read_latency_ms, 0.99)":  "p99 read latency (ms)",
-	"quantile(write_latency_ms, 0.99)": "p99 write latency (ms)",
+// measureOf returns the usual measure of a column.
+func measureOf(c results.Column) measure {
+	m := newMeasure(cmp.Or(c.Statistic, c.Name))
+	m.rank, m.isUsual = usual, true
+	return m
 }
 
 // subject is the same for all measures that give a typical value of one thing.
@@ -90,7 +101,7 @@ func (m measure) subject() string {
 	switch x := m.tree().Statistic(); {
 	case !x.IsBare() || x.Name != "mean" && x.Name != "median":
 		return m.expression
-	case pooledFor[x.Column] != "":
+	case isPercentile(x.Column):
 		return newMeasure(x.Column).subject()
 	default:
 		return x.Column
@@ -100,7 +111,7 @@ func (m measure) subject() string {
 // slowest returns the expression for the highest value behind a typical time or a p99 of requests, or "".
 func (m measure) slowest() string {
 	x := m.tree().Statistic()
-	isEstimate := pooledFor[x.Column] != "" || x.Column == column.StalenessWindow // its highest value is noise, and no request
+	isEstimate := isPercentile(x.Column) || x.Column == column.StalenessWindow // its highest value is noise, and no request
 	isTypical := (x.Name == "mean" || x.Name == "median") && !isEstimate
 	if !x.IsBare() || m.tree().Unit() != "ms" || x.OfRequests() && x.Q != 0.99 || !x.OfRequests() && !isTypical {
 		return ""
@@ -112,22 +123,6 @@ func (m measure) slowest() string {
 func (m measure) withPlaceOf(other measure) measure {
 	m.rank, m.selects = other.rank, other.selects
 	return m
-}
-
-// verboseMeasures lists what the verbose table adds, most important first.
-var verboseMeasures = []string{
-	"median(elect_ms)", "median(longest_wait_ms)", "median(outage_ms)", "median(join_ms)",
-	"median(throughput_ops_s)", "mean(own_write_missed)", "mean(stale)",
-	"median(up)", "median(down_ms)", "median(leader_changes)", "median(overlap_ms)",
-	"median(commit_p50_ms)", "median(read_p50_ms)",
-	"share(rounds > 1)", "max(rounds)", "median(votes)", "median(messages)", "share(best_leader == 1)",
-	"share(split_votes > 0)", "share(refused_rounds > 0)", "median(detect_ms)", "median(vote_ms)", "median(activate_ms)",
-	"quantile(elect_ms, 0.95)", "quantile(longest_wait_ms, 0.95)", "quantile(outage_ms, 0.95)", "quantile(join_ms, 0.95)",
-	"share(finalize_restarts > 0)", "share(connect_retries > 0)", "share(votes_unheard > 0)", "share(overlap_ms > 0)", "max(overlap_ms)",
-	"mean(reads_failed)", "mean(writes_failed)", "share(stale > 0)", "max(k_max)", "median(t_p99_ms)", "max(t_max_ms)",
-	"median(apply_lag_p50_ms)", "median(apply_lag_p95_ms)", "median(terms)", "max(leader_changes)", "min(up)", "max(down_ms)",
-	"mean(stale_time_ms)", "mean(apply_lag_mean_ms)", "share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
-	"mean(up)", "mean(down_ms)", "share(failed_prevotes > 0)",
 }
 
 // column returns the first column that the measure names.
@@ -207,7 +202,7 @@ func figureMeasures(f figure.Figure, scope verdict.Scope) (all []measure) {
 				m = m.labelled(label, text)
 			}
 			if own := m.selects; where != nil {
-				m.selects = func(c *verdict.Cell) bool { return where(c) && (own == nil || own(c)) }
+				m.selects = func(c runner.Cell) bool { return where((*verdict.Cell)(&c.ID)) && (own == nil || own(c)) }
 			}
 			all = append(all, m)
 		}
@@ -280,7 +275,7 @@ func measuresOfCell(text string, scope verdict.Scope) (all []measure) {
 func ofOperand(text string, o verdict.Operand) measure {
 	m := newMeasure(text)
 	if len(o.Fixed) > 0 {
-		m.selects = func(c *verdict.Cell) bool { return analysis.ID(*c).Has(o.Fixed) }
+		m.selects = func(c runner.Cell) bool { return c.ID.Has(o.Fixed) }
 	}
 	return m
 }

@@ -52,11 +52,11 @@ func TestHeadingsAreWordsWithUnits(t *testing.T) {
 
 // The table silently omits an expression that does not compile, so this test must find such mistakes.
 func TestDefaultExpressionsCompile(t *testing.T) {
-	texts := slices.Clone(verboseMeasures)
-	for _, u := range usualMeasures {
-		texts = append(texts, newMeasure(u.expression).expression)
-	}
-	for _, text := range texts {
+	for _, c := range results.Columns {
+		text := c.Statistic
+		if c.Rank == 0 || text == "" {
+			continue
+		}
 		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "zab"}, {Mode: "sim", System: "raft"}}, Columns: []string{"*"},
 			Reads: true, Latencies: true}
 		_, ended := verdict.CompileMeasure(text, scope)

@@ -15,13 +15,9 @@ import (
 	"raftzab/internal/text/number"
 )
 
-// hasNames reports whether the values of a column are texts or IDs, which have no mean.
-func hasNames(name string) bool {
-	c := results.ColumnOf(name)
-	return c.Name != "" && (!c.Numeric || name == "leader" || name == "cause")
-}
+func hasNames(name string) bool { return results.ColumnOf(name).HasNames() }
 
-// namer returns the words for a trial's value in such a column.
+// namer returns the words for a trial's value in a column of texts or IDs.
 func namer(name string, s *settings.Settings) func(*results.Trial) string {
 	return func(t *results.Trial) string {
 		switch {

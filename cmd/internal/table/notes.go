@@ -49,6 +49,7 @@ func (p *page) legend() (texts []string) {
 	}
 	var signs []string
 	explain(&signs, intervals, "±, [ ]: 95% interval.")
+	explain(&signs, noneSeen, "0/n: none in n trials.")
 	explain(&signs, ties, noDifference+": no difference shown.")
 	explain(&signs, percentagePoints, points+": percentage points.")
 	if !p.Verbose {
@@ -60,6 +61,7 @@ func (p *page) legend() (texts []string) {
 	if slices.Min(p.stated) < results.LeastForInterval {
 		texts = append(texts, fmt.Sprintf("fewer than %d trials give no interval, and are not compared", results.LeastForInterval))
 	}
+	explain(&texts, noStall, "≤: no stall was longer than the gaps between the writes of a healthy cluster can be")
 	explain(&texts, lostQuorum, noRecovery+": the faults left no majority running and connected")
 	explain(&texts, tooFewReads, fewReads+": "+analysis.FewReadsReason)
 	explain(&texts, censoredTrials, "censored: trials that ended before the measurement did, or whose value is a failed request")
@@ -147,6 +149,8 @@ func (s *summary) quantityNotes() (texts []string) {
 		s.shows(column.StalenessWindow) && !s.Verbose)
 	for _, c := range s.Cells {
 		x := &c.Spec.Settings
+		add(`percentiles depend on the healthy time around a fault; to see one, use columns = ["commit_p99_ms"]`,
+			x.Workload.Clients > 0 && !settings.IsSteady(x) && !s.Verbose && !slices.ContainsFunc(s.quantities, (*quantity).isOfSpeed))
 		add("without a fault, the election is the first one after all servers start",
 			s.shows("elect_ms") && !hasFault(c) && settings.StudiesElection(x))
 		add(`a surviving leader may have been unable to commit; to measure that, use probe.interval = "20ms"`, staysUntested(c))

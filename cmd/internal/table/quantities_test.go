@@ -27,21 +27,23 @@ func TestTheThreeQuantitiesLeadTheTable(t *testing.T) {
 		"failed pre-votes": {far + crash + probes + "raft.prevote = true; raft.election_timeout = '150ms-300ms'; " +
 			"sweep = {'cluster.voters' = [7]}", "", failover + "(?s).*failed pre-vote", ""},
 		"a leader that stops":   {far + crash + probes, "", failover, "stall|survival"},
-		"a leader that runs on": {far + isolation + probes + "observe = '2s'", "", failover, "stall|survival"},
+		"a leader that runs on": {far + isolation + probes + "observe = '2s'", "",
+			`^mean failover time.*\n.*end unstable.*\n` + election, "stall|survival"},
 		"a follower that stops": {far + "fault = [{kind = 'crash', target = 'follower'}]", "",
 			"longest write stall", "failover|survival"},
 		"rejected candidates": {jitter + quick + probes + "observe = '4s'; " +
 			"fault = [{at = '2s', kind = 'isolate', target = 'follower', for = '2s'}]", "",
-			failover + ".*longest write stall.*\\nmean survival(?s).*split vote", ""},
+			`^mean failover time.*\n.*longest write stall(?s).*one round.*for more, use columns = .*"survival_ms", "split_votes"`, ""},
 		"another figure":              {far + crash, "mean(votes)", failover + "mean votes", ""},
 		"a figure of a phase":         {crash, "mean(detect_ms)", failover + "mean time to detect", ""},
 		"reads at followers":          {reads, "", "^" + window, "election|needs"},
-		"reads and a figure":          {reads, "median(read_p50_ms)", "^" + window + ".*maximum staleness.*\\nmedian read latency", ""},
+		"reads and a figure":          {reads, "median(read_p50_ms)", "^" + window + "stale reads.*\\nmedian read latency", ""},
 		"a requested column":          {reads + "columns = ['read_hops']", "mean(stale)", "hops per read", "also shows"},
-		"reads under a fault":         {reads + quick + crash, "", failover + ".*maximum staleness", "window"},
+		"reads under a fault":         {reads + quick + crash, "", 
+			`^mean failover time.*\n.*oldest value read.*\n.*stale reads.*\n.*failed reads.*\n.*failed writes`, "window|p99 |%\\)"},
 		"reads at the leader":         {workload + "reads = 0.5, rate = 200, attach = 'leader'}", "", "read latency", "window"},
 		"reads in a closed loop":      {workload + "reads = 0.5}", "", "window needs reads at random times", "mean staleness"},
-		"reads without writes":        {workload + "reads = 1, rate = 200}", "", "^mean maximum staleness", "window"},
+		"reads without writes":        {workload + "reads = 1, rate = 200}", "", "^median read latency", "window|stale reads"},
 		"reads of keys never written": {jitter + "observe = '1s'; workload = {clients = 3, keys = 10000, reads = 0.5, rate = 10}", "", "^mean staleness window.* too few reads", "window.* 0 "},
 	} {
 		figure := ""
@@ -109,7 +111,7 @@ func TestFewReadsGiveNoStaleness(t *testing.T) {
 		wantText(t, text, "staleness window (ms) too few reads", "raise workload.rate")
 	}
 	text := printCells("", simulate(t, 1, 6, "'raft'", "observe = '1s'; workload = {rate = 500, reads = 0.5, keys = 1, read_mode = 'readindex'}")...)
-	wantText(t, text, "maximum staleness (ms) 0 ")
+	wantText(t, text, "stale reads (%) 0/6 ")
 }
 
 func TestNCountsTrialsAndNotTheirRoles(t *testing.T) {

@@ -2,26 +2,20 @@ package table
 
 import (
 	"fmt"
-	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftzab/analysis"
 	"raftzab/experiments/runner"
+	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
-	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
 )
 
-// A table is shortened above the lines of a screen, and has details only up to half of that.
+// A table is shortened above the lines of a screen.
 const screen = 56
-
-func (r rank) room() int {
-	if r == detail {
-		return screen / 2
-	}
-	return screen
-}
 
 // fit returns the page with the essential quantities in as many rows as fit, and with the other quantities that then have room.
 func (s *summary) fit() *page {
@@ -30,10 +24,6 @@ func (s *summary) fit() *page {
 	}
 	isKept := map[*quantity]bool{}
 	for i, q := range s.quantities {
-		q.inShort = s.stallInShort(q)
-		if q.inShort != "" {
-			q.rank = detail
-		}
 		isKept[q] = i == 0 || q.rank == essential
 	}
 	try := func() *page {
@@ -51,7 +41,7 @@ func (s *summary) fit() *page {
 		}
 		isKept[q] = true
 		p := try()
-		isKept[q] = len(p.lines) <= len(best.lines) || len(p.lines) <= q.rank.room() && !s.isThinned()
+		isKept[q] = len(p.lines) <= len(best.lines) || len(p.lines) <= screen && !s.isThinned()
 		if isKept[q] {
 			best = p
 		}
@@ -115,31 +105,6 @@ func isStuck(c runner.Cell) bool {
 	}) > 0
 }
 
-// stallInShort returns one line for the longest write stall, if in every trial that is the election and then a few writes.
-func (s *summary) stallInShort(q *quantity) string {
-	if q.subject() != analysis.LongestWait || !q.isUsual || !s.shows("elect_ms") || s.Data == nil {
-		return ""
-	}
-	least, most := math.Inf(1), math.Inf(-1)
-	for i, c := range s.Cells {
-		if q.readings[i].Value == nil {
-			continue
-		}
-		near := s.side(q, i).HealthyStall(q.tree())
-		for _, t := range c.Begun() {
-			gap := analysis.RangeOf(t, analysis.LongestWait).Value() - analysis.RangeOf(t, "elect_ms").Value()
-			if !(math.Abs(gap) <= near) {
-				return ""
-			}
-			least, most = min(least, gap), max(most, gap)
-		}
-	}
-	if least > most {
-		return ""
-	}
-	return fmt.Sprintf("longest write stall (ms): the election latency plus %s in each trial", number.Bounded(least, most, 1))
-}
-
 // leftOutLines says what a page lacks.
 func (s *summary) leftOutLines(kept []*quantity) (lines []string) {
 	var cut, keys []string
@@ -156,13 +121,30 @@ func (s *summary) leftOutLines(kept []*quantity) (lines []string) {
 		cut = append(cut, fmt.Sprintf("%d of %d rows, with inner values of %s", n, all, prose.List(keys)))
 	}
 	for _, q := range s.quantities {
-		switch {
-		case slices.Contains(kept, q):
-		case q.inShort != "":
-			lines = append(lines, q.inShort)
-		case q.rank != detail:
+		if !slices.Contains(kept, q) {
 			cut = append(cut, q.heading)
 		}
+	}
+	var events, more []string
+	for _, c := range s.unseen {
+		switch {
+		case s.shows(c.Name):
+		case c.Family == column.Election:
+			events = lists.AppendNew(events, "an election")
+		case c.Bursts && c.Unit == "":
+			events = append(events, c.Label)
+		}
+	}
+	for _, c := range s.surplus {
+		if !s.shows(measureOf(c).column()) {
+			more = append(more, strconv.Quote(c.Name))
+		}
+	}
+	if events != nil {
+		lines = wrap("no trial had " + prose.Join(events, "or"))
+	}
+	if more != nil {
+		lines = append(lines, wrap("for more, use columns = ["+strings.Join(more, ", ")+"]")...)
 	}
 	if cut != nil {
 		lines = append(lines, wrap("left out: "+strings.Join(cut, "; "))...)

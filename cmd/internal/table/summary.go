@@ -11,6 +11,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/results"
 	"raftzab/plots/figure"
 )
 
@@ -43,6 +44,8 @@ type summary struct {
 	dimensions []*dimension
 	grids      []*grid
 	quantities []*quantity
+	unseen     []results.Column     // usual events that no trial has
+	surplus    []results.Column     // usual quantities beyond mostUsual
 	stated     []int                // by cell: the number of trials that the title states
 	isStuck    []bool               // by cell
 	affectedBy map[string][]reading // by column; see affected
@@ -66,6 +69,7 @@ func newSummary(e *estimator, o Options) *summary {
 func (s *summary) print(out io.Writer) *page {
 	s.countTrials()
 	s.mergeEqualQuantities()
+	s.addGuarantees()
 	s.addTimeouts()
 	s.setup, s.counts, s.conditions = s.setupLines(), s.countNotes(), s.conditionNotes()
 	s.explanations = slices.Concat(s.throughputNotes(), s.quantityNotes(), modelNotes(s.Cells))

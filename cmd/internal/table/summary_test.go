@@ -194,7 +194,7 @@ func TestWhatIsTheSameInAllRowsTakesOneLineAndManyZerosTakeNone(t *testing.T) {
 		}
 	}
 	cells[2].trials[0][0].Rounds = 2
-	wantText(t, printCells("", cells...), "Δ 2ms 12 [1, 47] 0 ~ 0 in 5 other rows",
+	wantText(t, printCells("", cells...), "Δ 2ms 12 [1, 47] 0/8 ~ 0 in 5 other rows",
 		"mean election latency (ms): Raft 450 [245, 743] (slowest 800); Zab 1350 ±22% (slowest 1700), Δ 3× in all rows")
 }
 

@@ -16,10 +16,12 @@ const throughput, noCPU = "throughput_ops_s", "needs CPU costs"
 
 func needsCPU(c runner.Cell) bool { return figure.NeedsCPU(c.Mode, &c.Spec.Settings) }
 
-// isOfSpeed reports whether a column is the throughput or a request latency.
-func isOfSpeed(name string) bool {
-	family := expression.FactsOf(name).Family
-	return name == throughput || family == column.ReadLatency || family == column.WriteLatency
+// isOfSpeed reports whether a measure uses the throughput or a request latency.
+func (m measure) isOfSpeed() bool {
+	return slices.ContainsFunc(m.tree().Columns(), func(name string) bool {
+		family := expression.FactsOf(name).Family
+		return name == throughput || family == column.ReadLatency || family == column.WriteLatency
+	})
 }
 
 // inMostTrials reports whether most trials of a cell meet a condition.
