@@ -18,6 +18,7 @@ import (
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/typeset"
+	"raftzab/plots/contents"
 )
 
 // These are the names of the two LaTeX documents.
@@ -43,6 +44,9 @@ func Write(dirs []string, out string) (omitted []string, err error) {
 		if s.otherPGF != nil {
 			omitted = append(omitted, fmt.Sprintf("the stored PGF of %s, because it differs from a drawing of the data; the PNG is used, until you run raftzab plot %s",
 				shortList(s.otherPGF, 3), escape.ShellPath(dir)))
+		}
+		if notice := contents.OutdatedNotice(dir); notice != "" {
+			omitted = append(omitted, "the current figures of "+s.name+": "+notice)
 		}
 		if s.incomplete {
 			incomplete = append(incomplete, s.name)

@@ -195,6 +195,9 @@ func readScenario(dir string) (*Scenario, error) {
 	}
 	changes := d.Changed(dir)
 	d.Warnings = changes
+	if notice := contents.OutdatedNotice(dir); notice != "" {
+		d.Warnings = append(d.Warnings, notice)
+	}
 	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d, dir: dir}
 	s.Summaries, err = results.ReadSummaries(dir)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -105,7 +105,9 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 		}
 		return outline.Reword(d, s.Text, append(trialFlags(d.Manifest.Flags), wordingFlags(j.flags)...))
 	}
-	if r := drawRequest(s, dir); !r.Drawn() {
+	r := drawRequest(s, dir)
+	redraws := !r.Drawn()
+	if redraws {
 		r.Warn, r.Reword = j.warnAbout(s), reword
 		r.Mentioned = func(string) bool { return j.Listener != nil } // its table has the numbers of the figures
 		err := exit.WithinGrace(j.ctx, func() error {
@@ -122,7 +124,11 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 		}
 		fmt.Fprintf(j.Log, "%s: the figures have changed and were redrawn\n", s.Name)
 	}
-	if err := updateTexts(dir, reword); err != nil {
+	err := updateTexts(dir, reword)
+	if err == nil && redraws { // only now does the manifest declare the new figures
+		err = marks.MarkCurrent(dir)
+	}
+	if err != nil {
 		return exit.Errorf(exit.Environment, "%s: the scenario's wording has changed, but cannot be saved: %w", s.Name, err)
 	}
 	return nil

@@ -5,11 +5,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
+	"raftzab/internal/text/escape"
 	"raftzab/plots/figure"
 )
 
@@ -25,6 +27,19 @@ const (
 	Answer       = Figures + "answer.csv"   // only some built-in scenarios have it
 	Declared     = Figures + "figures.toml" // figure declarations that "plot --scenario" stored after the run
 )
+
+// Outdated names a file that exists while figures are being replaced. If a command leaves it behind, the figures may come from
+// different declarations. Files are put in place in the order of their names, and this name precedes Figures.
+const Outdated = ".figures-outdated"
+
+// OutdatedNotice returns a warning if the drawing of the figures in dir was interrupted, and otherwise "".
+func OutdatedNotice(dir string) string {
+	if !owned.Dir(dir).Exists(Outdated) {
+		return ""
+	}
+	return "the last drawing was interrupted, so figures may not match their captions or the scenario; run raftzab plot " +
+		escape.ShellPath(filepath.ToSlash(dir))
+}
 
 // TeXCaption is the end of the name of a figure's caption for LaTeX.
 const TeXCaption = ".caption.tex"
@@ -56,6 +71,9 @@ func Files(dir string, expected []figure.Figure) *owned.List {
 	}
 	if c, _ := results.ReadConfirmation(dir); c != nil && c.SHA256 != "" {
 		l.Adopt(Confirmation)
+	}
+	if l.Exists(Outdated) {
+		l.Adopt(Outdated)
 	}
 	if l.Has(Summary) {
 		return l

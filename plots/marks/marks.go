@@ -42,7 +42,9 @@ type Request struct {
 	Beside   fs.FS             // folder of the scenario file, which has the CSV files of published values
 	Warn     func(of []string) // optional receiver of warnings about the data, which notes.csv also lists
 
-	Reword func(*results.Data) error // optional; gives the results the wording that the caller is about to store
+	// Reword is optional. It gives the results the wording that the caller is about to store. The figures then stay outdated
+	// until the caller has done so, and has called MarkCurrent.
+	Reword func(*results.Data) error
 
 	Note    func(text string)            // optional receiver of the notes on open ends of intervals
 	IsNoted func(expression string) bool // optional: the expressions that need no such note
@@ -184,9 +186,9 @@ func PGF(dir string, data *results.Data) map[string][]byte {
 }
 
 // writeFiles writes the summary and the files of the given figures. It removes the files of all other
-// figures.
+// figures. The figures count as outdated from before the first change until after the last.
 func (r *Request) writeFiles(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
-	list, texts := contents.Files(r.Into, figures), map[string][]byte{}
+	list, texts := contents.Files(r.Into, figures), map[string][]byte{contents.Outdated: {}}
 	if err := list.Check(contents.Summary); err != nil {
 		return nil, err
 	}
@@ -221,8 +223,14 @@ func (r *Request) writeFiles(figures []figure.Figure, files []file, summaries []
 	if err := list.Remove(others...); err != nil {
 		return nil, fmt.Errorf("cannot remove a figure: %w", err)
 	}
-	return written, nil
+	if r.Reword != nil {
+		return written, nil
+	}
+	return written, list.Remove(contents.Outdated)
 }
+
+// MarkCurrent records that the figures in dir match its declarations.
+func MarkCurrent(dir string) error { return contents.Files(dir, nil).Remove(contents.Outdated) }
 
 // Drawn reports whether the folder has the summary and the figures that the scenario asks for.
 func (r *Request) Drawn() bool {
@@ -232,7 +240,7 @@ func (r *Request) Drawn() bool {
 	}
 	list := contents.Files(r.Dir, nil)
 	missing := func(name string) bool { return strings.HasPrefix(name, contents.Figures) && !list.Exists(name) }
-	if !list.Exists(contents.Summary) || slices.ContainsFunc(list.Names(), missing) {
+	if list.Exists(contents.Outdated) || !list.Exists(contents.Summary) || slices.ContainsFunc(list.Names(), missing) {
 		return false
 	}
 	is, err1 := figure.Read(string(r.Scenario))
