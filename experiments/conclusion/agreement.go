@@ -19,8 +19,11 @@ const (
 	marginMS    = 1
 )
 
-var agreementRule = fmt.Sprintf("A value agrees with the reference if their 95%% intervals overlap, "+
-	"after a margin of %.0f%% for the difference between machines.", 100*marginShare)
+// statedMargin belongs in each sentence that says whether values agree.
+var statedMargin = fmt.Sprintf("a %.0f%% margin", 100*marginShare)
+
+var agreementRule = fmt.Sprintf("A value agrees with the reference if their 95%% intervals overlap, after a margin of %.0f%% "+
+	"(at least %d ms for a time) for the difference between machines.", 100*marginShare, marginMS)
 
 // An agreement is the outcome of comparing a value with the reference.
 type agreement int
@@ -71,14 +74,14 @@ func describeAgreement(answers []*Answer) Fact {
 	compared := prose.Counted(count[agreeing]+count[differing], "value")
 	switch {
 	case f.IsAlarm:
-		f.Text = fmt.Sprintf("This run DIFFERS from the reference in %d of %s. %s",
-			count[differing], compared, strings.Join(differences, " "))
+		f.Text = fmt.Sprintf("This run DIFFERS from the reference in %d of %s, despite %s. %s",
+			count[differing], compared, statedMargin, strings.Join(differences, " "))
 	case count[agreeing] == 0:
 		f.Text = "Too few trials for a comparison with the reference results."
 	case count[tooFewTrials] > 0:
-		f.Text = fmt.Sprintf("Agrees in %s; too few trials to compare %d more.", compared, count[tooFewTrials])
+		f.Text = fmt.Sprintf("Agrees in %s, given %s; too few trials for %d more.", compared, statedMargin, count[tooFewTrials])
 	default:
-		f.Text = "Agrees with the reference results in all " + compared + "."
+		f.Text = fmt.Sprintf("Agrees with the reference in all %s, given %s.", compared, statedMargin)
 	}
 	return f
 }

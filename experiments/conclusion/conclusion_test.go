@@ -149,7 +149,7 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 				"hashicorp/raft in 18% [11, 30], and ZooKeeper in none of 60.",
 			"With 100 writes/s at the leader and a 4-6 ms delay, our Zab serves fresh follower reads 9.1 [8.4, 9.8] ms sooner " +
 				"than our Raft, and ZooKeeper 11.1 [10.3, 12.0] ms sooner than hashicorp/raft.",
-			"real ZooKeeper 3.", "in all 16 values", "2 confirmed, 1 consistent so far, 0 contradicted.", "Safety Held in",
+			"real ZooKeeper 3.", "in all 16 values, given a 25% margin", "2 confirmed, 1 consistent so far, 0 contradicted.", "Safety Held in",
 		}, []string{"R1", " sim ", "Missing", "relay"}},
 		{"the relay", onRelay, []string{"; TCP relay."}, []string{"Missing"}},
 		{"no Java", without(`no Java: exec: "java": not found; see raftzab doctor`, "zookeeper"),
@@ -165,7 +165,7 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 			"Too few trials", "565 ±6% sim too few 335 ±6% sim too few"},
 			[]string{"did NOT run", "ties"}},
 		{"a disagreement", slowed("zab", 3), []string{"after a crash our Raft recovers 440 [384, 499] ms faster than our Zab",
-			"DIFFERS from the reference in 1 of 16 values. Failover after a crash (ms): our Zab has 10", "instead of 3"},
+			"DIFFERS from the reference in 1 of 16 values, despite a 25% margin. Failover after a crash (ms): our Zab has 10", "instead of 3"},
 			[]string{"Agrees"}},
 		{"a violation", only("failover", func(d *results.Data) { d.Run.Violated = 2 }),
 			[]string{"SAFETY WAS VIOLATED in 2 trials of failover."}, []string{"Safety Held"}},
