@@ -10,6 +10,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/warning"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 )
@@ -48,6 +49,20 @@ func Of(d *results.Data) (all []results.Summary) {
 		}
 	}
 	return all
+}
+
+// Current returns the summaries that outputs show instead of the stored ones, and the findings of each. Those of an earlier
+// version can lack values or be wrong. They are computed again if d has all rows, and otherwise their findings say what is wrong.
+func Current(stored []results.Summary, d *results.Data, finder *warning.Finder) (all []results.Summary, found []warning.Findings) {
+	if len(d.Trials) > 0 && d.Missing == nil && (results.AreOutdated(stored) || finder.HasWrongStatistics()) {
+		all = Of(d)
+	} else {
+		all, finder = stored, finder.ForStored()
+	}
+	for i := range all {
+		found = append(found, finder.OfSummary(&all[i]))
+	}
+	return all, found
 }
 
 // measuredColumns returns the names of the columns that some cell has. If there are none, it returns the first name.

@@ -13,6 +13,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"raftzab/analysis"
+	"raftzab/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/metric"
@@ -76,8 +77,7 @@ type Value struct {
 	Warning  string `json:",omitempty"` // as in results.Summary, about any statistic in the expression
 	Warnings string `json:",omitempty"` // the names of all its warnings, with spaces between them; see docs/reference/warnings.md
 
-	// AllWarnings equals Warnings.
-	AllWarnings string `json:"-"`
+	Findings warning.Findings `json:"-"` // the same warnings and the notes, for an output that prints their sentences
 
 	// These describe a statistic of single requests: their number, and the share of them that failed.
 	Requests int     `json:",omitempty"`
@@ -255,8 +255,8 @@ func (s Statistic) asValue() (Value, error) {
 	v := Value{X: s.value.Value(), N: s.n, Censored: s.censored, Warning: s.warning, Requests: s.requests, Failed: s.failed,
 		Unfinished: left.unfinished, WithoutFault: left.withoutFault, Absent: left.absent, NotRecovered: s.notRecovered,
 		Provisional: s.provisional}
-	v.Warnings = s.warnings(s.e.data.Warnings)
-	v.AllWarnings = v.Warnings
+	v.SetFindings(s.findings())
+	s.e.data.Warnings.Add(v.Findings)
 	if s.value.IsOpen() {
 		v.Bounds = new(metric.Interval(s.value))
 	}

@@ -5,7 +5,6 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
-	"raftzab/internal/lists"
 )
 
 // A source has the cells and columns from which a sample was collected.
@@ -21,17 +20,20 @@ func (e *evaluation) recordSource(r *rowSelector, cells []*Cell) {
 	}
 }
 
-// warnings adds the statistic to a sheet, and returns the names of its warnings.
-func (s Statistic) warnings(sheet *warning.Sheet) string {
-	var names []string
-	add := sheet.Add
-	if s.notRecovered == 0 {
-		add = sheet.AddRecovered
-	}
+// findings returns the findings of all samples of the statistic.
+func (s Statistic) findings() (all warning.Findings) {
 	for _, from := range s.e.sources {
 		for _, c := range from.cells {
-			names = lists.AppendNew(names, add(analysis.ID(*c), s.warning, from.columns...)...)
+			all = append(all, s.e.data.Warnings.Finder().Of(analysis.ID(*c), s.warning, from.columns...)...)
 		}
 	}
-	return strings.Join(names, " ")
+	if s.notRecovered == 0 {
+		return all.Recovered()
+	}
+	return all
+}
+
+// SetFindings gives a value its warnings and notes.
+func (v *Value) SetFindings(x warning.Findings) {
+	v.Findings, v.Warnings = x, strings.Join(x.Names(), " ")
 }

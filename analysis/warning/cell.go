@@ -18,6 +18,7 @@ type cell struct {
 	*settings.Settings
 	data     *results.Data
 	scenario *Finder        // has all cells of the results, whichever an output shows
+	position int            // in the manifest
 	trials   *analysis.Cell // has no rows before the run, or if the data files are missing
 	replaced []results.Trial
 	origin   results.Origin

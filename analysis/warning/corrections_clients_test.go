@@ -21,7 +21,7 @@ func TestOldResultsOfClientsGetTheirCorrection(t *testing.T) {
 		isWarned := func(mode, system string) bool {
 			c := results.Cell{Mode: mode, System: system, Settings: []byte(x.settings)}
 			d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{c}}, Run: results.Run{Corrections: results.Format13}}
-			return slices.Contains(In(d).Sheet().Add(IDOf(&c), "", "commit_p50_ms"), "corrected-"+x.name)
+			return slices.Contains(In(d).Of(IDOf(&c), "", "commit_p50_ms").Names(), "corrected-"+x.name)
 		}
 		if !isWarned(x.mode, x.system) || isWarned(x.otherMode, x.otherSystem) {
 			t.Errorf("%s must apply to %s %s, and not to %s %s", x.name, x.mode, x.system, x.otherMode, x.otherSystem)

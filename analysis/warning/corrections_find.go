@@ -31,6 +31,13 @@ func correctionKinds() (kinds []*kind) {
 	return kinds
 }
 
+// HasWrongStatistics reports whether a correction concerns the statistics that the run has stored, although its trials are right.
+func (f *Finder) HasWrongStatistics() bool {
+	return slices.ContainsFunc(corrections, func(x correction) bool {
+		return x.effect == recomputed && slices.ContainsFunc(f.cells, x.isIn)
+	})
+}
+
 // WrongColumns returns the columns of a cell that a run must not keep.
 func (f *Finder) WrongColumns(id analysis.ID) (columns []string) {
 	c := f.byKey[id.Key()]

@@ -50,7 +50,7 @@ func TestKeptTrialsKeepTheWarningsOfTheirVersion(t *testing.T) {
 			Manifest: results.Manifest{Added: results.Added, Cells: []results.Cell{c}},
 			Run:      results.Run{Corrections: results.Format, Cells: []results.CellRun{kept}},
 		}
-		if got := In(d).Sheet().Add(IDOf(&c), "", "elect_ms"); !slices.Equal(got, want) {
+		if got := In(d).Of(IDOf(&c), "", "elect_ms").Names(); !slices.Equal(got, want) {
 			t.Errorf("trials with %d corrections have the warnings %q, want %q", number, got, want)
 		}
 	}
@@ -69,7 +69,7 @@ func TestOldResultsOfTheZooKeeperModelNameTheirCorrection(t *testing.T) {
 			Manifest: results.Manifest{Added: results.Added, Cells: []results.Cell{c}},
 			Run:      results.Run{Corrections: results.Format16},
 		}
-		if got := slices.Contains(In(d).Sheet().Add(IDOf(&c), "", "elect_ms"), "corrected-zookeeper-refusals"); got != want {
+		if got := slices.Contains(In(d).Of(IDOf(&c), "", "elect_ms").Names(), "corrected-zookeeper-refusals"); got != want {
 			t.Errorf("%s has the warning: %v, want %v", settings, got, want)
 		}
 	}

@@ -17,9 +17,8 @@ func TestSamplesComeFromTheManifestOrAreNamedAsUnknown(t *testing.T) {
 		d := &results.Data{Run: results.Run{Corrections: results.Format}}
 		d.Manifest.Cells = []results.Cell{{Mode: "sim", System: "raft", Settings: []byte(settings)}}
 		d.Manifest.Tables = map[string]string{file: "delay_ms\n600\n700\n"}
-		sheet := In(d).Sheet()
-		sheet.AddAll("writes_failed")
-		if got := sheet.Warnings(); len(got) != 1 || !strings.Contains(got[0].String(), want) {
+		found := In(d).OfAll("writes_failed")
+		if got := found.Warnings(); len(got) != 1 || !strings.Contains(got[0].String(), want) {
 			t.Errorf("with %s in the manifest, the warnings are %v, want only %q", file, got, want)
 		}
 	}

@@ -19,7 +19,7 @@
 // Package internal/settings has the rules that others use too, such as a server's timeout and the slowest links. The files
 // cell.go, faults.go and written.go add what only warnings ask.
 //
-// A [Finder] says which warnings a column of a cell has. A [Sheet] collects those of one output.
+// Only [Finder.Of] decides which warnings a number has. The number carries its [Findings] to the outputs, which only print them.
 package warning
 
 import (

@@ -21,7 +21,7 @@ func printedFor(column, statistic, settings string, row results.Trial, systems .
 	}
 	sheet := WithTrials(d, trials).Sheet()
 	for _, c := range trials {
-		sheet.Add(c.ID, statistic, column)
+		sheet.Add(sheet.Finder().Of(c.ID, statistic, column))
 	}
 	var lines []string
 	for _, w := range slices.DeleteFunc(sheet.Warnings(), func(w Warning) bool { return strings.HasPrefix(w.Name, "corrected-") }) {
@@ -143,7 +143,7 @@ func TestRareStallsOfAClosedLoopWarn(t *testing.T) {
 		c := results.Cell{Mode: "sim", System: "raft", Settings: []byte(`{"Workload": {"Clients": 1, "Reads": 0.5}}`)}
 		d := &results.Data{Latencies: []results.Latencies{{Mode: "sim", System: "raft", Operation: "write", Histogram: x.histogram}}}
 		d.Manifest.Cells = []results.Cell{c}
-		if got := In(d).Sheet().Add(IDOf(&c), "", x.column); slices.Contains(got, closedLoop.name) != x.want {
+		if got := In(d).Of(IDOf(&c), "", x.column).Names(); slices.Contains(got, closedLoop.name) != x.want {
 			t.Errorf("%+v has the warnings %q", x, got)
 		}
 	}

@@ -27,6 +27,9 @@ A warning explains why a number may be misleading, and appears wherever an affec
 that you wrote or from the trials, never from a default. Names that begin with "corrected-" mark
 [errors in stored results](../upgrade.md#corrected-results).
 
+A number has the same warnings in every output, including those of a baseline that the output does not show.
+Only a warning about a difference between systems needs the other system to be shown too.
+
 A line without a name is a note on how to read a correct number.
 
 | output | form |

@@ -32,9 +32,8 @@ func TestCostsWarnWhereTheyMislead(t *testing.T) {
 		c := results.Cell{Mode: "sim", System: "raft", Settings: fmt.Appendf(nil,
 			`{"Cluster": {"Voters": 3}, "CPU": {"Quota": 0.2, %s}, "Workload": {"Clients": 9, "Rate": %d, "ValueSize": %d}}`, x.costs, x.rate, x.size)}
 		d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{c}}, Run: results.Run{Corrections: results.Format13}}
-		sheet := In(d).Sheet()
-		sheet.Add(IDOf(&c), "", "commit_p50_ms")
-		if got := fmt.Sprint(sheet.Warnings()); strings.Contains(got, x.text) != x.want {
+		found := In(d).Of(IDOf(&c), "", "commit_p50_ms")
+		if got := fmt.Sprint(found.Warnings()); strings.Contains(got, x.text) != x.want {
 			t.Errorf("%+v has the warnings %q", x, got)
 		}
 	}

@@ -24,9 +24,8 @@ func TestSizesOfDifferentModelsGetAWarning(t *testing.T) {
 			cell := results.Cell{Mode: "sim", System: system, Settings: []byte(`{"columns": ["bytes_by_type"]}`)}
 			d.Manifest.Cells = append(d.Manifest.Cells, cell)
 		}
-		sheet := In(d).Sheet()
-		sheet.AddAll(ColumnsIn(c.expression)...)
-		if got := fmt.Sprint(sheet.Warnings()); strings.Contains(got, "modelled differently") != c.want {
+		found := In(d).OfAll(ColumnsIn(c.expression)...)
+		if got := fmt.Sprint(found.Warnings()); strings.Contains(got, "modelled differently") != c.want {
 			t.Errorf("%+v has the warnings %v", c, got)
 		}
 	}

@@ -31,7 +31,7 @@ func (f *Finder) index() *peerIndex {
 func (x *peerIndex) pointOf(c *cell) string {
 	var point strings.Builder
 	for i, isShared := range x.shared {
-		if isShared {
+		if isShared && i < len(c.Swept) { // a damaged manifest can lack values
 			point.WriteString(c.Swept[i].Value + "\x00")
 		}
 	}

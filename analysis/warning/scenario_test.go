@@ -75,9 +75,8 @@ func warningsOf(f *warning.Finder, columns ...string) []warning.Warning {
 	if len(columns) == 0 {
 		columns = warning.AllColumns
 	}
-	sheet := f.Sheet()
-	sheet.AddAll(columns...)
-	return sheet.Warnings()
+	found := f.OfAll(columns...)
+	return found.Warnings()
 }
 
 func find(all []warning.Warning, name string) *warning.Warning {
@@ -100,9 +99,8 @@ func TestANarrowTimeoutRangeNeedsWidening(t *testing.T) {
 
 // printed returns the warnings and notes of a column.
 func printed(f *warning.Finder, column string) string {
-	sheet := f.Sheet()
-	sheet.AddAll(column)
-	return fmt.Sprint(sheet.Warnings(), sheet.Notes())
+	found := f.OfAll(column)
+	return fmt.Sprint(found.Warnings(), found.Notes())
 }
 
 func TestDefaultsCauseNoWarning(t *testing.T) {
@@ -165,9 +163,8 @@ func TestOneWarningNamesAllDifferencesBetweenSystems(t *testing.T) {
 
 func TestADifferenceThatNoDefaultRemovesIsANote(t *testing.T) {
 	t.Parallel()
-	sheet := finderOf(t, both+reads+"columns = ['own_write_missed']; writers.attach = 'any'; ").Sheet()
-	sheet.AddAll("commit_p50_ms")
-	if notes := fmt.Sprint(sheet.Notes()); len(sheet.Warnings()) > 0 || !strings.Contains(notes, "where clients write") {
-		t.Errorf("got the warnings %s and the notes %s, want only a note about the writers", sheet.Warnings(), notes)
+	found := finderOf(t, both+reads+"columns = ['own_write_missed']; writers.attach = 'any'; ").OfAll("commit_p50_ms")
+	if notes := fmt.Sprint(found.Notes()); len(found.Warnings()) > 0 || !strings.Contains(notes, "where clients write") {
+		t.Errorf("got the warnings %s and the notes %s, want only a note about the writers", found.Warnings(), notes)
 	}
 }

@@ -24,7 +24,7 @@ func TestDependentTrialsGiveAShownTimeAsTheirExample(t *testing.T) {
 	for shown, want := range map[string]string{"leader": "election latency averages",
 		"elect_ms": "the election latency averages 103 ms in the first trial", "write_latency_ms": "write latency averages"} {
 		sheet, got := In(d).Sheet(), ""
-		sheet.AddAll(shown)
+		sheet.Add(sheet.Finder().OfAll(shown))
 		for _, w := range sheet.Warnings() {
 			if w.Name == dependentTrials.name {
 				got = w.Text

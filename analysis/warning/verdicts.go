@@ -11,51 +11,41 @@ import (
 	"raftzab/internal/results"
 )
 
-// AddVerdicts records the numbers of some verdicts. A verdict compares only the cells that its rule names.
-func (s *Sheet) AddVerdicts(all ...results.Verdict) {
-	for _, v := range all {
-		s.Merge(s.finder.sheetOf(v.Numbers))
+// OfVerdicts returns the findings of the numbers of some verdicts. A verdict compares only the cells that its rule names.
+func (f *Finder) OfVerdicts(verdicts ...results.Verdict) (all Findings) {
+	for _, v := range verdicts {
+		expressions, numbers := lists.GroupBy(v.Numbers, func(n results.Evidence) string {
+			_, expression := splitEvidence(n.Of)
+			return expression
+		})
+		named := f.Among(nil)
+		named.cells = slices.DeleteFunc(slices.Clone(f.cells), func(c *cell) bool { return !slices.ContainsFunc(expressions, c.mayBeIn) })
+		for _, expression := range expressions {
+			all = append(all, named.ofEvidence(expression, numbers[expression])...)
+		}
 	}
+	return all
 }
 
-// sheetOf returns the sheet of one verdict's numbers.
-func (f *Finder) sheetOf(numbers []results.Evidence) *Sheet {
-	var expressions []string
-	for _, n := range numbers {
-		_, expression := splitEvidence(n.Of)
-		expressions = lists.AppendNew(expressions, expression)
-	}
-	used, cellsOf := f.Among(nil), map[string][]*cell{}
+// ofEvidence returns the findings of the numbers that a verdict has for one expression. Verdicts are stored without their
+// findings, so the text must tell from which cells a number comes.
+func (f *Finder) ofEvidence(expression string, numbers []results.Evidence) (all Findings) {
+	columns := ColumnsIn(expression)
 	for _, c := range f.cells {
-		for _, expression := range expressions {
-			if c.mayBeIn(expression) {
-				used.add(c)
-				cellsOf[expression] = append(cellsOf[expression], c)
-			}
-		}
-	}
-	sheet := used.Sheet()
-	for _, expression := range expressions {
-		columns, add := ColumnsIn(expression), sheet.Add
-		if countsTrials(expression) {
-			add = sheet.AddRecovered
-		}
-		for _, c := range cellsOf[expression] {
-			add(c.trials.ID, "", columns...)
-		}
-	}
-	for _, n := range numbers {
-		if n.Warning == "" {
+		if !c.mayBeIn(expression) {
 			continue
 		}
-		settings, expression := splitEvidence(n.Of)
-		for _, c := range cellsOf[expression] {
-			if c.agreesWith(settings) {
-				sheet.Add(c.trials.ID, n.Warning, ColumnsIn(expression)...)
+		all = append(all, f.Of(c.trials.ID, "", columns...)...)
+		for _, n := range numbers {
+			if settings, _ := splitEvidence(n.Of); n.Warning != "" && c.agreesWith(settings) {
+				all = append(all, f.Of(c.trials.ID, n.Warning, columns...)...)
 			}
 		}
 	}
-	return sheet
+	if countsTrials(expression) {
+		return all.Recovered()
+	}
+	return all
 }
 
 func countsTrials(text string) bool { return expression.Parse(text).Statistic().CountsTrials() }

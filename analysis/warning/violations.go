@@ -31,30 +31,9 @@ var violated = &kind{
 
 func isViolated(t *results.Trial) bool { return t.Outcome == results.Violated }
 
-// AddViolations records the violations of all cells. A violation can end a trial before it has any number to show.
-func (s *Sheet) AddViolations() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, c := range s.finder.cells {
-		if c.trials.IsViolated() {
-			s.addViolation(c)
-		}
-	}
-}
-
-func (s *Sheet) addViolation(c *cell) {
-	s.shown[c] = true
-	s.record(violated, c, true, []string{"outcome"})
-}
-
-// Violations returns the one warning about the violations in the Finder's cells, if there are any.
-func (f *Finder) Violations() []Warning {
-	s := f.Sheet()
-	for _, c := range f.cells {
-		s.shown[c] = true // so that the warning says which cells it concerns
-	}
-	s.AddViolations()
-	return s.Warnings()
+// OfViolations returns the violations of all cells. A violation can end a trial before it has any number to show.
+func (f *Finder) OfViolations() Findings {
+	return slices.DeleteFunc(f.OfAll("outcome"), func(x finding) bool { return x.kind != nil && x.kind != violated })
 }
 
 func lostAtStop(c *cell) bool {

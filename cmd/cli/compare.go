@@ -146,13 +146,16 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 
 // warnOfRatios gives each ratio the names of its warnings, and returns the warnings of both folders.
 func warnOfRatios(ratios []analysis.Ratio, sides [2]*results.Data) (a, b []warning.Warning) {
-	ofA, ofB := warning.In(sides[0]).Apart().Sheet(), warning.In(sides[1]).Apart().Sheet()
+	// A cell is compared only with the same cell of the other folder, so it has no peers.
+	inA, inB := warning.In(sides[0]).Among(nil), warning.In(sides[1]).Among(nil)
+	var allA, allB warning.Findings
 	for i := range ratios {
 		r := &ratios[i]
-		r.WarningsA = nonNilCopy(ofA.AddSummary(&r.A))
-		r.WarningsB = nonNilCopy(ofB.AddSummary(&r.B))
+		ofA, ofB := inA.OfSummary(&r.A), inB.OfSummary(&r.B)
+		r.WarningsA, r.WarningsB = nonNilCopy(ofA.Names()), nonNilCopy(ofB.Names())
+		allA, allB = append(allA, ofA...), append(allB, ofB...)
 	}
-	return ofA.Warnings(), ofB.Warnings()
+	return allA.Warnings(), allB.Warnings()
 }
 
 // printWarningsOfSides prints each sentence once. It names the folder of a warning that only one folder has.

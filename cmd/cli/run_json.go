@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"io/fs"
+	"slices"
 
 	"raftzab/analysis"
 	"raftzab/analysis/summary"
@@ -57,28 +58,24 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	if d == nil || err != nil && !errors.Is(err, fs.ErrNotExist) { // summaries exist even if data files are missing
 		return o, err
 	}
-	hasRows := err == nil
-	cells, err := results.ReadSummaries(dir)
+	finder := warning.In(d)
+	var all warning.Findings
+	if err == nil {
+		all = marks.Warnings(dir, d)
+	}
+	stored, err := results.ReadSummaries(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return o, err
 	}
-	if hasRows && (len(cells) == 0 || !analysis.Finite(cells[0].LeftOut)) { // files up to 1.3 lack unfinished values
-		cells = summary.Of(d)
-	}
+	cells, found := summary.Current(stored, d, finder)
 	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),
 		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated, Safety: analysis.SafetyOf(analysis.Cells(d)...), Cells: []warnedSummary{},
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
-	var sheet *warning.Sheet
-	if hasRows {
-		sheet = marks.Warnings(dir, d)
-	} else {
-		sheet = warning.In(d).ForStored().Sheet()
-	}
-	sheet.AddVerdicts(o.Verdicts...)
+	all = slices.Concat(all, finder.ForStored().OfVerdicts(o.Verdicts...), slices.Concat(found...))
 	for i := range cells {
-		o.Cells = append(o.Cells, warnedSummary{cells[i], nonNilCopy(sheet.AddSummary(&cells[i]))})
+		o.Cells = append(o.Cells, warnedSummary{cells[i], nonNilCopy(found[i].Names())})
 	}
-	o.Warnings, o.Notes = sheet.Warnings(), sheet.NoteSentences()
+	o.Warnings, o.Notes = all.Warnings(), all.NoteSentences()
 	return o, nil
 }

@@ -191,8 +191,8 @@ func printProducts(out io.Writer, dir string) {
 // printWarnings prints the warnings of the numbers that were shown, and those that concern whole trials. Each message begins with the label.
 func (p *resultPrinter) printWarnings(m *runner.Measurement, label string) {
 	out := &p.before
-	m.Warnings.AddAll("idle_faults")
-	m.Warnings.AddVerdicts(m.Verdicts...)
+	m.Warnings.Add(m.Warnings.Finder().OfTrials())
+	m.Warnings.Add(m.Warnings.Finder().ForStored().OfVerdicts(m.Verdicts...))
 	for _, note := range m.Warnings.NoteSentences() {
 		terminal.PrintWrapped(out, "note: "+note)
 	}

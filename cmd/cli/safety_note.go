@@ -70,13 +70,13 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 // report unreadable results themselves.
 func printStoredViolations(errs io.Writer, dir string) {
 	d, err := results.Describe(dir)
-	if err != nil || d.Run.Violated == 0 && len(warning.In(d).Violations()) == 0 {
+	if err != nil || d.Run.Violated == 0 && len(warning.In(d).OfViolations().Warnings()) == 0 {
 		return
 	}
 	if whole, err := results.Load(dir); err == nil { // the rows have the number of trials
 		d = whole
 	}
-	for _, w := range warning.In(d).Violations() {
+	for _, w := range warning.In(d).OfViolations().Warnings() {
 		fmt.Fprintf(errs, "%s: %s\n", dir, w)
 	}
 }

@@ -53,17 +53,16 @@ Without DIR it uses your own results, results/*. In a clone without such results
 				if err != nil {
 					return err
 				}
-				sheet := finder.Sheet()
-				sheet.AddVerdicts(verdicts...)
+				warnings := finder.OfVerdicts(verdicts...).Warnings()
 				if *asJSON {
-					all = append(all, warnedVerdicts{folderVerdicts{dir, nonNilCopy(verdicts)}, sheet.Warnings()})
+					all = append(all, warnedVerdicts{folderVerdicts{dir, nonNilCopy(verdicts)}, warnings})
 					continue
 				}
 				if len(verdicts) > 0 {
 					fmt.Fprintf(cmd.OutOrStdout(), "\n%s\n", dir)
 				}
 				printVerdicts(cmd.OutOrStdout(), verdicts)
-				table.PrintWarnings(cmd.OutOrStdout(), "warning", sheet.Warnings(), nil)
+				table.PrintWarnings(cmd.OutOrStdout(), "warning", warnings, nil)
 			}
 			if *asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": all})

@@ -14,31 +14,27 @@ import (
 func (s *scenario) findWarnings(dir string, d *results.Data, stats [][]stat, isOld bool) {
 	source := figure.NewSource(d, figure.File{})
 	finder := source.Warnings()
-	if isOld && s.incomplete {
+	if s.incomplete { // the statistics are those of the summary file
 		finder = finder.ForStored()
 	}
-	sheet := finder.Sheet()
+	var all warning.Findings
 	for i := range stats {
 		for j := range stats[i] {
 			x := &stats[i][j]
-			if names := sheet.Add(warning.IDOf(&d.Manifest.Cells[i]), x.warning, x.measure); names != nil {
+			found := finder.Of(warning.IDOf(&d.Manifest.Cells[i]), x.warning, x.measure)
+			if names := found.Names(); names != nil {
 				x.values = append(x.values, macroValue{"warnings", strings.Join(names, " ")})
 			}
+			all = append(all, found...)
 		}
 	}
-	s.warnings, s.tableNotes = sheet.Warnings(), sheet.NoteSentences()
+	s.warnings, s.tableNotes, s.violations = all.Warnings(), all.NoteSentences(), finder.OfViolations().Warnings()
 	for _, v := range s.verdicts() {
-		ofVerdict := finder.ForStored().Sheet()
-		ofVerdict.AddVerdicts(v)
-		s.verdictWarnings = append(s.verdictWarnings, ofVerdict.Warnings())
+		s.verdictWarnings = append(s.verdictWarnings, finder.ForStored().OfVerdicts(v).Warnings())
 	}
-	s.violations = finder.Violations()
 	declared := contents.DeclaredFigures(dir, s.data)
 	for _, f := range s.figures {
-		f.caption = source.WithViolations(f.caption, f.name, declared)
-		if isOld {
-			f.caption = source.CompleteCaption(f.caption, f.name, declared)
-		}
+		f.caption = source.CompleteCaption(f.caption, f.name, declared, isOld)
 	}
 }
 

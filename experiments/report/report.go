@@ -20,6 +20,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
 	"raftzab/analysis/summary"
+	"raftzab/analysis/warning"
 	"raftzab/experiments/conclusion"
 	"raftzab/experiments/store"
 	"raftzab/internal/files/glob"
@@ -199,16 +200,17 @@ func readScenario(dir string) (*Scenario, error) {
 		d.Warnings = append(d.Warnings, notice)
 	}
 	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d, dir: dir}
-	s.Summaries, err = results.ReadSummaries(dir)
+	whole, errRows := results.Load(dir)
+	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
+	stored, err := results.ReadSummaries(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+escape.ShellPath(filepath.ToSlash(dir))+" makes it")
 	} else if err != nil {
 		return nil, err
 	}
-	isOutdated := results.AreOutdated(s.Summaries)
-	whole, errRows := results.Load(dir)
-	if err == nil && isOutdated && errRows == nil {
-		s.Summaries = summary.Of(whole)
+	var found []warning.Findings
+	if err == nil {
+		s.Summaries, found = summary.Current(stored, cmp.Or(whole, d), source.Warnings())
 	}
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
@@ -220,8 +222,7 @@ func readScenario(dir string) (*Scenario, error) {
 	}
 	s.timeouts = describeTimeouts(d.Manifest.Cells)
 	s.safety = conclusion.SafetyOf(cmp.Or(whole, d))
-	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
-	s.warnings = s.findWarnings(source.Warnings(), isOutdated && errRows != nil)
+	s.warnings = s.findWarnings(source.Warnings(), found)
 	s.warnings.lackTrials = errRows != nil
 	if errRows == nil { // A stored answer can be missing, and lacks newer warnings.
 		s.answer = answer.Of(source)
@@ -246,10 +247,7 @@ func readScenario(dir string) (*Scenario, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
-		f.Caption = source.WithViolations(strings.TrimSpace(string(caption)), f.Name, declared)
-		if isOutdated {
-			f.Caption = source.CompleteCaption(f.Caption, f.Name, declared)
-		}
+		f.Caption = source.CompleteCaption(strings.TrimSpace(string(caption)), f.Name, declared, results.AreOutdated(stored))
 		f.SVG, err = list.Read(stem + ".svg")
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("reading figures: %w", err)

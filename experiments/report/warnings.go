@@ -19,26 +19,21 @@ type scenarioWarnings struct {
 	lackTrials bool // some files of trials are missing, and so are the warnings that need them
 }
 
-// findWarnings finds the warnings while the rows are in memory. The argument isOutdated describes the summaries.
-func (s *Scenario) findWarnings(finder *warning.Finder, isOutdated bool) (w scenarioWarnings) {
-	if isOutdated {
-		finder = finder.ForStored()
+// findWarnings words the findings of the summaries and of the verdicts, which need the rows that are still in memory.
+func (s *Scenario) findWarnings(finder *warning.Finder, ofSummaries []warning.Findings) (w scenarioWarnings) {
+	for _, found := range ofSummaries {
+		w.names = append(w.names, found.Names())
 	}
-	tables := finder.Sheet()
-	for i := range s.Summaries {
-		w.names = append(w.names, tables.AddSummary(&s.Summaries[i]))
-	}
+	tables := slices.Concat(ofSummaries...)
 	w.ofTables, w.notes = tables.Warnings(), tables.NoteSentences()
 	w.byRule = map[string][]warning.Warning{}
-	rules := finder.Sheet()
+	var rules warning.Findings
 	for _, v := range s.Verdicts() {
-		if small, ok := s.sample[keyOf(&v)]; ok { // The report shows these numbers.
-			v = small
+		found := finder.ForStored().OfVerdicts(v)
+		if small, ok := s.sample[keyOf(&v)]; ok { // The report shows these numbers, which it has just computed.
+			found = finder.OfVerdicts(small)
 		}
-		sheet := finder.ForStored().Sheet()
-		sheet.AddVerdicts(v)
-		w.byRule[v.Rule] = sheet.Warnings()
-		rules.Merge(sheet)
+		w.byRule[v.Rule], rules = found.Warnings(), append(rules, found...)
 	}
 	w.ofRules = rules.Warnings()
 	return w

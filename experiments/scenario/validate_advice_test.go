@@ -27,9 +27,8 @@ func checkRemarks(t *testing.T, borders []border) {
 
 // notesOf returns the notes on elections and writes that follow from the settings.
 func notesOf(s *Scenario) string {
-	sheet := warning.In(s.withoutTrials()).Sheet()
-	sheet.AddAll("elect_ms", "commit_p50_ms")
-	return strings.Join(sheet.NoteSentences(), " ")
+	found := warning.In(s.withoutTrials()).OfAll("elect_ms", "commit_p50_ms")
+	return strings.Join(found.NoteSentences(), " ")
 }
 
 // Raft's shortest timeout is 150 ms, its heartbeat interval is 75 ms, and a round trip takes 10 ms, unless a row says otherwise.

@@ -3,33 +3,36 @@ package scenario
 import (
 	"slices"
 
-	"raftzab/analysis/verdict"
-	"raftzab/internal/results"
-	"raftzab/plots/figure"
+	"raftzab/analysis/warning"
 )
 
 // Advice returns remarks on the values that a run will lack, and the warnings that follow from the settings. Each remark has a
 // line number. The scenario still runs, because the user may want to see the effect.
 func (s *Scenario) Advice() Problems {
-	return slices.Concat(s.advice, s.foreseenWarnings(figure.ForeseeWarnings))
+	return slices.Concat(s.advice, s.foreseenWarnings(false))
 }
 
 // CompleteAdvice is like Scenario.Advice, for scripts. It has the warnings of all columns.
 func CompleteAdvice(s *Scenario) Problems {
-	return slices.Concat(s.advice, s.foreseenWarnings(figure.ForeseeAllWarnings))
+	return slices.Concat(s.advice, s.foreseenWarnings(true))
 }
 
-type foresight func(results.Manifest, []figure.Figure, []*verdict.Rule) []figure.Problem
-
 // foreseenWarnings returns the warnings that the results will have because of their settings.
-func (s *Scenario) foreseenWarnings(foresee foresight) (problems Problems) {
+func (s *Scenario) foreseenWarnings(ofAllColumns bool) (problems Problems) {
 	d := s.withoutTrials()
 	d.Manifest.Tables, d.Manifest.Text = s.Tables, string(s.Text)
 	for _, set := range s.sets {
 		d.Manifest.Flags = append(d.Manifest.Flags, "--set "+set)
 	}
-	for _, w := range foresee(d.Manifest, s.Figures(), s.Rules) {
-		problems = append(problems, Problem{File: s.Path, Line: s.lineOf(w.Key), Key: w.Key, Text: w.Text})
+	var used []string
+	for _, f := range s.Figures() {
+		used = append(used, f.Columns()...)
+	}
+	for _, r := range s.Rules {
+		used = append(used, warning.ColumnsIn(r.Holds, r.Limited, r.Refuted)...)
+	}
+	for _, w := range warning.Foresee(d.Manifest, used, ofAllColumns) {
+		problems = append(problems, Problem{File: s.Path, Line: s.lineOf(w.Key), Key: w.Key, Text: w.String()})
 	}
 	return problems
 }

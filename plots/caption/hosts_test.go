@@ -46,7 +46,7 @@ func TestTheWarningNamesTheHostThatDisturbedATrial(t *testing.T) {
 	row.HostProblem = "h2\x1b was unreachable for 900 ms; check the cable"
 	d.Trials = []results.Trial{row}
 	sheet, got := warning.In(d).Sheet(), ""
-	sheet.AddAll("writes")
+	sheet.Add(sheet.Finder().OfAll("writes"))
 	for _, w := range sheet.Warnings() {
 		if w.Name == warning.Disturbed {
 			got = w.String()

@@ -101,11 +101,11 @@ func (c *draft) addLeftOutTrials(t *tally, cells []*analysis.Cell) {
 
 // addLeaderless explains n excluded trials. The figure's own warning misses the cells that have no value left to draw.
 func (c *draft) addLeaderless(n int, cells []*analysis.Cell) {
-	sheet := c.Source.Warnings().Sheet()
-	for _, cell := range cells {
-		sheet.Add(cell.ID, "", "idle_faults") // this column has the warnings about whole trials
+	ids := make([]analysis.ID, len(cells))
+	for i, cell := range cells {
+		ids[i] = cell.ID
 	}
-	for _, w := range sheet.Warnings() {
+	for _, w := range c.Source.Warnings().Among(ids).OfTrials().Warnings() {
 		if w.Name == warning.NoLeader && w.Trials == n { // else it counts censored trials too
 			w.Text += "; such trials are excluded"
 			c.addWarning(w)

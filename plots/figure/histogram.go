@@ -84,7 +84,7 @@ func (s *Source) sharesOf(series *Series, column string, edges []float64) (share
 	if series.Steps != nil {
 		for i, upper := range edges[1:] {
 			shares = append(shares, verdict.Value{X: shareBelow(series.Steps, upper) - shareBelow(series.Steps, edges[i]), N: median.N,
-				Requests: median.Requests, Failed: median.Failed, Warnings: median.Warnings, AllWarnings: median.AllWarnings})
+				Requests: median.Requests, Failed: median.Failed, Warnings: median.Warnings, Findings: median.Findings})
 		}
 		return shares, nil
 	}

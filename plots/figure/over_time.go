@@ -164,8 +164,8 @@ func (s *Source) OverTime(f *Figure, cell *results.Cell, windows [][]*results.Wi
 		for k := range curve.Values {
 			v := &curve.Values[k]
 			// A window's value does not depend on the length of the observation.
-			v.Warnings = strings.Join(s.rows.Warnings.AddRecovered(warning.IDOf(cell), v.Warning, warning.ColumnsIn(text)...), " ")
-			v.AllWarnings = v.Warnings
+			v.SetFindings(s.Warnings().Of(warning.IDOf(cell), v.Warning, warning.ColumnsIn(text)...).Recovered())
+			s.rows.Warnings.Add(v.Findings)
 		}
 		curves = append(curves, curve)
 	}

@@ -126,9 +126,7 @@ func (r *Request) buildDrawing(s *figure.Source, f *figure.Figure) (*builder, er
 	b.chart.rehearse(b.drawing.withFooter(caption.Footer(subject)))
 	subject.Remarks = b.chart.remarks
 	b.caption = caption.Of(subject)
-	if r.warnings != nil {
-		r.warnings.Merge(sheet)
-	}
+	r.warnings = append(r.warnings, sheet.Findings...)
 	b.drawing = b.chart.sized(b.drawing.withFooter(b.caption.Footer))
 	b.drawing.formulas = f.Formulas
 	b.chart.checkFormulas(b.drawing, ownFormulas)

@@ -20,8 +20,6 @@ import (
 
 // A chart holds the panels of a figure before they are drawn.
 type chart struct {
-	forReaders bool // its table is printed instead of stored
-
 	f       *figure.Figure
 	panels  []figure.Panel
 	leftOut []figure.Panel // see figure.Numbers

@@ -92,7 +92,7 @@ func (p *chart) longTable() []byte {
 	}
 	addColumn(rows, "open_ends", func(i int) string { return openEndsOf(values[i]) })
 	addColumn(rows, "expected", func(i int) string { return expected[i] })
-	addColumn(rows, "warnings", func(i int) string { return values[i].AllWarnings })
+	addColumn(rows, "warnings", func(i int) string { return values[i].Warnings })
 	return escape.CSV(rows)
 }
 
@@ -196,7 +196,7 @@ func (p *chart) wideTable(digits int) [][]string {
 	withInterval := p.partsWith(func(v verdict.Value) bool { return v.Interval != nil })
 	incomplete := p.partsWith(func(v verdict.Value) bool { return isOpen(v) || v.Censored+v.LeftOut() > 0 })
 	openEnded := withEqualHeadings(p.partsWith(hasOpenEnd), p.panels[0].Parts)
-	warned := withEqualHeadings(p.partsWith(func(v verdict.Value) bool { return v.AllWarnings != "" }), p.panels[0].Parts)
+	warned := withEqualHeadings(p.partsWith(func(v verdict.Value) bool { return v.Warnings != "" }), p.panels[0].Parts)
 	incomplete = withEqualHeadings(incomplete, p.panels[0].Parts)
 	var withNone []int
 	for j := range p.panels[0].Expressions {
@@ -229,7 +229,7 @@ func (p *chart) wideTable(digits int) [][]string {
 				row = append(row, openEndsOf(values[j]))
 			}
 			for _, j := range warned {
-				row = append(row, p.warningsOf(values[j]))
+				row = append(row, values[j].Warnings)
 			}
 			for _, j := range withNone {
 				row = append(row, p.noneIn(j, values[j]))
@@ -303,12 +303,4 @@ func (p *chart) partsWith(is func(verdict.Value) bool) (positions []int) {
 	})
 	slices.Sort(positions)
 	return positions
-}
-
-// warningsOf gives scripts all warnings of a value, and readers only those that the caption explains.
-func (p *chart) warningsOf(v verdict.Value) string {
-	if p.forReaders {
-		return v.Warnings
-	}
-	return v.AllWarnings
 }

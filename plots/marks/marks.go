@@ -52,8 +52,8 @@ type Request struct {
 	// Mentioned is optional. It reports the entries of docs/reference/warnings.md that Warn does not need, by their names.
 	Mentioned func(name string) bool
 
-	warnings     *warning.Sheet // of all figures
-	needs        estimate.Needs // of the figures built so far
+	warnings     warning.Findings // of all figures
+	needs        estimate.Needs   // of the figures built so far
 	hasOneFigure bool
 	isDefault    bool // the scenario declares no figures, so no value of them was requested
 }
@@ -136,7 +136,6 @@ func Render(r Request) (write func() (written []string, err error), err error) {
 // prepare returns the source of all numbers, and the declared or else the default figures.
 func (r *Request) prepare(data *results.Data, declared figure.File) (*figure.Source, []figure.Figure) {
 	source := figure.NewSource(data, declared)
-	r.warnings = source.Warnings().Sheet()
 	r.isDefault = declared.Figures == nil
 	r.hasOneFigure = len(declared.Figures) == 1
 	if r.isDefault {
@@ -157,8 +156,8 @@ func (r *Request) newWarnings() (texts []string) {
 	return texts
 }
 
-// Warnings returns a sheet with the warnings of the figures in dir. It writes no file, and omits the figures that it cannot draw.
-func Warnings(dir string, data *results.Data) *warning.Sheet {
+// Warnings returns the findings of the figures in dir. It writes no file, and omits the figures that it cannot draw.
+func Warnings(dir string, data *results.Data) warning.Findings {
 	r := Request{Dir: dir}
 	declared, _ := r.lastDeclared(data)
 	source, figures := r.prepare(data, declared)

@@ -20,8 +20,7 @@ import (
 func (b *builder) printTable() bool {
 	const allDigits = 12 // A column can have more decimals than the CSV file gives to its large numbers.
 	p := b.chart
-	spread := *p.spreadAcross()
-	spread.forReaders = true
+	spread := p.spreadAcross()
 	exact := spread.wideTable(allDigits)
 	if j := slices.Index(exact[0], "mode"); j >= len(spread.panels[0].Parts) {
 		for _, row := range exact[1:] {

@@ -83,8 +83,8 @@ func warningsOf(t *testing.T, s *scenario.Scenario) (planned, measured []warning
 		isEmpty := func(c *analysis.Cell) bool { return len(c.Rows) > 0 && !analysis.Measures(c.Rows, column.Name) }
 		if !slices.ContainsFunc(trials, isEmpty) {
 			for _, c := range trials {
-				before.Add(c.ID, "", column.Name)
-				after.Add(c.ID, "", column.Name)
+				before.Add(before.Finder().Of(c.ID, "", column.Name))
+				after.Add(after.Finder().Of(c.ID, "", column.Name))
 			}
 		}
 	}

@@ -163,8 +163,8 @@ func (s *summary) valueIn(c runner.Cell, text string, compiled *verdict.Measure)
 	v, err := storedMedian(text, s.byCell[c.Key()])
 	if s.Data != nil {
 		v, err = compiled.Value(s.Data, seriesOf(c.ID), s.Scenario.Seed)
-	} else if err == nil && s.Warnings != nil {
-		v.Warnings = strings.Join(s.Warnings.Finder().Sheet().Add(c.ID, v.Warning, warning.ColumnsIn(text)...), " ")
+	} else if err == nil {
+		v.SetFindings(s.Warnings.Finder().Of(c.ID, v.Warning, warning.ColumnsIn(text)...))
 	}
 	if missing, ok := errors.AsType[*analysis.MissingError](err); ok {
 		return nil, tooFew[missing.Cause]

@@ -76,7 +76,7 @@ func PrintPartitions(out io.Writer, m *runner.Measurement) {
 			"partitions. With fewer than %d trials, a run can miss bad partitions", enoughNumberings))
 	}
 	for _, c := range m.Cells {
-		m.Warnings.Add(c.ID, "", "settled", "up", "down_ms")
+		m.Warnings.Add(m.Warnings.Finder().Of(c.ID, "", "settled", "up", "down_ms"))
 	}
 	for _, system := range []string{"raft", "zab"} { // the systems of the lab
 		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {

@@ -11,23 +11,18 @@ import (
 
 // recordWarnings adds the numbers of the page to the warnings of the measurement.
 func (p *page) recordWarnings() {
+	finder := p.Warnings.Finder()
 	for _, at := range p.used {
-		id, columns := p.Cells[at.cell].ID, warning.ColumnsIn(at.q.expression)
-		switch v := at.q.readings[at.cell].Value; {
-		case v == nil && hasNames(at.q.column()):
-			p.Warnings.AddRecovered(id, "", columns...)
-		case v == nil: // words stand in its place
-		case v.NotRecovered > 0:
-			p.Warnings.Add(id, v.Warning, columns...)
-		default:
-			p.Warnings.AddRecovered(id, v.Warning, columns...)
+		if v := at.q.readings[at.cell].Value; v != nil {
+			p.Warnings.Add(v.Findings)
+		} else if hasNames(at.q.column()) { // other words stand in the place of a number
+			p.Warnings.Add(finder.Of(p.Cells[at.cell].ID, "", warning.ColumnsIn(at.q.expression)...).Recovered())
 		}
 	}
 	for _, c := range p.Cells {
 		if len(c.Spec.Settings.Faults) > 0 && c.Count(hasNoElection) > 0 || c.Count(warning.MissesElection) > 0 {
-			p.Warnings.Add(c.ID, "", "leader_stayed") // it can be the only result of a cell
+			p.Warnings.Add(finder.Of(c.ID, "", "leader_stayed")) // it can be the only result of a cell
 		}
-		p.Warnings.AddEmpty(c.ID)
 	}
 }
 

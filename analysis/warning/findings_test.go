@@ -19,8 +19,8 @@ func TestAWarningNamesItsCellsAndCountsEachTrialOnce(t *testing.T) {
 		{Mode: "sim", System: "zab", Case: "far", Trial: 1},
 	}
 	sheet := In(d).Sheet()
-	sheet.AddAll("elect_ms")
-	sheet.AddAll("rounds")
+	sheet.Add(sheet.Finder().OfAll("elect_ms"))
+	sheet.Add(sheet.Finder().OfAll("rounds"))
 	const want = "A fault had no effect in 1 of 2 trials (Zab, case far). Check fault[1]:"
 	if got := sheet.Warnings(); len(got) != 1 || !strings.HasPrefix(got[0].String(), want) {
 		t.Errorf("warnings = %q, want one that begins with %q", got, want)
