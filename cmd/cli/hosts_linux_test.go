@@ -132,7 +132,7 @@ func TestEachKindOfServerFailsOverOnHosts(t *testing.T) {
 	r := newHostsRun(t, rig.Path, all+hostsNode+"[mixed]\nours = 1\n")
 	node := clitest.Read(t, filepath.Join(clitest.Root, "examples/maelstrom/node.py"))
 	clitest.WriteFile(t, filepath.Join(r.dir, "node.py"), string(node))
-	r.expect("run s.toml --allow-commands --hosts "+rig.Hosts, exit.OK, "3 of 3 live trials passed", "run it without --hosts")
+	r.expect("run s.toml --allow-commands --hosts "+rig.Hosts, exit.OK, "Held in 3 real trials", "run it without --hosts")
 	rig.AwaitClean(t)
 
 	folder := filepath.Join(r.dir, "results", "s")

@@ -95,7 +95,7 @@ func TestTheAdaptiveExampleRunsAndItsResultsBelongToOneBuild(t *testing.T) {
 	readme := string(read(t, filepath.Join(example, "README.md")))
 	commands := regexp.MustCompile(`(?m)^go run \. ([^#\n]*)`).FindAllStringSubmatch(readme, -1)
 	runOutside(t, program, commands[0][1]+" --trials 2", 0, "results/adaptive/figures")
-	runOutside(t, program, commands[1][1]+" --trials 1", 0, "2 of 2 live trials passed")
+	runOutside(t, program, commands[1][1]+" --trials 1", 0, "Held in 2 real trials")
 	runOutside(t, program, commands[2][1]+" -n 20", 0, "adaptive, seeds 1 to 20")
 	for name, want := range map[string]string{"trade-off.txt": "election timeout for Raft", "timeout.csv": "mean election timeout"} {
 		if text := string(read(t, "results/adaptive/figures/"+name)); !strings.Contains(text, want) {

@@ -14,6 +14,7 @@ import (
 	"raftzab/experiments/runner"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/fault"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/prose"
@@ -33,19 +34,24 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 	var cells []*analysis.Cell
 	var unchecked []string // systems and modes of the reads that promise no linearizability
 	for _, c := range m.Cells {
+		if c.Mode != "live" { // a warning states the violations of the others
+			continue
+		}
 		cells = append(cells, c.Cell)
-		w := &c.Spec.Settings.Workload
-		name := fmt.Sprintf("%s (%s)", c.System, w.ReadMode)
-		if w.Reads > 0 && !c.Spec.ChecksReads() && len(analysis.SafetyOf(c.Cell).Trials) > 0 && !slices.Contains(unchecked, name) {
-			unchecked = append(unchecked, name)
+		if w := &c.Spec.Settings.Workload; w.Reads > 0 && !c.Spec.ChecksReads() && analysis.SafetyOf(c.Cell).Checked() > 0 {
+			unchecked = lists.AppendNew(unchecked, fmt.Sprintf("%s (%s)", c.System, w.ReadMode))
 		}
 	}
-	sum, total := analysis.SafetyOf(cells...), 0
-	for _, n := range sum.Trials {
-		total += n
+	sum := analysis.SafetyOf(cells...)
+	total, meaning := sum.Checked(), ""
+	allPassed := sum.Trials[results.Passed] == total // only this rules out a loss
+	if allPassed && unchecked != nil {
+		meaning = " No write was lost, but reads may be stale."
+	} else if allPassed {
+		meaning = " The replies were linearizable, and no write was lost."
 	}
-	if total > 0 && !brief || sum.Trials[analysis.Violated]+sum.Trials[results.Lost] > 0 {
-		terminal.PrintWrapped(out, formatSafety(sum, total, unchecked != nil))
+	if total > 0 && !brief || sum.Alarm() != "" {
+		terminal.PrintWrapped(out, "safety: "+strings.TrimSpace(sum.Alarm()+" "+sum.Held())+"."+meaning)
 	}
 	hasProgram := slices.ContainsFunc(m.Cells, func(c runner.Cell) bool { return c.Spec.Settings.Declared != nil })
 	if total > 0 && !brief && (verbose || hasProgram) {
@@ -55,13 +61,14 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 			text += " These reads may be stale and were not checked: " + strings.Join(unchecked, ", ") + "."
 		}
 		terminal.PrintWrapped(out, text)
-		if sum.Trials[results.Passed] == total {
+		if allPassed {
 			printWeakness(out, m)
 		}
 	}
 	for _, r := range uncheckedReasons {
 		if i := slices.IndexFunc(cells, func(c *analysis.Cell) bool { return analysis.SafetyOf(c).Trials[r.value] > 0 }); i >= 0 {
-			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for example in %s: %s. See the safety column", prose.Counted(sum.Trials[r.value], "trial"), cells[i].ID, r.why))
+			terminal.PrintWrapped(out, fmt.Sprintf("warning: safety was not fully checked in %s, for example in %s: %s. "+
+				"See the safety column", prose.Counted(sum.Trials[r.value], "trial"), cells[i].ID, r.why))
 		}
 	}
 }
@@ -70,7 +77,7 @@ func printSafety(out io.Writer, m *runner.Measurement, brief, verbose bool) {
 // report unreadable results themselves.
 func printStoredViolations(errs io.Writer, dir string) {
 	d, err := results.Describe(dir)
-	if err != nil || d.Run.Violated == 0 && len(warning.In(d).OfViolations().Warnings()) == 0 {
+	if err != nil || !analysis.SafetyIn(d).IsViolated() {
 		return
 	}
 	if whole, err := results.Load(dir); err == nil { // the rows have the number of trials
@@ -79,27 +86,6 @@ func printStoredViolations(errs io.Writer, dir string) {
 	for _, w := range warning.In(d).OfViolations().Warnings() {
 		fmt.Fprintf(errs, "%s: %s\n", dir, w)
 	}
-}
-
-// formatSafety returns the verdict on a total number of trials. It rules out a loss only if all of them passed.
-func formatSafety(sum analysis.Safety, total int, hasUncheckedReads bool) string {
-	text := fmt.Sprintf("safety: %d of %d live trials passed", sum.Trials[results.Passed], total)
-	if sum.Trials[results.Passed] == total {
-		if hasUncheckedReads {
-			return text + " (no write lost; reads may be stale)"
-		}
-		return text + " (linearizable, no write lost)"
-	}
-	if n := sum.Trials[analysis.Violated]; n > 0 {
-		text += "; VIOLATED in " + prose.Counted(n, "trial")
-	}
-	if n := sum.Trials[results.Lost]; n > 0 {
-		text += "; a lost write was detected in " + prose.Counted(n, "trial") + " (this scenario measures write loss)"
-	}
-	if n := sum.Trials[analysis.Suspect]; n > 0 {
-		text += fmt.Sprintf("; %d more may be affected", n)
-	}
-	return text
 }
 
 // A coverage says what the checked live trials of some cells had.
@@ -123,8 +109,8 @@ func coverageOf(cells []runner.Cell) (c coverage) {
 				c.leaderChanges++
 			}
 			for i, f := range s.Faults {
-				if !slices.Contains(strings.Fields(row.IdleFaults), strconv.Itoa(i)) && !slices.Contains(c.faults, f.Kind.String()) {
-					c.faults = append(c.faults, f.Kind.String())
+				if !slices.Contains(strings.Fields(row.IdleFaults), strconv.Itoa(i)) {
+					c.faults = lists.AppendNew(c.faults, f.Kind.String())
 				}
 			}
 		}

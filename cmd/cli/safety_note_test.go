@@ -24,8 +24,9 @@ func TestAnIncompleteCheckIsNotPrintedAsPassed(t *testing.T) {
 	}
 	spec := &run.Cell{System: "zab", Settings: settings.Settings{Workload: settings.Workload{Reads: 0.5, ReadMode: "sync"}}}
 	for brief, wanted := range map[bool][]string{
-		false: {"1 of 4 live trials passed", "40 operations", "a lost write was detected in 1 trial", "not checked: zab (sync)"},
-		true:  {"in 1 trial, for example in zab live: the servers did not answer", "more than 4000000 operations"},
+		false: {"held in 1 real trial; 1 more had no client history to check; the check of 2 more was incomplete.", "40 operations",
+			"writes were lost in 1 trial", "not checked: zab (sync)"},
+		true: {"in 1 trial, for example in zab live: the servers did not answer", "more than 4000000 operations"},
 	} {
 		var out strings.Builder
 		printSafety(&out, &runner.Measurement{Cells: []runner.Cell{{Spec: spec, Cell: rows}}}, brief, !brief)
@@ -39,11 +40,11 @@ func TestAnIncompleteCheckIsNotPrintedAsPassed(t *testing.T) {
 
 func TestOnlyASafeRunRulesOutALoss(t *testing.T) {
 	for want, row := range map[string]results.Trial{
-		"1 of 1 live trials passed (linearizable, no write lost)": {Safety: results.Passed},
+		"Held in 1 real trial. The replies were linearizable, and no write was lost.": {Safety: results.Passed},
 
-		"0 of 1 live trials passed; VIOLATED in 1 trial": {Safety: "violated", Outcome: results.Violated},
+		"SAFETY WAS VIOLATED in 1 trial. No trial passed the checks.": {Safety: "violated", Outcome: results.Violated},
 
-		"0 of 1 live trials passed; a lost write was detected in 1 trial (this scenario measures write loss)": {
+		"Acknowledged writes were lost in 1 trial of a test for such losses. No trial passed the checks.": {
 			Safety: results.Lost, WritesLost: 3},
 	} {
 		rows := &analysis.Cell{ID: analysis.ID{System: "zookeeper", Mode: "live"}}
@@ -105,7 +106,8 @@ func TestALiveRunCatchesAPlantedBug(t *testing.T) {
 		if len(stored) != 1 || !strings.HasPrefix(stored[0].What, "the replies are not linearizable") || !strings.Contains(string(text), stored[0].What) {
 			t.Errorf("%s: run.json has %v; the output is\n%s", flag, stored, text)
 		}
-		if row := data.Trials[0]; row.Safety != "violated" || row.Outcome != results.Violated || !strings.Contains(string(text), "safety: 0 of 1") {
+		if row := data.Trials[0]; row.Safety != "violated" || row.Outcome != results.Violated ||
+			!strings.Contains(string(text), "safety: SAFETY WAS VIOLATED in 1 trial") {
 			t.Errorf("%s: safety %s, outcome %s; the output is\n%s", flag, row.Safety, row.Outcome, text)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"raftzab/analysis"
 	"raftzab/analysis/headline"
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
@@ -168,7 +169,7 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 			"DIFFERS from the reference in 1 of 16 values, despite a 25% margin. Failover after a crash (ms): our Zab has 10", "instead of 3"},
 			[]string{"Agrees"}},
 		{"a violation", only("failover", func(d *results.Data) { d.Run.Violated = 2 }),
-			[]string{"SAFETY WAS VIOLATED in 2 trials of failover."}, []string{"Safety Held"}},
+			[]string{"failover: SAFETY WAS VIOLATED in 2 trials."}, []string{"Safety Held"}},
 		{"an interruption", only("failover", func(d *results.Data) { d.Manifest.Interrupted = true }),
 			[]string{"1. The scenario failover was interrupted", "INTERRUPTED in failover", "splits votes"}, []string{"recovers"}},
 	} {
@@ -244,14 +245,16 @@ func TestEachViolationIsNamed(t *testing.T) {
 	}
 	d := fromReference(t, "stale-reads", 2)
 	d.Run.Cells[0].Violations = []results.Breach{{What: "the logs differ"}} // no row has this violation
-	fact := describeSafety([]Scenario{scenario("a", Safety{violated: 2}), scenario("b", Safety{lost: 1}),
-		scenario("c", SafetyOf(d))})
-	wantParts(t, fact.Text, "SAFETY WAS VIOLATED in 2 trials of a and 1 trial of c.", "write in 1 trial of b")
+	twice := SafetyOf(&results.Data{Run: results.Run{Violated: 2}})
+	lost := Safety{Safety: analysis.Safety{Trials: map[string]int{results.Lost: 1}}}
+	fact := describeSafety([]Scenario{scenario("a", twice), scenario("b", lost), scenario("c", SafetyOf(d))})
+	wantParts(t, fact.Text, "a: SAFETY WAS VIOLATED in 2 trials.", "b: Acknowledged writes were lost in 1 trial",
+		"c: SAFETY WAS VIOLATED in 1 trial.")
 }
 
 func TestUncheckedTrialsHaveTheirReason(t *testing.T) {
 	unanswered := only("failover", func(d *results.Data) { d.Trials[0].Safety = results.Unanswered })
-	wantParts(t, screenOf(t, conclude(t, 60, unanswered)), "more had no clients", "the check of 1 more was incomplete.")
+	wantParts(t, screenOf(t, conclude(t, 60, unanswered)), "more had no client history", "the check of 1 more was incomplete.")
 }
 
 func TestEqualCountsHaveOneIntervalOrAReason(t *testing.T) {

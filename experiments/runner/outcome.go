@@ -21,7 +21,7 @@ func (j *job) tolerates(what string) bool { return j.TolerateKnownLoss && loss.I
 
 // failsOn reports whether stored results have a violation that fails the job.
 func (j *job) failsOn(d *results.Data) bool {
-	if d.Run.Violated == 0 && analysis.SafetyOf(analysis.Cells(d)...).Trials[analysis.Violated] == 0 {
+	if !analysis.SafetyIn(d).IsViolated() {
 		return false
 	}
 	tolerated := false
