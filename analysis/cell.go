@@ -146,7 +146,7 @@ func Cells(d *results.Data) []*Cell {
 	for _, c := range d.Manifest.Cells {
 		cells = append(cells, &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}, described: &c})
 	}
-	known := byKey(cells)
+	known := ByKey(cells)
 	var cell *Cell
 	for i := range d.Trials {
 		row := &d.Trials[i]
@@ -187,8 +187,8 @@ func CellOf(d *results.Data, c *results.Cell) *Cell {
 	return cell
 }
 
-// byKey returns the cells by the key of their ID.
-func byKey(cells []*Cell) map[string]*Cell {
+// ByKey returns the cells by the key of their ID.
+func ByKey(cells []*Cell) map[string]*Cell {
 	m := make(map[string]*Cell, len(cells))
 	for _, c := range cells {
 		m[c.Key()] = c

@@ -17,7 +17,7 @@ const LeastForKS = 100
 // LiveVsSimulated compares each live cell with the simulated cell of the same case and swept values. It
 // prefers the simulated cell of the same system to its counterpart in the catalog.
 func LiveVsSimulated(cells []*Cell) (all []results.Comparison) {
-	known := byKey(cells)
+	known := ByKey(cells)
 	for _, live := range cells {
 		facts := catalog.Of(live.System).Live
 		if live.Mode != "live" || facts == nil {
@@ -47,7 +47,7 @@ func LiveVsSimulated(cells []*Cell) (all []results.Comparison) {
 			distances = append(distances, m.KS)
 		}
 	}
-	adjustPValues(distances)
+	AdjustPValues(distances)
 	return all
 }
 
@@ -67,7 +67,7 @@ func compareWithSimulated(column string, live, sim *Cell) (results.Compared, boo
 	if l.N == 0 || s.N == 0 {
 		return results.Compared{}, false
 	}
-	c := results.Compared{Measure: column, Live: l, Simulated: s, Difference: results.None, Relative: results.None, KS: ksDistance(a, b)}
+	c := results.Compared{Measure: column, Live: l, Simulated: s, Difference: results.None, Relative: results.None, KS: KSDistance(a, b)}
 	if Finite(l.Median) && Finite(s.Median) {
 		c.Difference = l.Median - s.Median
 		if s.Median > 0 {
@@ -82,9 +82,9 @@ func compareWithSimulated(column string, live, sim *Cell) (results.Compared, boo
 	return c, true
 }
 
-// ksDistance returns the Kolmogorov-Smirnov distance of two samples, with the unadjusted p-value. It returns
+// KSDistance returns the Kolmogorov-Smirnov distance of two samples, with the unadjusted p-value. It returns
 // nil if a sample is too small, or has trials that are unfinished or not independent.
-func ksDistance(x, y Sample) *results.KS {
+func KSDistance(x, y Sample) *results.KS {
 	a, b := x.Upper, y.Upper
 	n, m := len(a.Sample), len(b.Sample)
 	if min(n, m) < LeastForKS || x.Open+y.Open > 0 || a.Repeats() || b.Repeats() {
@@ -94,8 +94,8 @@ func ksDistance(x, y Sample) *results.KS {
 	return &results.KS{Distance: d, Critical: metric.KSCritical(0.05, n, m), Adjusted: metric.KSP(d, n, m)}
 }
 
-// adjustPValues applies Holm's correction for multiple comparisons to the p-values. It skips nil entries.
-func adjustPValues(distances []*results.KS) {
+// AdjustPValues applies Holm's correction for multiple comparisons to the p-values. It skips nil entries.
+func AdjustPValues(distances []*results.KS) {
 	distances = slices.DeleteFunc(distances, func(ks *results.KS) bool { return ks == nil })
 	var p []float64
 	for _, ks := range distances {

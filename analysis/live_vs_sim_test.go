@@ -145,7 +145,7 @@ func TestPValuesAreAdjustedForMultipleComparisons(t *testing.T) {
 		for _, d := range c.distances {
 			all = append(all, &results.KS{Distance: d, Adjusted: metric.KSP(d, 200, 200)})
 		}
-		adjustPValues(append([]*results.KS{nil}, all...))
+		AdjustPValues(append([]*results.KS{nil}, all...))
 		for i, ks := range all {
 			if (ks.Adjusted <= 0.05) != c.want[i] {
 				t.Errorf("%v: distance %d has p = %g", c.distances, i, ks.Adjusted)

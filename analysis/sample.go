@@ -81,14 +81,6 @@ func (s Sample) MedianInterval() metric.Interval {
 	return s.InferMedian().Interval
 }
 
-// MedianNeeds returns what an open end of that interval needs, or "".
-func (s Sample) MedianNeeds() string {
-	if s.N() < results.LeastForInterval {
-		return ""
-	}
-	return s.InferMedian().Needs
-}
-
 // MedianWarning returns the warning about the median, if the median is exact.
 func (s Sample) MedianWarning() string {
 	if s.Median().IsOpen() {

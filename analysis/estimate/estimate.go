@@ -43,19 +43,6 @@ func OfMedian(s *results.Summary) number.Estimate {
 	return e
 }
 
-// OfRatio returns the ratio of two medians.
-func OfRatio(r *analysis.Ratio) number.Estimate {
-	e := number.Estimate{Value: math.NaN(), N: min(r.A.N, r.B.N)}
-	if !analysis.Finite(r.Ratio) || !analysis.Finite(r.A.Median) {
-		return e
-	}
-	e.Value = float64(r.Ratio)
-	if e.N >= results.LeastForInterval {
-		e.Interval = rangeOf(&[2]results.Number{r.Low, r.High})
-	}
-	return e
-}
-
 // OfEvidence returns a number of a verdict. It has a fourth digit, because a rule can compare close numbers.
 func OfEvidence(n *results.Evidence) number.Estimate {
 	return number.Estimate{

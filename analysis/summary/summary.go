@@ -1,5 +1,7 @@
-// Package summary reduces the trials of a run to one table. The table has a median for each measure of each
-// cell.
+// Package summary reduces the trials of each cell to a few numbers.
+//
+// [Estimates] gives each column its own statistic, for the report and the paper, and [Compare] does so for two results. [Of] gives
+// the medians of the summary file, which outlive the trials.
 package summary
 
 import (
@@ -34,7 +36,7 @@ func Of(d *results.Data) (all []results.Summary) {
 			if x.N() == 0 {
 				continue
 			}
-			s := cell.Summary(column.Name, x, x.MedianInterval())
+			s := cell.Summary(column.Name, x)
 			exact := s
 			for _, n := range []*results.Number{&s.Median, &s.Low, &s.High, &s.P5, &s.P95, &s.AtLeast, &s.AtMost} {
 				*n = roundNumber(float64(*n))
@@ -81,7 +83,7 @@ func measuredColumns(cells []*analysis.Cell, columns []results.Column) (names []
 // emptySummaries returns the summaries of a cell in which all trials are left out.
 func emptySummaries(c *analysis.Cell, columns []string) (all []results.Summary) {
 	for _, column := range columns {
-		all = append(all, c.Summary(column, analysis.Sample{}, analysis.NoInterval))
+		all = append(all, c.Summary(column, analysis.Sample{}))
 	}
 	return all
 }

@@ -106,7 +106,7 @@ func (f *Finder) Of(id analysis.ID, statistic string, columns ...string) Finding
 
 // OfSummary is like Of, for the statistics of a summary.
 func (f *Finder) OfSummary(x *results.Summary) Findings {
-	return f.Of(analysis.ID{Mode: x.Mode, Case: x.Case, System: x.System, Swept: x.Swept}, x.Warning, x.Measure)
+	return f.Of(analysis.IDOf(x), x.Warning, x.Measure)
 }
 
 // OfAll returns the findings of some columns in all cells, for an output that may show no statistic of them, such as a timeline.

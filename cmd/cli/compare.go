@@ -6,11 +6,11 @@ import (
 	"io"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftzab/analysis"
+	"raftzab/analysis/summary"
 	"raftzab/analysis/warning"
 	"raftzab/cmd/internal/table"
 	"raftzab/experiments/exit"
@@ -19,26 +19,22 @@ import (
 	"raftzab/plots/describe"
 )
 
-// defaultMeasures lists the columns that the compare command uses if --measures is not given.
-var defaultMeasures = []string{"elect_ms", "outage_ms", "longest_wait_ms", "join_ms", "overlap_ms", "paper_ms", "rounds", "messages", "down_ms", "throughput_ops_s", "read_p50_ms", "commit_p50_ms", "stale",
-	"own_write_missed"}
-
 func compareCommand() *cobra.Command {
 	var format string
 	var asJSON *bool
-	measures := defaultMeasures
+	var measures []string
 	cmd := &cobra.Command{
 		Use:   "compare A B",
 		Short: "Compare two results directories",
 		Example: `  raftzab compare /tmp/before/election-latency results/election-latency
   raftzab compare results/live-failover results/live-power-off \
-      --measures detect_ms,vote_ms --format md`,
+      --measures 'detect_ms,median(vote_ms)' --format md`,
 		Long: `Compare two sets of results, such as one scenario at two commits or with different flags. The table lists the cells
 that both have in common (same mode, case, system and swept values), and shows for each metric:
 
   n            number of trials in A and in B
-  median       with 95% intervals
-  B / A        ratio of the medians with its interval
+  A, B         the column's statistic, as in the table of run, with 95% intervals
+  B / A        their ratio with its interval
   trials pair  yes if trials with the same seed are compared in pairs, which
                narrows the ratio's interval; this requires simulated trials
                from runs with the same seed
@@ -57,9 +53,9 @@ If these cells have different settings, for example because a default has change
 				return exit.Errorf(exit.Usage, "--format: unknown format %q; use text, csv or md", format)
 			}
 			for _, m := range measures {
-				row := results.NewTrial()
-				if _, ok := row.Value(m).(results.Number); !ok || m == "trial" || m == "seed" {
-					return exit.Errorf(exit.Usage, "--measures: %q is not a numeric column; raftzab columns lists all columns", m)
+				if summary.ColumnOf(m) == "" {
+					return exit.Errorf(exit.Usage, "--measures: %q is not a numeric column, nor one statistic of it; "+
+						"raftzab columns lists all columns", m)
 				}
 			}
 			if err := requireManifests("compare", args); err != nil {
@@ -83,7 +79,7 @@ If these cells have different settings, for example because a default has change
 				sides[i] = d
 			}
 			if !cmd.Flags().Changed("measures") {
-				measures = slices.Concat(measures, analysis.Counters(&sides[0].Manifest))
+				measures = summary.MainColumns(&sides[0].Manifest)
 			}
 			if err := checkCounters(measures, sides); err != nil {
 				return err
@@ -95,7 +91,7 @@ If these cells have different settings, for example because a default has change
 			if changes := describe.Changes(sides[0].Manifest.Cells, sides[1].Manifest.Cells); changes != "" {
 				fmt.Fprintf(cmd.ErrOrStderr(), "the results have other settings (A -> B): %s\n", changes)
 			}
-			a, b := warnOfRatios(all, sides)
+			a, b := warningsOfSide(all, 0), warningsOfSide(all, 1)
 			defer printWarningsOfSides(cmd.ErrOrStderr(), args, a, b)
 			if *asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"a": args[0], "b": args[1], "cells": all, "warnings_a": a, "warnings_b": b})
@@ -106,9 +102,7 @@ If these cells have different settings, for example because a default has change
 	asJSON = jsonFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&format, "format", "text", "output `format`: text, csv or md")
-	f.StringSliceVar(&measures, "measures", defaultMeasures, "columns to compare")
-	measuresFlag := cmd.Flags().Lookup("measures")
-	measuresFlag.DefValue = strings.ReplaceAll(measuresFlag.DefValue, ",", ", ") // the help breaks lines only at spaces
+	f.StringSliceVar(&measures, "measures", nil, "`columns` or statistics to compare (default: the main columns, and those that the scenario names)")
 	return cmd
 }
 
@@ -116,7 +110,7 @@ If these cells have different settings, for example because a default has change
 func checkCounters(measures []string, sides [2]*results.Data) error {
 	known := slices.Concat(analysis.Counters(&sides[0].Manifest), analysis.Counters(&sides[1].Manifest))
 	for _, m := range measures {
-		if results.ColumnOf(m).Group == "counters" && !slices.Contains(known, m) {
+		if name := summary.ColumnOf(m); results.ColumnOf(name).Group == "counters" && !slices.Contains(known, name) {
 			return exit.Errorf(exit.Usage, "--measures: no system in these directories declares %s; without --measures, all counters are compared", m)
 		}
 	}
@@ -124,8 +118,8 @@ func checkCounters(measures []string, sides [2]*results.Data) error {
 }
 
 // compareFolders compares the cells that both folders have. It warns about cells that only one folder has.
-func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
-	ratios, only := analysis.Compare(sides[0], sides[1], measures)
+func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]summary.Ratio, error) {
+	ratios, only := summary.Compare(sides[0], sides[1], measures)
 	for i, cells := range only {
 		for _, id := range cells {
 			fmt.Fprintf(errs, "only in %s: %s\n", dirs[i], id)
@@ -144,18 +138,13 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 	return ratios, nil
 }
 
-// warnOfRatios gives each ratio the names of its warnings, and returns the warnings of both folders.
-func warnOfRatios(ratios []analysis.Ratio, sides [2]*results.Data) (a, b []warning.Warning) {
-	// A cell is compared only with the same cell of the other folder, so it has no peers.
-	inA, inB := warning.In(sides[0]).Among(nil), warning.In(sides[1]).Among(nil)
-	var allA, allB warning.Findings
-	for i := range ratios {
-		r := &ratios[i]
-		ofA, ofB := inA.OfSummary(&r.A), inB.OfSummary(&r.B)
-		r.WarningsA, r.WarningsB = nonNilCopy(ofA.Names()), nonNilCopy(ofB.Names())
-		allA, allB = append(allA, ofA...), append(allB, ofB...)
+// warningsOfSide returns the warnings of the values of one folder.
+func warningsOfSide(ratios []summary.Ratio, side int) []warning.Warning {
+	var all warning.Findings
+	for _, r := range ratios {
+		all = append(all, r.Values[side].Findings...)
 	}
-	return allA.Warnings(), allB.Warnings()
+	return all.Warnings()
 }
 
 // printWarningsOfSides prints each sentence once. It names the folder of a warning that only one folder has.

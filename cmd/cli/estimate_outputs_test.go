@@ -13,7 +13,6 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
-	"raftzab/plots/figure"
 )
 
 // A reading is an estimate as one output has it. The pattern has the groups value, low, high and n, or some of them.
@@ -71,7 +70,7 @@ func outputsOf(t *testing.T, system, keys, y string) (o outputs) {
 	if err != nil {
 		t.Fatalf("%v; the run printed: %s", err, o.terminal)
 	}
-	m, err := verdict.CompileMeasure(y, figure.ScopeOf(d))
+	m, err := verdict.CompileMeasure(y, verdict.ScopeOf(d))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +120,9 @@ func (o outputs) medianReadings(t *testing.T) []reading {
 		t.Fatal(err)
 	}
 	s := summaries[slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "elect_ms" })]
-	compare := func(flag string) string { return mustRun(t, "compare", o.dir, o.dir, "--measures", "elect_ms", flag) }
+	compare := func(flag string) string {
+		return mustRun(t, "compare", o.dir, o.dir, "--measures", "median(elect_ms)", flag)
+	}
 	const inJSON = `"elect_ms", "n": TRIALS, [^}]*?"median": VALUE, "median_low": LOW, "median_high": HIGH,`
 	return []reading{
 		{"the summary", fmt.Sprint(s.N, s.Median, s.Low, s.High), `^TRIALS VALUE LOW HIGH$`},
@@ -130,7 +131,6 @@ func (o outputs) medianReadings(t *testing.T) []reading {
 		{"compare as CSV", compare("--format=csv"), `elect_ms,TRIALS,VALUE,LOW,HIGH,`},
 		{"compare --json", compare("--json"), inJSON},
 		{"the macro of the cell", o.macros, `elect_ms/n}{TRIALS}.*?elect_ms/median` + macroEnds},
-		{"the cell in the report", o.report, `"elect_ms[^"]*","TRIALS","VALUE","LOW","HIGH"`},
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/summary"
 	"raftzab/experiments/exit"
 	"raftzab/internal/catalog"
 	"raftzab/internal/results"
@@ -245,22 +246,22 @@ func TestCompareJSONMatchesText(t *testing.T) {
 	writeSmallFile(t, strings.Replace(smallScenario+tableOnly, "trials = 3", "trials = 8", 1))
 	mustRun(t, "run", "small.toml", "--out", "a")
 	mustRun(t, "run", "small.toml", "--out", "b", "--seed", "8", "--set", tooShort[0], "--set", tooShort[1])
-	lines := strings.Split(strings.TrimSpace(mustRun(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
-	var document struct{ Cells []analysis.Ratio }
-	runJSON(t, &document, "compare", "a/small", "b/small")
+	const measures = "--measures=elect_ms,median(outage_ms),messages"
+	lines := strings.Split(strings.TrimSpace(mustRun(t, "compare", "a/small", "b/small", "--format", "csv", measures)), "\n")[1:]
+	var document struct{ Cells []summary.Ratio }
+	runJSON(t, &document, "compare", "a/small", "b/small", measures)
 	if len(document.Cells) != len(lines) {
 		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))
 	}
-	format := func(e number.Estimate) string {
-		texts := e.Fields(5)
+	format := func(x summary.Numbers) string {
+		texts := number.Estimate{Value: float64(x.Value), Interval: &number.Range{Low: float64(x.Low), High: float64(x.High)}}.Fields(5)
 		return texts.Value + "," + texts.Low + "," + texts.High
 	}
 	for i, c := range document.Cells {
-		fields := []string{c.A.System + " " + c.A.Mode + " " + c.A.Case, c.A.Measure}
-		for _, s := range []results.Summary{c.A, c.B} {
-			fields = append(fields, fmt.Sprint(s.N), format(estimate.OfMedian(&s)))
-		}
-		fields = append(fields, format(estimate.OfRatio(&c)), map[bool]string{true: "yes", false: "no"}[c.Paired], "", "")
+		fields := []string{c.A.System + " " + c.A.Mode + " " + c.A.Case, c.A.Measure,
+			fmt.Sprint(c.A.N), format(c.ValueA), fmt.Sprint(c.B.N), format(c.ValueB),
+			format(summary.Numbers{Value: c.Ratio, Low: c.Low, High: c.High}), map[bool]string{true: "yes", false: "no"}[c.Paired],
+			"", "", c.Statistic}
 		fields = append(fields, strings.Join(c.WarningsA, " "), strings.Join(c.WarningsB, " "))
 		if got := strings.Join(fields, ","); got != lines[i] {
 			t.Errorf("JSON has\n%s, CSV\n%s", got, lines[i])

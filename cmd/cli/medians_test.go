@@ -13,7 +13,6 @@ import (
 	"raftzab/experiments/report"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
-	"raftzab/plots/figure"
 	"raftzab/tests/clitest"
 )
 
@@ -50,7 +49,7 @@ func TestEachOutputWarnsOfAMedianBetweenTwoModes(t *testing.T) {
 		dir := filepath.Join(out, "modes")
 		_, table, _ := raftzab("run", file, "--out", out)
 		_, _, warnings := raftzab("plot", dir)
-		_, _, compared := raftzab("compare", dir, dir, "--measures", "elect_ms")
+		_, _, compared := raftzab("compare", dir, dir, "--measures", "median(elect_ms)")
 		_, asJSON, _ := raftzab("run", file, "--out", out, "--json")
 		mustRun(t, "report", out)
 		page, err := report.Unpacked(read(t, filepath.Join(out, "report.html")))
@@ -93,7 +92,7 @@ func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
 	}
 	other := *d
 	other.Manifest.Seed++
-	asB, _ := analysis.Compare(&other, d, []string{"outage_ms"})
+	asB, _ := summary.Compare(&other, d, []string{"median(outage_ms)"})
 	var rows verdict.Data
 	rows.Add(d.Trials...)
 	checked := 0
@@ -102,7 +101,7 @@ func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
 			continue
 		}
 		valueOf := func(text string) verdict.Value {
-			m, err := verdict.CompileMeasure(text, figure.ScopeOf(d))
+			m, err := verdict.CompileMeasure(text, verdict.ScopeOf(d))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -117,7 +116,7 @@ func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
 			"figure":   valueOf("median(outage_ms)").Interval.Low,
 			"quantile": valueOf("quantile(outage_ms, 0.5)").Interval.Low,
 			"rule":     valueOf("low(median(outage_ms))").X,
-			"compare":  float64(asB[checked].B.Low),
+			"compare":  float64(asB[checked].ValueB.Low),
 		} {
 			if fmt.Sprintf("%.1f", low) != fmt.Sprintf("%.1f", s.Low) {
 				t.Errorf("%s: %s has %v, and the summary has %v", asB[checked].Cell, output, low, s.Low)

@@ -1,5 +1,5 @@
 // Package paper writes results as the start of a paper in LaTeX. The paper has a method section and the main
-// figures. An appendix has all figures, the verdicts on the claims, and the medians. The numbers are also
+// figures. An appendix has all figures, the verdicts on the claims, and the main quantities. The numbers are also
 // available as macros, so authors need not copy them by hand.
 package paper
 
@@ -14,6 +14,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/analysis/summary"
 	"raftzab/analysis/warning"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
@@ -84,7 +85,7 @@ func generatedFiles(all []*scenario) map[string][]byte {
 		"raftzab-results.tex": []byte(resultsOf(main)),
 		"figures.tex":         []byte(allFigures(all)),
 		"claims.tex":          []byte(allClaims(all)),
-		"medians.tex":         []byte(allMedians(all)),
+		"medians.tex":         []byte(allTables(all)),
 		"notes.tex":           []byte(allNotes(all)),
 	}
 	for _, s := range all {
@@ -108,10 +109,9 @@ type scenario struct {
 	otherPGF              []string   // figures whose stored PGF differs from a drawing of the data
 	notes                 [][]string // rows of notes.csv
 	stats                 []stat
+	estimates             []summary.Estimate // of the tables
 	macros                macros
 	violations            []warning.Warning
-	warnings              []warning.Warning    // of the statistics
-	tableNotes            []string             // of the statistics
 	verdictWarnings       [][]warning.Warning  // for each verdict
 	verdictNumbers        [][]results.Evidence // for each verdict, in the order of its macros
 }

@@ -11,20 +11,18 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/summary"
+	"raftzab/analysis/warning"
 	"raftzab/internal/catalog"
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 )
 
-const mediansIntro = `Medians across trials, with 95\% confidence intervals from six trials, and p5 and p95 from twenty. n includes censored
+const tablesIntro = `The main quantities of each cell, with 95\% confidence intervals from six trials. n includes censored
 trials, and a number that depends on them is given as bounds.
 
 `
-
-// tableMeasures lists the measures that appear in the tables.
-var tableMeasures = []string{"elect_ms", "outage_ms", "longest_wait_ms", "paper_ms", "overlap_ms", "down_ms", "join_ms", "resume_p50_ms", "resume_max_ms", "votes", "messages",
-	"commit_p50_ms", "read_p50_ms", "throughput_ops_s", "stale", "own_write_missed", "apply_lag_p50_ms", "read_hops", "write_hops"}
 
 // A stat holds the statistics of one measure of one cell.
 type stat struct {
@@ -46,7 +44,7 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 	}
 	byCell := map[string][]results.Summary{}
 	for _, x := range summaries {
-		key := analysis.ID{Mode: x.Mode, Case: x.Case, System: x.System, Swept: x.Swept}.Key()
+		key := analysis.IDOf(&x).Key()
 		byCell[key] = append(byCell[key], x)
 	}
 	live := map[string]bool{}
@@ -60,7 +58,7 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 	for i, cell := range analysis.Cells(d) {
 		wait.Go(func() {
 			c := &d.Manifest.Cells[i]
-			k := macroKey{cell: cellName(c), system: systemName(c)}
+			k := macroKey{cell: cellName(cell.ID), system: systemName(cell.ID)}
 			if live[c.System] {
 				cell = probed[i]
 			}
@@ -75,6 +73,7 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 	}
 	wait.Wait()
 	isOld := len(summaries) == 0 || !analysis.Finite(summaries[0].LeftOut)
+	s.estimates = summary.Estimates(d, summaries, summary.MainColumns(&d.Manifest))
 	s.findWarnings(dir, d, stats, isOld)
 	s.stats = slices.Concat(stats...)
 	return nil
@@ -120,36 +119,32 @@ func (s *stat) value(name string) string {
 	return ""
 }
 
-// allMedians returns a table of medians for each scenario.
-func allMedians(all []*scenario) string {
+// allTables returns a table of estimates for each scenario.
+func allTables(all []*scenario) string {
 	var b strings.Builder
-	b.WriteString(mediansIntro)
+	b.WriteString(tablesIntro)
 	for _, s := range all {
 		var rows strings.Builder
-		var last macroKey
-		for _, x := range s.stats {
-			if !slices.Contains(tableMeasures, x.measure) || strings.HasSuffix(x.system, withProbes) {
-				continue
+		var found warning.Findings
+		for i, x := range s.estimates {
+			if i == 0 || x.Cell.Key() != s.estimates[i-1].Cell.Key() { // Write a heading row for the cell, and forbid a page break after it.
+				fmt.Fprintf(&rows, "\\multicolumn{4}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n",
+					asTeX(systemName(x.Cell)), asTeX(cellName(x.Cell)))
 			}
-			if x.cell != last.cell || x.system != last.system { // Write a heading row for the cell, and forbid a page break after it.
-				fmt.Fprintf(&rows, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", asTeX(x.system), asTeX(x.cell))
+			e, n := estimate.OfValue(x.Value), strconv.Itoa(x.N)
+			if e.LeftOut > 0 {
+				n += fmt.Sprintf(" (%d left out)", e.LeftOut)
 			}
-			last = x.macroKey
-			median := number.Texts{Value: x.value("median"), Low: x.value("low"), High: x.value("high")}
-			n := x.value("n")
-			if leftOut := x.value("left_out"); leftOut != "" {
-				n += " (" + leftOut + " left out)"
-			}
-			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", analysis.Warned(asTeX(x.measure), x.value("warnings")),
-				n, x.value("censored"), median, x.value("p5"), x.value("p95"))
+			fmt.Fprintf(&rows, "%s & %s & %d & %s \\\\\n", analysis.Warned(asTeX(x.Statistic), x.Warnings), n, x.Censored, texNumber(e.String()))
+			found = append(found, x.Findings...)
 		}
 		if rows.Len() > 0 {
 			fmt.Fprintf(&b, "\\subsection*{%s}\nSeed %d; commit %s.\n\n", asTeX(s.name), s.data.Manifest.Seed, asTeX(fmt.Sprintf("%.12s", s.data.Manifest.Commit)))
-			fmt.Fprintf(&b, "{\\footnotesize\\begin{longtable}{@{}p{2.4in}rrrrr@{}}\nmeasure & n & censored & median [95\\,\\%%] & p5 & p95 \\\\ \\hline\n\\endhead\n%s\\end{longtable}}\n\n", &rows)
-			for _, note := range s.tableNotes {
+			fmt.Fprintf(&b, "{\\footnotesize\\begin{longtable}{@{}p{3in}rrr@{}}\nstatistic & n & censored & value [95\\,\\%%] \\\\ \\hline\n\\endhead\n%s\\end{longtable}}\n\n", &rows)
+			for _, note := range found.NoteSentences() {
 				fmt.Fprintf(&b, "\\noindent %s\n\n", asTeX(note))
 			}
-			for _, w := range s.warnings {
+			for _, w := range found.Warnings() {
 				fmt.Fprintf(&b, "\\noindent\\textbf{%s:} %s.\n\n", w.Name, asTeX(w.Sentence()))
 			}
 		}
@@ -158,7 +153,7 @@ func allMedians(all []*scenario) string {
 }
 
 // cellName returns the name of a cell. The name consists of the case and the values of the swept keys.
-func cellName(c *results.Cell) string {
+func cellName(c analysis.ID) string {
 	parts := []string{c.Case}
 	for _, s := range c.Swept {
 		if s.Value != "" {
@@ -168,7 +163,7 @@ func cellName(c *results.Cell) string {
 	return joinParts(parts...)
 }
 
-func systemName(c *results.Cell) string {
+func systemName(c analysis.ID) string {
 	if c.Mode == "live" {
 		return "live " + c.System
 	}
@@ -200,7 +195,7 @@ func statsOf(k macroKey, cell *analysis.Cell, columns []string) (stats []stat) {
 			continue
 		}
 		var interval *metric.Interval
-		if slices.Contains(tableMeasures, column) && x.N() >= results.LeastForInterval {
+		if results.ColumnOf(column).Summary > 0 && x.N() >= results.LeastForInterval {
 			interval = new(x.MedianInterval())
 		}
 		values := valuesOf(x, interval)

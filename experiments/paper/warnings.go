@@ -17,7 +17,6 @@ func (s *scenario) findWarnings(dir string, d *results.Data, stats [][]stat, isO
 	if s.incomplete { // the statistics are those of the summary file
 		finder = finder.ForStored()
 	}
-	var all warning.Findings
 	for i := range stats {
 		for j := range stats[i] {
 			x := &stats[i][j]
@@ -25,10 +24,9 @@ func (s *scenario) findWarnings(dir string, d *results.Data, stats [][]stat, isO
 			if names := found.Names(); names != nil {
 				x.values = append(x.values, macroValue{"warnings", strings.Join(names, " ")})
 			}
-			all = append(all, found...)
 		}
 	}
-	s.warnings, s.tableNotes, s.violations = all.Warnings(), all.NoteSentences(), finder.OfViolations().Warnings()
+	s.violations = finder.OfViolations().Warnings()
 	for _, v := range s.verdicts() {
 		s.verdictWarnings = append(s.verdictWarnings, finder.ForStored().OfVerdicts(v).Warnings())
 	}

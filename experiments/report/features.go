@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/analysis"
 	"raftzab/analysis/confidence"
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/expression"
 	"raftzab/analysis/headline"
+	"raftzab/analysis/summary"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 )
@@ -96,12 +97,12 @@ func describeWinners(d *results.Data) string {
 
 // describeObservers gives our Zab's simulated throughput with the fewest and the most observers.
 func describeObservers(s *Scenario) string {
-	observers := func(m results.Summary) float64 { return number.Parse(m.Swept[0].Value) }
-	sweep := func(of string) []results.Summary {
-		rows := slices.DeleteFunc(slices.Clone(s.Summaries), func(m results.Summary) bool {
-			return m.Case != of || m.System != "zab" || m.Measure != "throughput_ops_s" || len(m.Swept) != 1 || !analysis.Finite(m.Median)
+	observers := func(x summary.Estimate) float64 { return number.Parse(x.Cell.Swept[0].Value) }
+	sweep := func(of string) []summary.Estimate {
+		rows := slices.DeleteFunc(slices.Clone(s.estimates), func(x summary.Estimate) bool {
+			return x.Cell.Case != of || x.Cell.System != "zab" || x.Column != "throughput_ops_s" || len(x.Cell.Swept) != 1 || x.Bounds != nil
 		})
-		slices.SortFunc(rows, func(a, b results.Summary) int { return cmp.Compare(observers(a), observers(b)) })
+		slices.SortFunc(rows, func(a, b summary.Estimate) int { return cmp.Compare(observers(a), observers(b)) })
 		return rows
 	}
 	reads, writes := sweep("reads"), sweep("writes")
@@ -110,14 +111,14 @@ func describeObservers(s *Scenario) string {
 		return ""
 	}
 	var rates []any
-	for _, m := range []results.Summary{reads[0], reads[last], writes[0], writes[last]} {
-		rates = append(rates, withInterval(estimate.OfMedian(&m), ""))
+	for _, x := range []summary.Estimate{reads[0], reads[last], writes[0], writes[last]} {
+		rates = append(rates, withInterval(estimate.OfValue(x.Value), ""))
 	}
 	if slices.Contains(rates, "") {
 		return ""
 	}
 	change := fmt.Sprintf("from %s to %s reads per second, and from %s to %s writes", rates...)
-	return fmt.Sprintf("In the simulator, going from %g to %g observers takes our Zab %s (medians with 95%% intervals, n = %d). "+
+	return fmt.Sprintf("In the simulator, going from %g to %g observers takes our Zab %s (%ss with 95%% intervals, n = %d). "+
 		"These numbers depend on modelled CPU costs, so real servers can differ.",
-		observers(reads[0]), observers(reads[last]), change, reads[0].N)
+		observers(reads[0]), observers(reads[last]), change, expression.Parse(reads[0].Statistic).Function(), reads[0].N)
 }

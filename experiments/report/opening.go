@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 
 	"raftzab"
 	"raftzab/analysis/estimate"
@@ -28,10 +29,10 @@ func (r *Report) Answers() []*Scenario {
 // A Difference is a measure in which Raft and Zab differ.
 type Difference struct {
 	Measured, Reason, Scenario string
-	Raft, Zab                  string // medians with their intervals
+	Raft, Zab                  string // values with their intervals
 }
 
-// Differences returns the differences for which the results have medians with intervals.
+// Differences returns the differences for which the results have values with intervals.
 func (r *Report) Differences() (all []Difference) {
 	for _, d := range []struct{ scenario, of, measure, unit, measured, reason string }{
 		{"election-latency", "crash", "detect_ms", " ms", "Time to detect a crashed leader", "Our Raft waits for its election " +
@@ -39,19 +40,20 @@ func (r *Report) Differences() (all []Difference) {
 		{"election-latency", "crash", "vote_ms", " ms", "Time to win the vote after that", "A Raft candidate wins as soon as it has a majority, whereas Zab servers wait another 0.2 s for a better candidate."},
 		{"election-latency", "crash", "messages", "", "Messages per election", "In Raft only candidates request votes, whereas every Zab server broadcasts its vote."},
 	} {
-		median := func(system string) string {
+		var statistic string // the median, if the trials are missing
+		valueOf := func(system string) string {
 			for _, s := range r.Scenarios {
-				for _, m := range s.Summaries {
-					if s.Name != d.scenario || m.Case != d.of || m.Mode != "sim" || m.System != system || m.Measure != d.measure {
-						continue
+				for _, x := range s.estimates {
+					if c := x.Cell; s.Name == d.scenario && c.Case == d.of && c.Mode == "sim" && c.System == system && x.Column == d.measure {
+						statistic, _, _ = strings.Cut(x.Statistic, "(")
+						return withInterval(estimate.OfValue(x.Value), d.unit)
 					}
-					return withInterval(estimate.OfMedian(&m), d.unit)
 				}
 			}
 			return ""
 		}
-		if raft, zab := median("raft"), median("zab"); raft != "" && zab != "" {
-			all = append(all, Difference{d.measured, d.reason, d.scenario, raft, zab})
+		if raft, zab := valueOf("raft"), valueOf("zab"); raft != "" && zab != "" {
+			all = append(all, Difference{d.measured + " (" + statistic + ")", d.reason, d.scenario, raft, zab})
 		}
 	}
 	return all

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/analysis/headline"
+	"raftzab/analysis/summary"
 	"raftzab/experiments/conclusion"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
@@ -136,8 +137,8 @@ func TestObserversAreQuotedOnlyWithIntervals(t *testing.T) {
 	withTrials := func(n int) string {
 		s := &Scenario{}
 		for i, of := range []string{"reads", "reads", "writes", "writes"} {
-			s.Summaries = append(s.Summaries, results.Summary{Case: of, System: "zab", Measure: "throughput_ops_s", N: n,
-				Swept: []results.Setting{{Value: []string{"0", "8"}[i%2]}}, Median: 500, Low: 400, High: 600})
+			s.estimates = append(s.estimates, summary.StoredMedian(&results.Summary{Case: of, System: "zab", Measure: "throughput_ops_s", N: n,
+				Swept: []results.Setting{{Value: []string{"0", "8"}[i%2]}}, Median: 500, Low: 400, High: 600}, nil))
 		}
 		return describeObservers(s)
 	}
@@ -159,12 +160,12 @@ func TestScenariosNameTheirTimeouts(t *testing.T) {
 }
 
 func TestDifferencesMatchTheResults(t *testing.T) {
-	row := func(of, mode, system, measure string, median results.Number) results.Summary {
-		return results.Summary{Case: of, Mode: mode, System: system, Measure: measure, N: 9,
-			Median: median, Low: median, High: median}
+	row := func(of, mode, system, measure string, median results.Number) summary.Estimate {
+		return summary.StoredMedian(&results.Summary{Case: of, Mode: mode, System: system, Measure: measure, N: 9,
+			Median: median, Low: median, High: median}, nil)
 	}
 	r := &Report{Scenarios: []*Scenario{
-		{Name: "election-latency", Summaries: []results.Summary{
+		{Name: "election-latency", estimates: []summary.Estimate{
 			row("power-off", "sim", "raft", "detect_ms", 1), row("crash", "live", "raft", "detect_ms", 2), row("crash", "sim", "raft", "detect_ms", 1457),
 			row("crash", "sim", "zab", "detect_ms", 4.335),
 			row("crash", "sim", "raft", "vote_ms", 12), row("crash", "sim", "zab", "vote_ms", results.None),

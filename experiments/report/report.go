@@ -20,11 +20,11 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/outline"
 	"raftzab/analysis/summary"
-	"raftzab/analysis/warning"
 	"raftzab/experiments/conclusion"
 	"raftzab/experiments/store"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 	"raftzab/internal/machine/parallel"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
@@ -54,7 +54,7 @@ type Scenario struct {
 	Text                  string        // text of the scenario file; if Stale is set, the text used in the run
 	Stale                 bool          // The scenario file has changed since the run.
 	Data                  *results.Data // results without the trial rows; nil if the scenario has not run
-	Summaries             []results.Summary
+	estimates             []summary.Estimate
 	Figures               []Figure
 	Confirmation          *results.Confirmation // nil if there was no confirmation run
 
@@ -203,15 +203,13 @@ func readScenario(dir string) (*Scenario, error) {
 	whole, errRows := results.Load(dir)
 	source := figure.NewSource(cmp.Or(whole, d), figure.File{})
 	stored, err := results.ReadSummaries(dir)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) && errRows != nil {
 		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+escape.ShellPath(filepath.ToSlash(dir))+" makes it")
-	} else if err != nil {
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	var found []warning.Findings
-	if err == nil {
-		s.Summaries, found = summary.Current(stored, cmp.Or(whole, d), source.Warnings())
-	}
+	columns := lists.AppendNew(summary.MainColumns(&d.Manifest), lists.Distinct(stored, func(x results.Summary) string { return x.Measure })...)
+	s.estimates = summary.Estimates(cmp.Or(whole, d), stored, columns)
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
 		s.winners = describeWinners(whole)
@@ -222,7 +220,7 @@ func readScenario(dir string) (*Scenario, error) {
 	}
 	s.timeouts = describeTimeouts(d.Manifest.Cells)
 	s.safety = conclusion.SafetyOf(cmp.Or(whole, d))
-	s.warnings = s.findWarnings(source.Warnings(), found)
+	s.warnings = s.findWarnings(source.Warnings())
 	s.warnings.lackTrials = errRows != nil
 	if errRows == nil { // A stored answer can be missing, and lacks newer warnings.
 		s.answer = answer.Of(source)

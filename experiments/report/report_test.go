@@ -230,10 +230,11 @@ func TestCommittedSummariesMatchTheirCells(t *testing.T) {
 		t.Fatal("results/reference has no results")
 	}
 	for _, s := range r.Ran() {
-		if len(s.Summaries) == 0 {
+		summaries, _ := results.ReadSummaries(s.dir)
+		if len(summaries) == 0 {
 			t.Errorf("results/reference/%s has no summary; run raftzab plot results/reference/%[1]s where its data are, and commit it", s.Name)
 		}
-		for _, m := range s.Summaries {
+		for _, m := range summaries {
 			if !slices.ContainsFunc(s.Data.Manifest.Cells, func(c results.Cell) bool {
 				return c.Mode == m.Mode && c.Case == m.Case && c.System == m.System && slices.Equal(c.Swept, m.Swept) && m.N <= c.Trials && m.Censored <= m.N
 			}) {

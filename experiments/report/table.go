@@ -10,6 +10,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	"raftzab/analysis/summary"
 	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
@@ -112,33 +113,26 @@ func (s *Scenario) cellsTable() *Table {
 	return t
 }
 
-// measuresTable returns the table of the summaries of each cell.
+// measuresTable returns the table of the estimates of each cell.
 func (s *Scenario) measuresTable() *Table {
 	keys := s.sweptKeys()
-	t := &Table{Caption: "Measured, by cell", Head: slices.Concat([]string{"system", "mode", "case"}, keys, []string{"measure", "n", "median", "from", "to", "5th percentile", "95th percentile", "censored"})}
-	for _, m := range s.Summaries {
-		tail := func(x results.Number) string {
-			if m.N < results.LeastForTails {
-				return ""
+	t := &Table{Caption: "Measured, by cell", Head: slices.Concat([]string{"system", "mode", "case"}, keys,
+		[]string{"statistic", "n", "value", "from", "to", "censored"})}
+	for _, x := range s.estimates {
+		value := estimate.OfValue(x.Value).Texts()
+		t.Rows = append(t.Rows, append(cellColumns(x.Cell.System, x.Cell.Mode, x.Cell.Case, x.Cell.Swept, keys), x.Statistic,
+			strconv.Itoa(x.N), value.Value, value.Low, value.High, strconv.Itoa(x.Censored)))
+	}
+	addColumn := func(heading, usual string, textOf func(summary.Estimate) string) {
+		if slices.ContainsFunc(s.estimates, func(x summary.Estimate) bool { return textOf(x) != usual }) {
+			t.Head = append(t.Head, heading)
+			for i, x := range s.estimates {
+				t.Rows[i] = append(t.Rows[i], textOf(x))
 			}
-			return number.Format(float64(x))
-		}
-		median := estimate.OfMedian(&m).Texts()
-		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), m.Measure, strconv.Itoa(m.N),
-			median.Value, median.Low, median.High, tail(m.P5), tail(m.P95), strconv.Itoa(m.Censored)))
-	}
-	if slices.ContainsFunc(s.Summaries, func(m results.Summary) bool { return m.LeftOut > 0 }) {
-		t.Head = append(t.Head, "left out")
-		for i, m := range s.Summaries {
-			t.Rows[i] = append(t.Rows[i], strconv.Itoa(analysis.LeftOutOf(&m)))
 		}
 	}
-	if len(s.warnings.ofTables) > 0 && len(s.warnings.names) == len(t.Rows) {
-		t.Head = append(t.Head, "warnings")
-		for i, names := range s.warnings.names {
-			t.Rows[i] = append(t.Rows[i], strings.Join(names, " "))
-		}
-	}
+	addColumn("left out", "0", func(x summary.Estimate) string { return strconv.Itoa(x.LeftOut()) })
+	addColumn("warnings", "", func(x summary.Estimate) string { return x.Warnings })
 	return t
 }
 

@@ -12,19 +12,18 @@ import (
 type scenarioWarnings struct {
 	ofTables []warning.Warning
 	ofRules  []warning.Warning
-	notes    []string   // of the tables
-	names    [][]string // for each summary
+	notes    []string // of the tables
 	byRule   map[string][]warning.Warning
 
 	lackTrials bool // some files of trials are missing, and so are the warnings that need them
 }
 
-// findWarnings words the findings of the summaries and of the verdicts, which need the rows that are still in memory.
-func (s *Scenario) findWarnings(finder *warning.Finder, ofSummaries []warning.Findings) (w scenarioWarnings) {
-	for _, found := range ofSummaries {
-		w.names = append(w.names, found.Names())
+// findWarnings words the findings of the estimates and of the verdicts, which need the rows that are still in memory.
+func (s *Scenario) findWarnings(finder *warning.Finder) (w scenarioWarnings) {
+	var tables warning.Findings
+	for _, x := range s.estimates {
+		tables = append(tables, x.Findings...)
 	}
-	tables := slices.Concat(ofSummaries...)
 	w.ofTables, w.notes = tables.Warnings(), tables.NoteSentences()
 	w.byRule = map[string][]warning.Warning{}
 	var rules warning.Findings

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/plots/figure"
 )
@@ -15,7 +16,7 @@ func (s *Scenario) Figures() []figure.Figure {
 		return f.Figures
 	}
 	d := s.withoutTrials()
-	scope := figure.ScopeOf(d)
+	scope := verdict.ScopeOf(d)
 	scope.Reads = s.Reads()
 	return figure.Default(scope, figure.FactsOf(d))
 }

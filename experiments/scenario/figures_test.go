@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/analysis/outline"
+	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/plots/figure"
 )
@@ -118,7 +119,7 @@ func TestDefaultFiguresLeadWithTheTimeWithoutWrites(t *testing.T) {
 
 	d := load(t, crash, Options{}).withoutTrials()
 	d.Manifest.Format = results.Format20
-	if f := figure.Default(figure.ScopeOf(d), figure.FactsOf(d))[0]; f.Y != "longest_wait_ms" {
+	if f := figure.Default(verdict.ScopeOf(d), figure.FactsOf(d))[0]; f.Y != "longest_wait_ms" {
 		t.Errorf("stored results now lead with %s", f.Y)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/analysis/verdict"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
@@ -112,7 +113,7 @@ func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	if file, _ := figure.Read(text); file.Figures != nil {
 		return file.Figures
 	}
-	scope := figure.ScopeOf(d)
+	scope := verdict.ScopeOf(d)
 	scope.Reads = slices.ContainsFunc(d.Files(), func(f results.File) bool { return strings.HasPrefix(f.Name, "reads-") })
 	facts := figure.FactsOf(d)
 	all := figure.Default(scope, facts)

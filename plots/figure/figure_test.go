@@ -40,7 +40,7 @@ func testData(cells ...testCell) *results.Data {
 
 func panels(t *testing.T, d *results.Data, f Figure) []Panel {
 	t.Helper()
-	if problems := f.Check(ScopeOf(d)); problems != nil {
+	if problems := f.Check(verdict.ScopeOf(d)); problems != nil {
 		t.Fatal(problems)
 	}
 	all, err := NewSource(d, File{Cases: []Case{{"crash", "a crash"}}}).Panels(&f)
@@ -217,7 +217,7 @@ func TestDefaultFiguresDependOnVaryingSettings(t *testing.T) {
 }
 
 func TestWrongFiguresAreRefusedWithTheirKey(t *testing.T) {
-	scope := ScopeOf(testData(testCell{"sim", "crash", "raft", "1s", nil}))
+	scope := verdict.ScopeOf(testData(testCell{"sim", "crash", "raft", "1s", nil}))
 	for _, c := range []struct {
 		f         Figure
 		key, says string

@@ -8,7 +8,6 @@ import (
 	"raftzab/analysis/naming"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/catalog"
-	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -33,7 +32,7 @@ type Source struct {
 // NewSource returns a Source for d. The argument file provides the labels of the cases and the [style] section.
 func NewSource(d *results.Data, file File) *Source {
 	d = d.WithProbes(file.Figures == nil && slices.Contains(d.Manifest.Added, analysis.LongestWait))
-	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells), rows: verdict.DataOf(d)}
+	s := &Source{Data: d, file: file, scope: verdict.ScopeOf(d), looks: ownLooks(d.Manifest.Cells), rows: verdict.DataOf(d)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
 	s.cells, s.trials = map[*verdict.Cell]*results.Cell{}, map[*verdict.Cell]*analysis.Cell{}
 	s.measures = map[string]*verdict.Measure{}
@@ -50,25 +49,6 @@ func (s *Source) compile(text string) (m *verdict.Measure, err error) {
 		s.measures[text], err = verdict.CompileMeasure(text, s.scope)
 	}
 	return s.measures[text], err
-}
-
-// ScopeOf returns the scope for expressions about d. The scope allows every column that a scenario can
-// request.
-func ScopeOf(d *results.Data) verdict.Scope {
-	s := verdict.Scope{Columns: []string{"*"}, Reads: len(d.Reads) > 0, Watched: len(d.Manifest.Cells) > 0}
-	s.Columns = append(s.Columns, analysis.Counters(&d.Manifest)...)
-	for i := range d.Manifest.Cells {
-		c := &d.Manifest.Cells[i]
-		s.Cells = append(s.Cells, verdict.Cell{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept})
-		for _, name := range c.TypeColumns {
-			s.Columns = lists.AppendNew(s.Columns, name)
-		}
-		set := settings.Of(c.Settings)
-		s.Watched = s.Watched && set.Observe > 0
-		s.Regions = s.Regions || set.Cluster.Regions != nil && set.Workload.Reads > 0
-		s.Latencies = s.Latencies || set.Workload.Clients > 0
-	}
-	return s
 }
 
 // Regions returns the region of each server, in the order of server IDs. If servers share a region, their

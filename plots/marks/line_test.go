@@ -8,6 +8,7 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/analysis/verdict"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/plots/figure"
@@ -30,7 +31,7 @@ func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Dat
 		t.Fatal(err)
 	}
 	if file.Figures == nil {
-		file.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
+		file.Figures = figure.Default(verdict.ScopeOf(data), figure.FactsOf(data))
 	}
 	f := &file.Figures[len(file.Figures)-1]
 	if change != nil {

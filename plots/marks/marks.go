@@ -19,6 +19,7 @@ import (
 
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/summary"
+	"raftzab/analysis/verdict"
 	"raftzab/analysis/warning"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/machine/parallel"
@@ -139,7 +140,7 @@ func (r *Request) prepare(data *results.Data, declared figure.File) (*figure.Sou
 	r.isDefault = declared.Figures == nil
 	r.hasOneFigure = len(declared.Figures) == 1
 	if r.isDefault {
-		return source, figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
+		return source, figure.Default(verdict.ScopeOf(data), figure.FactsOf(data))
 	}
 	return source, declared.Figures
 }

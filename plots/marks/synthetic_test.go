@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
@@ -182,7 +183,7 @@ func drawAll(t *testing.T) (all []syntheticFigure) {
 		}
 		source, r := figure.NewSource(data, file), Request{Dir: "../../experiments"}
 		if file.Figures == nil {
-			file.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
+			file.Figures = figure.Default(verdict.ScopeOf(data), figure.FactsOf(data))
 		}
 		if len(file.Figures) == 0 {
 			t.Errorf("%s has no figure", s.Name)

@@ -174,5 +174,5 @@ func (p *page) slowTrials(q *quantity, cell int) (marks []string) {
 	least, _ := number.Ends(times[first], math.Inf(1), 3)
 	detail := fmt.Sprintf("%d of %d trials took %s ms or more, against a median of %s",
 		len(times)-first, len(times), least, estimate.OfRange(median))
-	return []string{p.notes.mark(strings.TrimSuffix(measureLabel(x.Column), " (ms)"), detail, p.nameOf(cell))}
+	return []string{p.notes.mark(strings.TrimSuffix(analysis.Label(x.Column), " (ms)"), detail, p.nameOf(cell))}
 }

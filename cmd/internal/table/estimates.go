@@ -4,16 +4,14 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"raftzab/analysis"
 	"raftzab/analysis/difference"
 	"raftzab/analysis/estimate"
+	cellsummary "raftzab/analysis/summary"
 	"raftzab/analysis/verdict"
-	"raftzab/analysis/warning"
 	"raftzab/experiments/runner"
 	"raftzab/internal/column"
-	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -39,22 +37,10 @@ func newEstimator(m *runner.Measurement) *estimator {
 		e.scope.Cells = append(e.scope.Cells, verdict.Cell(c.ID))
 	}
 	for _, s := range m.Summaries {
-		key := analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Key()
+		key := analysis.IDOf(&s).Key()
 		e.byCell[key] = append(e.byCell[key], s)
 	}
 	return e
-}
-
-// seriesOf selects the trials of a cell.
-func seriesOf(id analysis.ID) *verdict.Series {
-	return &verdict.Series{
-		System:   id.System,
-		Settings: append([]results.Setting{{Key: "mode", Value: id.Mode}, {Key: "case", Value: id.Case}}, id.Swept...),
-		Where: func(c *verdict.Cell) bool { // the settings find the cells without a search, but only this excludes all others
-			lacks := func(s results.Setting) bool { return !slices.Contains(c.Swept, s) }
-			return c.System == id.System && c.Mode == id.Mode && c.Case == id.Case && !slices.ContainsFunc(id.Swept, lacks)
-		},
-	}
 }
 
 // A quantity is a measure with its readings.
@@ -160,12 +146,15 @@ func (s *summary) valueIn(c runner.Cell, text string, compiled *verdict.Measure)
 	if compiled == nil {
 		return nil, ""
 	}
-	v, err := storedMedian(text, s.byCell[c.Key()])
-	if s.Data != nil {
-		v, err = compiled.Value(s.Data, seriesOf(c.ID), s.Scenario.Seed)
-	} else if err == nil {
-		v.SetFindings(s.Warnings.Finder().Of(c.ID, v.Warning, warning.ColumnsIn(text)...))
+	if s.Data == nil {
+		for _, stored := range s.byCell[c.Key()] {
+			if x := cellsummary.StoredMedian(&stored, s.Warnings.Finder()); x.Statistic == text && x.N > 0 {
+				return &x.Value, ""
+			}
+		}
+		return nil, ""
 	}
+	v, err := compiled.Value(s.Data, verdict.SeriesOf(c.ID), s.Scenario.Seed)
 	if missing, ok := errors.AsType[*analysis.MissingError](err); ok {
 		return nil, tooFew[missing.Cause]
 	}
@@ -227,27 +216,4 @@ func (m measure) suits(s *settings.Settings) bool {
 	return !(m.isUsual && slices.ContainsFunc(columns, isOfElection) && !settings.StudiesElection(s)) &&
 		!(s.Workload.Reads == 0 && slices.Contains(columns, "reads_failed")) &&
 		!(s.Workload.Reads == 1 && slices.Contains(columns, "writes_failed"))
-}
-
-// storedMedian returns the value of an expression from the summaries of one cell. These have only medians.
-func storedMedian(text string, summaries []results.Summary) (verdict.Value, error) {
-	for _, s := range summaries {
-		if text == "median("+s.Measure+")" {
-			orCensored := func(x results.Number) float64 { // the file has an empty field for a censored value
-				if !analysis.Finite(x) {
-					return math.Inf(1)
-				}
-				return float64(x)
-			}
-			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored, Warning: s.Warning, Absent: analysis.LeftOutOf(&s)}
-			if !analysis.Finite(s.Median) {
-				v.Bounds = &metric.Interval{Low: float64(s.AtLeast), High: orCensored(s.AtMost)}
-			}
-			if s.N >= results.LeastForInterval {
-				v.Interval = &metric.Interval{Low: orCensored(s.Low), High: orCensored(s.High)}
-			}
-			return v, nil
-		}
-	}
-	return verdict.Value{}, verdict.ErrAbsent
 }

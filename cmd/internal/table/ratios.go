@@ -13,6 +13,8 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
+	cellsummary "raftzab/analysis/summary"
+	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
@@ -20,7 +22,7 @@ import (
 )
 
 // PrintRatios prints the comparison of two results folders, in the format text, csv or md.
-func PrintRatios(out io.Writer, all []analysis.Ratio, format string, dirs []string) error {
+func PrintRatios(out io.Writer, all []cellsummary.Ratio, format string, dirs []string) error {
 	switch format {
 	case "csv":
 		_, err := out.Write(escape.CSV(ratioRows(all)))
@@ -44,22 +46,25 @@ func printMarkdown(out io.Writer, rows [][]string) {
 }
 
 // PrintRatiosAsText names each cell once, and prints each interval beside its number.
-func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
+func PrintRatiosAsText(out io.Writer, all []cellsummary.Ratio) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	printRow := func(texts ...string) { fmt.Fprintln(w, strings.Join(texts, "\t")) }
-	printRow("cell", "measure", "n A", "median A [95%]", "n B", "median B [95%]",
+	printRow("cell", "measure", "n A", "A [95%]", "n B", "B [95%]",
 		"B / A [95%]", "trials pair", "KS distance", "p (Holm)")
+	var needs estimate.Needs
 	for i, r := range all {
 		name := r.Cell.String()
 		if i > 0 && name == all[i-1].Cell.String() {
 			name = ""
 		}
-		a, b := estimate.OfMedian(&r.A), estimate.OfMedian(&r.B)
+		q := &quantity{measure: newMeasure(r.Statistic)}
+		a, b := q.estimateOf(&r.Values[0]), q.estimateOf(&r.Values[1])
+		needs.Add(q.heading, cmp.Or(a.Needs, b.Needs))
 		distance, p := formatDistance(r)
-		printRow(name, measureLabel(r.A.Measure),
+		printRow(name, q.heading,
 			a.Trials(), a.String()+number.Signs(r.WarningsA...),
 			b.Trials(), b.String()+number.Signs(r.WarningsB...),
-			estimate.OfRatio(&r).String(), yesOrNo(r.Paired), distance, p)
+			ratioOf(&r).String(), yesOrNo(r.Paired), distance, p)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -68,13 +73,9 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 		terminal.PrintWrapped(out, "Censored trials ended before the measurement did, or their value is a failed request. "+
 			"They count towards n; left-out trials do not.")
 	}
-	if slices.ContainsFunc(all, lacksMedian) {
+	if slices.ContainsFunc(all, isBound) {
 		terminal.PrintWrapped(out, `≥, "to", unknown: unfinished (open) trials can change the number, so only its bounds are shown. `+
 			"Raising the limit or observe setting can make it exact, unless the faults left no majority.")
-	}
-	var needs estimate.Needs
-	for _, r := range all {
-		needs.Add(measureLabel(r.A.Measure), r.Needs)
 	}
 	for _, text := range needs.Sentences() {
 		terminal.PrintWrapped(out, text)
@@ -83,22 +84,24 @@ func PrintRatiosAsText(out io.Writer, all []analysis.Ratio) error {
 	return err
 }
 
-// measureLabel returns the label of a column, and says if each trial has a median in it.
-func measureLabel(column string) string {
-	label := analysis.Label(column)
-	if analysis.HidesMedian(column) {
-		return "trials' median " + label
+func ratioOf(r *cellsummary.Ratio) number.Estimate {
+	e := number.Estimate{Value: math.NaN()}
+	if analysis.Finite(r.Ratio) {
+		e.Value = float64(r.Ratio)
 	}
-	return label
+	if e.IsExact() && r.Values[0].Interval != nil && r.Values[1].Interval != nil {
+		e.Interval = &number.Range{Low: float64(r.Low), High: float64(r.High)}
+	}
+	return e
 }
 
 // ratioRows returns a header and a row for each ratio, with one number per field. Missing values are empty.
-func ratioRows(all []analysis.Ratio) [][]string {
-	rows := [][]string{{"cell", "measure", "n A", "median A", "low A", "high A", "n B", "median B", "low B", "high B",
-		"B / A", "low", "high", "trials pair", "KS distance", "p (Holm)"}}
+func ratioRows(all []cellsummary.Ratio) [][]string {
+	rows := [][]string{{"cell", "measure", "n A", "value A", "low A", "high A", "n B", "value B", "low B", "high B",
+		"B / A", "low", "high", "trials pair", "KS distance", "p (Holm)", "statistic"}}
 	for _, r := range all {
-		a, b := medianFields(&r.A), medianFields(&r.B)
-		ratio := fieldsOf(estimate.OfRatio(&r))
+		a, b := valueFields(r.Values[0]), valueFields(r.Values[1])
+		ratio := fieldsOf(ratioOf(&r))
 		var distance, p string
 		if r.KS != nil {
 			distance = number.Field(r.KS.Distance, ratioDigits)
@@ -106,10 +109,10 @@ func ratioRows(all []analysis.Ratio) [][]string {
 		}
 		rows = append(rows, []string{
 			r.Cell.String(), r.A.Measure,
-			fmt.Sprint(r.A.N), a.Value, a.Low, a.High,
-			fmt.Sprint(r.B.N), b.Value, b.Low, b.High,
+			fmt.Sprint(r.Values[0].N), a.Value, a.Low, a.High,
+			fmt.Sprint(r.Values[1].N), b.Value, b.Low, b.High,
 			ratio.Value, ratio.Low, ratio.High,
-			yesOrNo(r.Paired), distance, p,
+			yesOrNo(r.Paired), distance, p, r.Statistic,
 		})
 	}
 	if slices.ContainsFunc(all, isIncomplete) {
@@ -117,10 +120,10 @@ func ratioRows(all []analysis.Ratio) [][]string {
 			rows[0] = append(rows[0], "at least "+side, "at most "+side, "censored "+side, "left out "+side)
 		}
 		for i, r := range all {
-			rows[i+1] = slices.Concat(rows[i+1], boundFields(&r.A), boundFields(&r.B))
+			rows[i+1] = slices.Concat(rows[i+1], boundFields(r.Values[0]), boundFields(r.Values[1]))
 		}
 	}
-	if slices.ContainsFunc(all, func(r analysis.Ratio) bool { return len(r.WarningsA)+len(r.WarningsB) > 0 }) {
+	if slices.ContainsFunc(all, func(r cellsummary.Ratio) bool { return len(r.WarningsA)+len(r.WarningsB) > 0 }) {
 		rows[0] = append(rows[0], "warnings A", "warnings B")
 		for i, r := range all {
 			rows[i+1] = append(rows[i+1], strings.Join(r.WarningsA, " "), strings.Join(r.WarningsB, " "))
@@ -132,11 +135,11 @@ func ratioRows(all []analysis.Ratio) [][]string {
 // ratioDigits is the number of significant digits in the formats csv and md.
 const ratioDigits = 5
 
-func medianFields(s *results.Summary) number.Texts {
-	median := estimate.OfMedian(s)
-	fields := fieldsOf(median)
-	fields.Value = cmp.Or(fields.Value, median.String())
-	if s.Censored > 0 && math.IsInf(float64(s.High), 1) {
+func valueFields(v verdict.Value) number.Texts {
+	e := estimate.OfValue(v)
+	fields := fieldsOf(e)
+	fields.Value = cmp.Or(fields.Value, e.String())
+	if v.Censored > 0 && v.Interval != nil && math.IsInf(v.Interval.High, 1) {
 		fields.High = "censored"
 	}
 	return fields
@@ -152,21 +155,22 @@ func fieldsOf(e number.Estimate) number.Texts {
 	return fields
 }
 
-func boundFields(s *results.Summary) []string {
-	least, most := number.Ends(float64(s.AtLeast), float64(s.AtMost), ratioDigits)
-	return []string{least, most, fmt.Sprint(s.Censored), fmt.Sprint(analysis.LeftOutOf(s))}
+func boundFields(v verdict.Value) []string {
+	var least, most string
+	if v.Bounds != nil {
+		least, most = number.Ends(v.Bounds.Low, v.Bounds.High, ratioDigits)
+	}
+	return []string{least, most, fmt.Sprint(v.Censored), fmt.Sprint(v.LeftOut())}
 }
 
-func isIncomplete(r analysis.Ratio) bool {
-	return r.A.Censored+r.B.Censored > 0 || r.A.LeftOut+r.B.LeftOut > 0
+func isIncomplete(r cellsummary.Ratio) bool {
+	return slices.ContainsFunc(r.Values[:], func(v verdict.Value) bool { return v.Censored+v.LeftOut() > 0 })
 }
 
-func lacksMedian(r analysis.Ratio) bool {
-	return !analysis.Finite(r.A.Median) || !analysis.Finite(r.B.Median)
-}
+func isBound(r cellsummary.Ratio) bool { return r.Values[0].Bounds != nil || r.Values[1].Bounds != nil }
 
 // formatDistance formats the Kolmogorov-Smirnov distance and its adjusted p-value.
-func formatDistance(r analysis.Ratio) (distance, p string) {
+func formatDistance(r cellsummary.Ratio) (distance, p string) {
 	if r.KS == nil {
 		return "-", "-"
 	}

@@ -1,10 +1,11 @@
-package analysis
+package summary
 
 import (
 	"fmt"
 	"math"
 	"testing"
 
+	"raftzab/analysis"
 	"raftzab/internal/metric"
 	"raftzab/internal/results"
 )
@@ -16,7 +17,8 @@ func resultsOf(mode string, seed uint64, n int, factor float64, systems ...strin
 	for _, system := range systems {
 		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: mode, System: system})
 		for i := range n {
-			row := newRow(results.OK, false, results.Number(factor*float64(100+i)), results.None, 1)
+			row := results.NewTrial()
+			row.Outcome, row.ElectMS, row.Rounds = results.OK, results.Number(factor*float64(100+i)), 1
 			row.Mode, row.System, row.Trial = mode, system, i
 			d.Trials = append(d.Trials, row)
 		}
@@ -34,7 +36,7 @@ func TestCompareListsTheCellsThatOnlyOneResultHas(t *testing.T) {
 	if len(ratios) != 1 {
 		t.Fatalf("ratios = %+v, want one", ratios)
 	}
-	if r := ratios[0]; r.Cell.System != "zab" || r.A.Median != 103 || r.B.Median != 206 || r.Ratio != 2 {
+	if r := ratios[0]; r.Cell.System != "zab" || r.ValueA.Value != 103 || r.ValueB.Value != 206 || r.Statistic != "mean(elect_ms)" || r.Ratio != 2 {
 		t.Errorf("ratio = %+v, want zab with 206 / 103 = 2", r)
 	}
 }
@@ -46,7 +48,7 @@ func TestComparePairsTrialsOnlyInSimulationsWithOneSeed(t *testing.T) {
 		seedB  uint64
 		paired bool
 	}{{"sim", 1, true}, {"sim", 2, false}, {"live", 1, false}} {
-		ratios, _ := Compare(resultsOf(c.mode, 1, leastForSameOrder, 1, "raft"), resultsOf(c.mode, c.seedB, leastForSameOrder, 2, "raft"), []string{"elect_ms"})
+		ratios, _ := Compare(resultsOf(c.mode, 1, 30, 1, "raft"), resultsOf(c.mode, c.seedB, 30, 2, "raft"), []string{"median(elect_ms)"})
 		if len(ratios) != 1 {
 			t.Fatalf("%+v: ratios = %+v, want one", c, ratios)
 		}
@@ -66,7 +68,7 @@ func TestEachNumberOfAComparisonNeedsItsTrials(t *testing.T) {
 			t.Fatalf("%d trials: ratios = %+v, want one", n, ratios)
 		}
 		r := ratios[0]
-		got := [...]bool{Finite(r.Low), Finite(r.B.High), Finite(r.B.P5), r.KS != nil}
+		got := [...]bool{analysis.Finite(r.Low), analysis.Finite(r.B.High), analysis.Finite(r.B.P5), r.KS != nil}
 		if want := [...]bool{n >= 6, n >= 6, n >= 20, n >= 100}; got != want {
 			t.Errorf("%d trials: has an interval of the ratio, one of the median, tails and a distance = %v, want %v", n, got, want)
 		}
@@ -79,8 +81,12 @@ func TestASummaryHasThePercentilesOfItsSample(t *testing.T) {
 		x = append(x, float64(i))
 	}
 	x = append(x, math.Inf(1))
-	values := metric.Paired{Sample: x}
-	s := new(Cell).Summary("elect_ms", Sample{Lower: values, Upper: values, Censored: 1}, metric.Interval{Low: 40, High: 60})
+	var values []analysis.Range
+	var units []int
+	for i, value := range x {
+		values, units = append(values, analysis.Exact(value)), append(units, i)
+	}
+	s := new(analysis.Cell).Summary("elect_ms", analysis.NewSample(values, units))
 	got := [...]results.Number{results.Number(s.N), results.Number(s.Censored), s.P5, s.Low, s.Median, s.High, s.P95}
 	if want := [...]results.Number{101, 1, 5, 40, 50, 60, 95}; got != want {
 		t.Errorf("n, censored, p5, low, median, high and p95 = %v, want %v", got, want)
