@@ -55,12 +55,14 @@ func Of(d *results.Data) (all []results.Summary) {
 
 // Current returns the summaries that outputs show instead of the stored ones, and the findings of each. Those of an earlier
 // version can lack values or be wrong. They are computed again if d has all rows, and otherwise their findings say what is wrong.
-func Current(stored []results.Summary, d *results.Data, finder *warning.Finder) (all []results.Summary, found []warning.Findings) {
+func Current(stored []results.Summary, d *results.Data, finder *warning.Finder) ([]results.Summary, []warning.Findings) {
+	all := stored
 	if len(d.Trials) > 0 && d.Missing == nil && (results.AreOutdated(stored) || finder.HasWrongStatistics()) {
 		all = Of(d)
 	} else {
-		all, finder = stored, finder.ForStored()
+		finder = finder.ForStored()
 	}
+	var found []warning.Findings
 	for i := range all {
 		found = append(found, finder.OfSummary(&all[i]))
 	}

@@ -18,8 +18,9 @@ func (f *Finder) OfVerdicts(verdicts ...results.Verdict) (all Findings) {
 			_, expression := splitEvidence(n.Of)
 			return expression
 		})
+		isUnnamed := func(c *cell) bool { return !slices.ContainsFunc(expressions, c.mayBeIn) }
 		named := f.Among(nil)
-		named.cells = slices.DeleteFunc(slices.Clone(f.cells), func(c *cell) bool { return !slices.ContainsFunc(expressions, c.mayBeIn) })
+		named.cells = slices.DeleteFunc(slices.Clone(f.cells), isUnnamed)
 		for _, expression := range expressions {
 			all = append(all, named.ofEvidence(expression, numbers[expression])...)
 		}

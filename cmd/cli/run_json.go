@@ -70,7 +70,8 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	cells, found := summary.Current(stored, d, finder)
 	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),
-		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated, Safety: analysis.SafetyIn(d), Cells: []warnedSummary{},
+		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated,
+		Safety: analysis.SafetyIn(d), Cells: []warnedSummary{},
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
 	all = slices.Concat(all, finder.ForStored().OfVerdicts(o.Verdicts...), slices.Concat(found...))
 	for i := range cells {

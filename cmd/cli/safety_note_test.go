@@ -24,8 +24,8 @@ func TestAnIncompleteCheckIsNotPrintedAsPassed(t *testing.T) {
 	}
 	spec := &run.Cell{System: "zab", Settings: settings.Settings{Workload: settings.Workload{Reads: 0.5, ReadMode: "sync"}}}
 	for brief, wanted := range map[bool][]string{
-		false: {"held in 1 real trial; 1 more had no client history to check; the check of 2 more was incomplete.", "40 operations",
-			"writes were lost in 1 trial", "not checked: zab (sync)"},
+		false: {"held in 1 real trial; 1 more had no client history to check; the check of 2 more was incomplete.",
+			"40 operations", "writes were lost in 1 trial", "not checked: zab (sync)"},
 		true: {"in 1 trial, for example in zab live: the servers did not answer", "more than 4000000 operations"},
 	} {
 		var out strings.Builder
