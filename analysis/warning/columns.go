@@ -7,6 +7,7 @@ import (
 
 	"raftzab/analysis/expression"
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -70,8 +71,8 @@ func wholeOf(column string) string { return cmp.Or(results.ColumnOf(column).Part
 func ColumnsIn(expressions ...string) (columns []string) {
 	for _, text := range expressions {
 		for _, name := range expression.Parse(text).Columns() {
-			if allColumns.has(wholeOf(name)) && !slices.Contains(columns, name) {
-				columns = append(columns, name)
+			if allColumns.has(wholeOf(name)) {
+				columns = lists.AppendNew(columns, name)
 			}
 		}
 	}

@@ -22,7 +22,6 @@ type Conclusion struct {
 	Answers []*Answer
 	Facts   []Fact
 	Details []string // for the report and --verbose
-
 }
 
 // A Fact is a labelled statement about the run. It fits on one line unless something went wrong.
@@ -45,17 +44,4 @@ func Of(scenarios []Scenario, claims []Claim) *Conclusion {
 		[]Fact{describeAgreement(c.Answers), describeClaims(claims), describeSafety(scenarios)})
 	c.Details = slices.Concat([]string{agreementRule, ListClaims(claims)}, describeGaps(scenarios))
 	return c
-}
-
-// groupBy returns the elements with equal keys, in the order of each key's first element.
-func groupBy[T any](all []T, key func(T) string) (groups [][]T) {
-	for _, x := range all {
-		i := slices.IndexFunc(groups, func(group []T) bool { return key(group[0]) == key(x) })
-		if i < 0 {
-			groups = append(groups, []T{x})
-		} else {
-			groups[i] = append(groups[i], x)
-		}
-	}
-	return groups
 }

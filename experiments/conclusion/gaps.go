@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/prose"
@@ -34,16 +35,19 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 	if n := len(needSwitch); n > 0 {
 		paragraphs = append(paragraphs, "Skipped in "+prose.Counted(n, "scenario")+": live cells that need the packet switch; see raftzab doctor.")
 	}
-	for _, group := range groupBy(needed, func(l results.LeftOut) string { return l.Reason }) {
-		who := "real " + prose.List(titlesOf(group))
-		if len(titlesOf(group)) > 2 { // the reason is the machine, and not a product
+	reasons, byReason := lists.GroupBy(needed, func(l results.LeftOut) string { return l.Reason })
+	for _, reason := range reasons {
+		titles := lists.Distinct(byReason[reason], titleOf)
+		who := "real " + prose.List(titles)
+		if len(titles) > 2 { // the reason is the machine, and not a product
 			who = "real servers with injected delays"
 		}
-		paragraphs = append(paragraphs, "Not run: "+who+". "+capital(escape.Line(group[0].Reason))+".")
-		optional = slices.DeleteFunc(optional, func(l results.LeftOut) bool { return l.Reason == group[0].Reason })
+		paragraphs = append(paragraphs, "Not run: "+who+". "+capital(escape.Line(reason))+".")
+		optional = slices.DeleteFunc(optional, func(l results.LeftOut) bool { return l.Reason == reason })
 	}
 	if optional != nil {
-		text := "Optional servers that are missing: " + prose.List(titlesOf(optional)) + ". In a clone, make servers builds them."
+		text := "Optional servers that are missing: " + prose.List(lists.Distinct(optional, titleOf)) +
+			". In a clone, make servers builds them."
 		if usedRelay {
 			text += " Their network faults need the packet switch."
 		}
@@ -52,9 +56,4 @@ func describeGaps(scenarios []Scenario) (paragraphs []string) {
 	return paragraphs
 }
 
-func titlesOf(left []results.LeftOut) (titles []string) {
-	for _, same := range groupBy(left, func(l results.LeftOut) string { return l.System }) {
-		titles = append(titles, catalog.Of(same[0].System).Title)
-	}
-	return titles
-}
+func titleOf(l results.LeftOut) string { return catalog.Of(l.System).Title }

@@ -8,6 +8,7 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/analysis/headline"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/number"
 )
 
@@ -141,8 +142,9 @@ func cellsOf(answers ...*Answer) (all []Cell) {
 func (a *Answer) Notes() []string {
 	cells := cellsOf(a)
 	notes := explainSigns(cells)
-	for _, same := range groupBy(cells, func(c Cell) string { return fmt.Sprint(c.Mean, " ", c.Trials) }) {
-		if same[0].Estimate.Unit == number.Percent && len(groupBy(same, func(c Cell) string { return c.Interval })) > 1 {
+	_, byCount := lists.GroupBy(cells, func(c Cell) string { return fmt.Sprint(c.Mean, " ", c.Trials) })
+	for _, same := range byCount {
+		if same[0].Estimate.Unit == number.Percent && len(lists.Distinct(same, func(c Cell) string { return c.Interval })) > 1 {
 			return append(notes, "Equal counts have different intervals here, because trials that share a cluster start are "+
 				"not independent: the fewer starts, the wider the interval.")
 		}

@@ -7,6 +7,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/headline"
+	"raftzab/internal/lists"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
@@ -105,11 +106,10 @@ func describeMissing(answers []*Answer) (facts []Fact) {
 			gaps = append(gaps, g)
 		}
 	}
-	for _, group := range groupBy(gaps, func(g gap) string { return g.where + g.why }) {
-		var names []string
-		for _, g := range group {
-			names = append(names, figure.SystemName(g.system))
-		}
+	causes, byCause := lists.GroupBy(gaps, func(g gap) string { return g.where + g.why })
+	for _, cause := range causes {
+		group := byCause[cause]
+		names := lists.Distinct(group, func(g gap) string { return figure.SystemName(g.system) })
 		text := "Real " + prose.List(names) + " did NOT run."
 		switch where := group[0].where; {
 		case group[0].why == noInterval:

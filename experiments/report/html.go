@@ -200,8 +200,8 @@ func liveOrigins(s *Scenario) (lines []string) {
 func (s *Scenario) Versions() (all []string) {
 	all = append(all, s.Data.Run.Go)
 	for _, c := range s.Data.Run.Cells {
-		if java := s.Data.OriginOf(&c).Versions["java"]; java != "" && !slices.Contains(all, "Java "+java) {
-			all = append(all, "Java "+java)
+		if java := s.Data.OriginOf(&c).Versions["java"]; java != "" {
+			all = lists.AppendNew(all, "Java "+java)
 		}
 	}
 	all = append(all, figure.Products(figure.MeasuredIn(s.Data, nil))...)

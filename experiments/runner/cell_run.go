@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/safety"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/column/states"
+	"raftzab/internal/lists"
 	"raftzab/internal/machine/disturbance"
 	"raftzab/internal/results"
 )
@@ -81,8 +82,8 @@ func (sr *scenarioRun) endCell(c *cellRun, sum *run.Summary) (err error) {
 	if c.clockError > 0 {
 		sum.Live = sum.Live.Plus(&results.LiveRun{ClockErrorMS: c.clockError})
 	}
-	if c.saturated && !slices.Contains(sr.runInfo.Observed, warning.Saturation) {
-		sr.runInfo.Observed = append(sr.runInfo.Observed, warning.Saturation)
+	if c.saturated {
+		sr.runInfo.Observed = lists.AppendNew(sr.runInfo.Observed, warning.Saturation)
 	}
 	c.rows.AddViolations(breachesOf(sum.Breaches), c.cell.Settings.Columns)
 	sr.runInfo.Violated += max(sum.Counts[results.Violated], analysis.SafetyOf(c.rows).Trials[analysis.Violated])

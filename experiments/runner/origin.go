@@ -12,8 +12,10 @@ import (
 	"raftzab/experiments/exit"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/stamp"
+	"raftzab/internal/text/prose"
 )
 
 // All trials of a cell come from the same versions of raftzab, Java and the product, and the cell's results.Origin records
@@ -33,7 +35,7 @@ func differingVersions(a, b results.Origin) (ofA, ofB string) {
 			inA, inB = append(inA, versionName(key, a)), append(inB, versionName(key, b))
 		}
 	}
-	return strings.Join(inA, " and "), strings.Join(inB, " and ")
+	return prose.List(inA), prose.List(inB)
 }
 
 // sameRaftzab reports whether two origins have the same code. The field Program of one commit depends on how it was built, so
@@ -171,8 +173,8 @@ func (j *job) logOtherVersions(scenarios []*scenario.Scenario) {
 			if j.several && !j.Terse {
 				name = s.Name + " " + name
 			}
-			if key := [2]string{was, now}; was != "" && !slices.Contains(systems[key], name) {
-				systems[key] = append(systems[key], name)
+			if key := [2]string{was, now}; was != "" {
+				systems[key] = lists.AppendNew(systems[key], name)
 			}
 		}
 	}

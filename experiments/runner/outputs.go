@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -55,8 +56,8 @@ func dataFiles(s *scenario.Scenario) (names []string) {
 	for _, c := range s.Cells {
 		kinds["replaced"], kinds["episodes"] = c.Mode == run.Live, !isReproducible(&c)
 		for kind, has := range kinds {
-			if name := kind + fileSuffix(&c); has && !slices.Contains(names, name) {
-				names = append(names, name)
+			if has {
+				names = lists.AppendNew(names, kind+fileSuffix(&c))
 			}
 		}
 	}

@@ -12,7 +12,9 @@ import (
 	"raftzab/analysis/warning"
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
+	"raftzab/internal/text/prose"
 )
 
 // addKeptCells adds stored live cells to a scenario. The flags exclude these cells, but the run keeps their
@@ -105,8 +107,8 @@ func clearColumns[Row any](rows []Row, columns []string) (cleared []string) {
 		name := field.Tag.Get("csv")
 		for i := 0; i < len(rows) && slices.Contains(columns, name); i++ {
 			value := reflect.ValueOf(&rows[i]).Elem().FieldByIndex(field.Index).Addr().Interface().(*results.Number)
-			if analysis.Finite(*value) && !slices.Contains(cleared, name) {
-				cleared = append(cleared, name)
+			if analysis.Finite(*value) {
+				cleared = lists.AppendNew(cleared, name)
 			}
 			*value = results.None
 			if t, ok := any(&rows[i]).(*results.Trial); ok {
@@ -132,7 +134,7 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 		}
 		if k := trials[keyOf(cell)]; k != nil && len(k.cleared) > 0 {
 			sr.warn(fmt.Sprintf("%s: its trials are kept without %s, which an earlier version measured wrongly; run the cell again to get new values",
-				cell, strings.Join(k.cleared, " and ")))
+				cell, prose.List(k.cleared)))
 		}
 		switch k := trials[keyOf(cell)]; {
 		case cell.Mode != run.Live:
@@ -175,8 +177,8 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 	for _, note := range old.Run.Observed {
 		subject, _, _ := strings.Cut(strings.TrimPrefix(note, "warning: "), ": ")
 		ofOtherCell := strings.HasPrefix(subject, sr.s.Name+" live ") && !slices.Contains(live, subject)
-		if !ofOtherCell && !lineWarning.MatchString(note) && !slices.Contains(sr.runInfo.Observed, note) {
-			sr.runInfo.Observed = append(sr.runInfo.Observed, note)
+		if !ofOtherCell && !lineWarning.MatchString(note) {
+			sr.runInfo.Observed = lists.AppendNew(sr.runInfo.Observed, note)
 		}
 	}
 }

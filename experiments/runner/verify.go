@@ -18,6 +18,7 @@ import (
 	"raftzab/experiments/exit"
 	"raftzab/experiments/progress"
 	"raftzab/experiments/scenario"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 )
 
@@ -231,8 +232,8 @@ func (v *verifier) compareData(t *verifyTarget, fresh *results.Manifest) {
 	for i := range t.chosen {
 		c := &t.s.Cells[i]
 		for _, f := range slices.Concat(stored.Files, fresh.Files) {
-			if strings.HasSuffix(f.Name, fileSuffix(c)) && t.filesComplete(i) && !slices.Contains(names, f.Name) {
-				names = append(names, f.Name)
+			if strings.HasSuffix(f.Name, fileSuffix(c)) && t.filesComplete(i) {
+				names = lists.AppendNew(names, f.Name)
 			}
 		}
 	}

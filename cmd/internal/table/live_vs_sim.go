@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/analysis/estimate"
 	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
@@ -52,11 +53,12 @@ func PrintLiveVsSim(out io.Writer, all []results.Comparison) {
 	}
 	var pairs []string
 	for _, c := range all {
-		text := fmt.Sprintf("Live %s is compared with simulated %s.", c.Live, catalog.NameIn(c.Simulated, "sim"))
-		if c.Live != catalog.NameIn(c.Simulated, "sim") && !slices.Contains(pairs, text) {
-			pairs = append(pairs, text)
-			terminal.PrintWrapped(out, text)
+		if model := catalog.NameIn(c.Simulated, "sim"); c.Live != model {
+			pairs = lists.AppendNew(pairs, fmt.Sprintf("Live %s is compared with simulated %s.", c.Live, model))
 		}
+	}
+	for _, text := range pairs {
+		terminal.PrintWrapped(out, text)
 	}
 	terminal.PrintWrapped(out, `KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5% level for one comparison. * marks distances that are
 significant at the 5% level after correction for all comparisons in the table (Holm). Intervals need n = 6, distances n = 100.`)
