@@ -16,36 +16,37 @@ type failoverMeter struct {
 	system  *System
 	members *protocols.Members
 	faults  *faultstate.State
-	begun   bool
+
+	counter  roundCounter // points into counters
+	counters counters
+
+	begun bool
 
 	// hasFirstTerms is true if the first election begins with terms on the disks. Then oldEpoch is the highest of them minus 1.
 	hasFirstTerms bool
 
-	faultAt        Time
-	t0             Time   // start of the times: the fault, or the last write that the old leader has acknowledged after it
-	oldLeader      NodeID // leader at t0
-	oldCrashed     bool   // whether the old leader crashed or lost power
-	oldEpoch       uint64
-	detectedAt     Time // time when the first server became a candidate
-	activeAt       Time
-	steppedDownAt  Time         // when the old leader stepped down or went down
-	heard          announcement // the last time that a voter first heard from the newest leader
-	allHeard       bool         // see checkAllHeard
-	winner         NodeID
-	best           results.Number // see bestWon; judged at once, because the voters can change later
-	quorum         int            // size of an election quorum when the winner became active, or 0
-	newEpoch       uint64
-	votes          int
-	refused        int // number of refused votes
-	messages       int
-	bytes          int
-	byType         messageTally // empty without System.MessageTypes
-	waitRestarts   int
-	retries        electionRetries
-	campaigns      campaignLog // Raft: it also gets the events outside a measurement
-	failedPreVotes int         // Raft: the result of campaignLog.failedPreVotes when the winner became active
-	rounds         []round     // election rounds since t0
-	nodes          []nodeState // indexed by NodeID
+	faultAt       Time
+	t0            Time   // start of the times: the fault, or the last write that the old leader has acknowledged after it
+	oldLeader     NodeID // leader at t0
+	oldCrashed    bool   // whether the old leader crashed or lost power
+	oldEpoch      uint64
+	detectedAt    Time // time when the first server became a candidate
+	activeAt      Time
+	steppedDownAt Time         // when the old leader stepped down or went down
+	heard         announcement // the last time that a voter first heard from the newest leader
+	allHeard      bool         // see checkAllHeard
+	winner        NodeID
+	best          results.Number // see bestWon; judged at once, because the voters can change later
+	quorum        int            // size of an election quorum when the winner became active, or 0
+	newEpoch      uint64
+	votes         int
+	refused       int // number of refused votes
+	messages      int
+	bytes         int
+	byType        messageTally // empty without System.MessageTypes
+	waitRestarts  int
+	rounds        []round     // election rounds since t0
+	nodes         []nodeState // indexed by NodeID
 }
 
 // An announcement is the first message that a voter gets from a leader.
@@ -57,17 +58,14 @@ type announcement struct {
 
 // A nodeState is what the failoverMeter knows about one node.
 type nodeState struct {
-	roundsEntered    int              // number of rounds that the node began since t0
-	round            uint64           // the last round in which the node campaigned or voted since t0
-	electedAt        Time             // when the node last won an election since t0
-	wonRound         uint64           // round that the node won at electedAt
-	status           protocols.Status // the node's status when it last campaigned or voted
-	known            bool
-	separated        bool   // whether the fault keeps the node out of the election
-	term             uint64 // Raft: last term in which the node received a vote
-	votes            int    // Raft: number of votes that the node received in that term
-	votesWhenElected int    // Raft: number of votes that the node had at its last victory
-	heardEpoch       uint64 // epoch of the last new leader that sent the node a message
+	roundsEntered int              // number of rounds that the node began since t0
+	round         uint64           // the last round in which the node campaigned or voted since t0
+	electedAt     Time             // when the node last won an election since t0
+	wonRound      uint64           // round that the node won at electedAt
+	status        protocols.Status // the node's status when it last campaigned or voted
+	known         bool
+	separated     bool   // whether the fault keeps the node out of the election
+	heardEpoch    uint64 // epoch of the last new leader that sent the node a message
 }
 
 // electionEvents are the events that a failoverMeter needs.
@@ -79,19 +77,17 @@ func (m *failoverMeter) reset(system *System, members *protocols.Members, faults
 	m.members = members
 	m.faults = faults
 	m.nodes = reuse.Zeroed(m.nodes, servers+1)
-	m.campaigns.reset(members, faults, servers)
+	m.counter = m.counters.of(system.Protocol)
+	m.counter.reset(m)
 	m.stop()
 }
 
-// stop discards the measurement. It keeps the counts of votes, because an election can span two measurements.
+// stop discards the measurement.
 func (m *failoverMeter) stop() {
-	nodes := m.nodes
-	for i, n := range nodes {
-		nodes[i] = nodeState{term: n.term, votes: n.votes}
-	}
-	m.retries.reset(len(nodes) - 1)
-	*m = failoverMeter{system: m.system, members: m.members, faults: m.faults, campaigns: m.campaigns,
-		retries: m.retries, rounds: m.rounds[:0], byType: m.byType[:0], nodes: nodes}
+	clear(m.nodes)
+	*m = failoverMeter{system: m.system, members: m.members, faults: m.faults, counter: m.counter, counters: m.counters,
+		rounds: m.rounds[:0], byType: m.byType[:0], nodes: m.nodes}
+	m.counter.stop()
 }
 
 // begin starts the measurement and records t0. It is called just before the fault f is injected.
@@ -112,8 +108,7 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v fault.View) {
 	for _, id := range separatedServers(f, m.oldLeader) {
 		m.nodes[id].separated = true
 	}
-	m.retries.begin(v)
-	m.campaigns.begin()
+	m.counter.begin(v)
 }
 
 // beginFirstElection starts the measurement of a trial without faults. A first leader counts only if its term is at least
@@ -156,16 +151,13 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 	if ev.Kind == protocols.RoleChanged && node == m.oldLeader && ev.Role != protocols.Leader {
 		m.onStepDown(now)
 	}
-	m.countVotes(node, ev)
-	m.observeCandidates(node, ev, v)
+	m.counter.observe(node, *ev, v)
 	if !m.inProgress() {
 		return
 	}
 	switch ev.Kind {
 	case protocols.RoleChanged:
-		// An observer of Zab looks for a leader too, but it cannot start an election. A learner of Raft never looks.
-		observes := m.system.Protocol == "zab" && !m.members.IsVoter(node)
-		detects := ev.Role == protocols.Candidate && node != m.oldLeader && !observes
+		detects := ev.Role == protocols.Candidate && node != m.oldLeader && m.counter.canCampaign(node)
 		if detects && m.detectedAt == 0 {
 			m.detectedAt = now
 		}
@@ -195,26 +187,8 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v fa
 		if anyEpochCounts || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
 			m.best = m.bestWon()
-			m.failedPreVotes = m.campaigns.failedPreVotes(node)
 			m.quorum = m.faults.Quorums.ElectionSize(m.members)
-			m.retries.finish(v)
-		}
-	}
-}
-
-// countVotes counts Raft's votes for each candidate. It includes votes before t0, because the winner may have
-// become a candidate before the fault.
-func (m *failoverMeter) countVotes(node NodeID, ev *protocols.Event) {
-	switch ev.Kind {
-	case protocols.VoteCast:
-		s := &m.nodes[ev.Peer]
-		if s.term < ev.Epoch {
-			s.term, s.votes = ev.Epoch, 0
-		}
-		s.votes++
-	case protocols.Elected:
-		if m.winner == 0 { // the winner can win a later election too
-			m.nodes[node].votesWhenElected = m.nodes[node].votes
+			m.counter.finish(v)
 		}
 	}
 }
@@ -262,8 +236,12 @@ func (m *failoverMeter) checkAllHeard() {
 
 // onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
 // down, onSent also ignores messages to it. A real server would have no connection for these messages.
-func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int) {
-	if !m.inProgress() || !m.system.IsElectionMessage(kind) {
+func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int, v fault.View) {
+	if !m.inProgress() {
+		return
+	}
+	m.counter.onSent(from, to, kind, v)
+	if !m.system.IsElectionMessage(kind) {
 		return
 	}
 	if from == m.oldLeader || (to == m.oldLeader && m.faults.IsDown(to)) {
@@ -306,51 +284,22 @@ func (m *failoverMeter) report(row *Row, seesMessages bool) {
 		row.Messages, row.Bytes = results.Number(m.messages), results.Number(m.bytes)
 	}
 	m.reportWire(row)
-	switch m.system.Protocol {
-	case "raft":
-		row.WinnerVotes, row.Refused = results.Number(w.votesWhenElected), results.Number(m.refused)
-		m.reportRaftRounds(row)
-	case "zab":
-		if w.electedAt != 0 || w.wonRound != 0 { // a single voter can win at time 0
-			m.countRounds(row, w.wonRound)
-		}
-		if m.mayDesignate() {
-			row.Rounds = 0
-		}
-		if seesMessages {
-			row.WaitRestarts = results.Number(m.waitRestarts)
-		}
-		m.retries.report(row, m.winner, seesMessages)
-	}
+	m.counter.report(row, seesMessages)
 }
 
 // bestWon returns 1 if the winner was the most up-to-date of the remaining voters, and 0 otherwise. It
 // returns None if the winner's status is unknown. For each server it uses the status from when the server
 // last campaigned or voted, because the winner's log is copied to the others afterwards.
 func (m *failoverMeter) bestWon() results.Number {
-	w := &m.nodes[m.winner]
-	if !w.known {
+	if !m.nodes[m.winner].known {
 		return results.None
 	}
 	for _, id := range m.members.Voters {
 		s := &m.nodes[id]
 		isRival := id != m.winner && id != m.oldLeader && !s.separated
-		if isRival && s.known && m.better(s.status, id, w.status) {
+		if isRival && s.known && m.counter.isBetter(id) {
 			return 0
 		}
 	}
 	return 1
-}
-
-func (m *failoverMeter) better(s protocols.Status, id NodeID, w protocols.Status) bool {
-	if m.system.Protocol == "zab" {
-		if s.Epoch != w.Epoch {
-			return s.Epoch > w.Epoch
-		}
-		if s.Last != w.Last {
-			return w.Last.Less(s.Last)
-		}
-		return id > m.winner
-	}
-	return w.Last.Less(s.Last)
 }

@@ -51,22 +51,7 @@ func (m *failoverMeter) reportBounds(row *Row, now Time, roundsMayFall bool) {
 		atLeast(row, "bytes_by_type", m.bytes)
 	}
 	m.reportLeastWire(row, now)
-	switch m.system.Protocol {
-	case "raft":
-		m.reportLeastRounds(row, roundsMayFall)
-		atLeast(row, "votes_refused", m.refused)
-		lacks(row, states.Unfinished, "winner_votes")
-		if m.showsPreVotes() {
-			lacks(row, states.Unfinished, "failed_prevotes")
-		}
-	case "zab":
-		m.reportLeastRounds(row, roundsMayFall)
-		if m.system.showsMessages() {
-			atLeast(row, "finalize_restarts", m.waitRestarts)
-		}
-		atLeast(row, "connect_retries", m.retries.refused)
-		lacks(row, states.Unfinished, "votes_unheard")
-	}
+	m.counter.reportBounds(row, roundsMayFall)
 }
 
 // mayActivate reports whether a server has won its present round, and so can become active without another vote.
@@ -87,11 +72,7 @@ func (m *failoverMeter) earliestVictory(now Time) Time {
 func (m *failoverMeter) firstOpenRound() uint64 {
 	var rounds []uint64
 	for _, id := range m.members.Voters {
-		round := m.nodes[id].round
-		if m.system.Protocol == "zab" && m.faults.IsDown(id) { // it forgets its round
-			round = 0
-		}
-		rounds = append(rounds, round)
+		rounds = append(rounds, m.counter.roundOf(id))
 	}
 	slices.Sort(rounds)
 	first := rounds[m.faults.Quorums.ElectionSize(m.members)-1]
@@ -105,13 +86,13 @@ func (m *failoverMeter) firstOpenRound() uint64 {
 
 // reportLeastRounds records the rounds that are over.
 func (m *failoverMeter) reportLeastRounds(row *Row, roundsMayFall bool) {
-	if roundsMayFall || m.mayDesignate() {
+	if roundsMayFall {
 		lacks(row, states.Unfinished, "rounds", "split_rounds", "split_votes", "refused_rounds")
 		return
 	}
 	first := m.firstOpenRound()
 	var over Row
-	m.countRounds(&over, first)
+	m.counter.count(&over, first)
 	for i := range m.rounds { // a late vote can still decide a round that a server has not left
 		r := &m.rounds[i]
 		isInRound := func(s nodeState) bool { return s.round == r.number }

@@ -68,11 +68,11 @@ func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
 	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
 	e.faults.Reset(e.members, 3, 1)
 	e.faults.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{3}}}, nil)
-	e.onSent(1, 3, 0, 10)
-	e.onSent(1, 2, 0, 10)
+	e.onSent(1, 3, 0, 10, nil)
+	e.onSent(1, 2, 0, 10, nil)
 	e.faults.Reset(e.members, 3, 1) // the old leader has restarted
-	e.onSent(1, 3, 0, 10)
-	e.onSent(3, 1, 0, 10)
+	e.onSent(1, 3, 0, 10, nil)
+	e.onSent(3, 1, 0, 10, nil)
 	if e.messages != 2 || e.bytes != 20 {
 		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
 	}

@@ -47,24 +47,22 @@ func (r *electionRetries) finish(v fault.View) {
 	}
 }
 
-// countRetry counts a message if it causes a retry in this project's Zab. Two kinds of messages cause
+// onSent counts a message if it causes a retry in this project's Zab. Two kinds of messages cause
 // retries. The first kind refuses a connection. The second kind is an answer to a vote, sent by a server that
 // still follows the old leader.
-func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
-	if m.system.Protocol != "zab" || !m.inProgress() {
-		return
-	}
+func (c *zabCounter) onSent(from, to NodeID, kind uint8, v fault.View) {
+	m := c.m
 	if betweenVoters := m.members.IsVoter(from) && m.members.IsVoter(to); !betweenVoters || from == m.oldLeader {
 		return
 	}
 	switch zab.MessageType(kind) {
 	case zab.Refused:
-		m.retries.refused++
+		c.retries.refused++
 	case zab.Notification:
 		// Status returns the sender's state after it has handled the event. So a server that has just left
 		// its leader already appears as a candidate.
 		if s, ok := v.Status(from); ok && s.Role != protocols.Candidate && m.nodes[from].roundsEntered == 0 {
-			m.retries.unheard[to]++
+			c.retries.unheard[to]++
 		}
 	}
 }

@@ -14,16 +14,16 @@ func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	e.reset(&System{Protocol: "zab"}, new(protocols.NumberedMembers(3, 0)), new(faultstate.State), 3)
 	e.begun, e.oldLeader = true, 3
 	sys := &roleView{protocols.Follower, protocols.Follower}
-	e.countRetry(1, 2, uint8(zab.Notification), sys)
+	e.counter.onSent(1, 2, uint8(zab.Notification), sys)
 	e.nodes[1].roundsEntered = 1
-	e.countRetry(1, 2, uint8(zab.Notification), sys)
-	e.countRetry(2, 1, uint8(zab.LeaderInfo), sys)
-	e.countRetry(3, 1, uint8(zab.Notification), sys)
-	e.countRetry(2, 1, uint8(zab.Refused), sys)
+	e.counter.onSent(1, 2, uint8(zab.Notification), sys)
+	e.counter.onSent(2, 1, uint8(zab.LeaderInfo), sys)
+	e.counter.onSent(3, 1, uint8(zab.Notification), sys)
+	e.counter.onSent(2, 1, uint8(zab.Refused), sys)
 	(*sys)[1] = protocols.Candidate
-	e.countRetry(2, 1, uint8(zab.Notification), sys)
-	if e.retries.unheard[1] != 0 || e.retries.unheard[2] != 1 || e.retries.refused != 1 {
-		t.Errorf("retries = %+v, want no unheard vote for server 1, one for server 2, and one refusal", e.retries)
+	e.counter.onSent(2, 1, uint8(zab.Notification), sys)
+	if r := e.counters.zab.retries; r.unheard[1] != 0 || r.unheard[2] != 1 || r.refused != 1 {
+		t.Errorf("retries = %+v, want no unheard vote for server 1, one for server 2, and one refusal", r)
 	}
 }
 

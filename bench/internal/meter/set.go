@@ -132,8 +132,7 @@ func (s *Set) OnSent(from, to NodeID, kind uint8, size int) {
 }
 
 func (s *Set) countMessage(from, to NodeID, kind uint8, size int) {
-	s.failover.onSent(from, to, kind, size)
-	s.failover.countRetry(from, to, kind, s.cluster.view)
+	s.failover.onSent(from, to, kind, size, s.cluster.view)
 	if s.recovery.inProgress() && s.cfg.IsElectionMessage(kind) {
 		s.recovery.onSent(from, to)
 	}

@@ -26,8 +26,8 @@ func (s *Set) Episode(q episode.Quantity) episode.Episode {
 	}
 	last := uint64(math.MaxUint64)
 	if m.winner != 0 {
-		last = m.winningRound()
-		e.ConnectRetries, e.VotesUnheard = m.retries.refused, m.retries.unheard[m.winner]
+		last = m.counter.winningRound()
+		e.ConnectRetries, e.VotesUnheard = m.counter.retriesOfWinner()
 		e.Rounds = []episode.Round{{Number: last, Outcome: episode.Won}}
 	}
 	for _, r := range m.rounds {
