@@ -36,7 +36,7 @@ func (g *guard) reset(base *Time) {
 		start = 0 // the trial ends with the first election
 	}
 	g.work = limit.Work{Parties: s.Cluster.Servers() + s.Workload.Clients, End: min(start+s.Observe.Time(), s.Limit.Time()),
-		Progress: limit.BeginPass(g.ctx)}
+		Progress: limit.BeginTrial(g.ctx)}
 	if s.Workload.Clients > 0 {
 		g.work.Start = max(0, s.Warmup.Time()-g.cell.clientLead())
 	} else if s.Probe.Interval > 0 {

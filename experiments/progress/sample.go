@@ -108,7 +108,7 @@ func sampleCell(parent context.Context, cell *run.Cell, budget time.Duration) (e
 	case !errors.Is(err, run.ErrInterrupted): // the real run reports other errors
 		return took / time.Duration(few.Trials), false, nil
 	}
-	trials := reached.Passes()
+	trials := reached.Trials()
 	if trials > 0 {
 		each = time.Duration(float64(took) / trials)
 	}
