@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftzab/internal/episode"
+	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/prose"
 	"raftzab/protocols"
@@ -67,8 +68,8 @@ func (t *teller) claimZab(period interval) {
 	var looking []NodeID
 	enough := period.To
 	for _, e := range t.campaigns(period) {
-		if !slices.Contains(looking, e.Node) && int(e.Node) <= t.Settings.Cluster.Voters {
-			looking = append(looking, e.Node)
+		if int(e.Node) <= t.Settings.Cluster.Voters {
+			looking = lists.AppendNew(looking, e.Node)
 		}
 		if len(looking) == t.Quorum {
 			enough = e.At

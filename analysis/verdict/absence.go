@@ -6,6 +6,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/internal/column/states"
+	"raftzab/internal/lists"
 )
 
 // absenceTexts has the words for the states in which a trial gives no value.
@@ -40,8 +41,8 @@ func (e *evaluation) emptySample(r *rowSelector, cells []*Cell, withValue int) e
 func (d *Data) whyAbsent(r *rowSelector, cells ...*Cell) string {
 	var texts []string
 	add := func(reason string) {
-		if text := absenceTexts[reason]; text != "" && !slices.Contains(texts, text) {
-			texts = append(texts, text)
+		if text := absenceTexts[reason]; text != "" {
+			texts = lists.AppendNew(texts, text)
 		}
 	}
 	for _, c := range cells {

@@ -1,10 +1,10 @@
 package run
 
 import (
-	"slices"
 	"strings"
 
 	"raftzab/bench/internal/traffic"
+	"raftzab/internal/lists"
 )
 
 // messageTypes returns the types of the cell's messages. It returns nil if no column needs them, or if the servers report
@@ -31,8 +31,8 @@ func (c *Cell) TypeColumns() (names []string) {
 	for _, column := range c.Settings.Columns {
 		prefix, isSum := strings.CutSuffix(column, "by_type")
 		for _, t := range types {
-			if isSum && (t.OfElection || strings.HasPrefix(prefix, "write_")) && !slices.Contains(names, prefix+t.Name) {
-				names = append(names, prefix+t.Name)
+			if isSum && (t.OfElection || strings.HasPrefix(prefix, "write_")) {
+				names = lists.AppendNew(names, prefix+t.Name)
 			}
 		}
 	}

@@ -7,13 +7,14 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/declared"
+	"raftzab/internal/lists"
 )
 
 // Programs returns the declared programs that the scenario's cells run.
 func (s *Scenario) Programs() (all []*declared.Program) {
 	for i := range s.Cells {
-		if p := s.Cells[i].Settings.Declared; p != nil && !slices.Contains(all, p) {
-			all = append(all, p)
+		if p := s.Cells[i].Settings.Declared; p != nil {
+			all = lists.AppendNew(all, p)
 		}
 	}
 	return all

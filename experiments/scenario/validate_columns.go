@@ -136,9 +136,7 @@ type columnRequest struct {
 // noteRequests records which of the requested columns a cell can measure.
 func (x *expansion) noteRequests(cell *run.Cell, names []string, at origin) {
 	for _, name := range names {
-		if s := x.f.scenario; !slices.Contains(s.Named, name) {
-			s.Named = append(s.Named, name)
-		}
+		x.f.scenario.Named = lists.AppendNew(x.f.scenario.Named, name)
 		r := columnRequest{name, at, string(cell.Mode) + " " + cell.System, lacking(cell, name)}
 		x.requests = lists.AppendNew(x.requests, r)
 	}
@@ -161,8 +159,8 @@ func (x *expansion) warnOfUnmeasured() {
 		measures := func(cell run.Cell) bool { return needsColumn(&cell, &c) }
 		if condition := groupConditions[c.Group]; condition != "" && !slices.ContainsFunc(s.Cells, measures) {
 			x.f.r.record(to, r.at, r.column+" is measured only with "+condition)
-		} else if r.lacks != nil && !slices.Contains(s.Unmeasured, r.column) {
-			s.Unmeasured = append(s.Unmeasured, r.column)
+		} else if r.lacks != nil {
+			s.Unmeasured = lists.AppendNew(s.Unmeasured, r.column)
 			x.f.r.record(to, r.at, r.column+" stays empty for "+x.describeUnmeasured(r.column))
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/files/owned"
+	"raftzab/internal/lists"
 )
 
 // MaxShards is the largest job array that Slurm accepts by default.
@@ -121,8 +122,8 @@ func (s *study) submit(ctx context.Context) error {
 		missing = slices.DeleteFunc(missing, func(shard int) bool { return shard == t.shard })
 		if t.shard == 0 {
 			merges = append(merges, t.id)
-		} else if !slices.Contains(arrays, t.id) {
-			arrays = append(arrays, t.id)
+		} else {
+			arrays = lists.AppendNew(arrays, t.id)
 		}
 	}
 	if len(missing) == 0 && merges != nil {
@@ -196,8 +197,8 @@ func (s *study) cancelNewJobs(ctx context.Context, old []string) error {
 	tasks, err := queue(ctx, s.cluster)
 	var ids []string
 	for _, t := range s.active(tasks[s.name]) {
-		if !slices.Contains(old, t.id) && !slices.Contains(ids, t.id) {
-			ids = append(ids, t.id)
+		if !slices.Contains(old, t.id) {
+			ids = lists.AppendNew(ids, t.id)
 		}
 	}
 	if err := errors.Join(err, cancel(ctx, s.cluster, ids)); err != nil {

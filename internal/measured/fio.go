@@ -264,7 +264,7 @@ func (f *file) chooseFio(format string, results []*fioResult, names []string, p 
 			return slices.Contains([]string{everything, r.job, r.operation, nameOf(r)}, name)
 		})
 		if chosen == nil {
-			return reading{}, f.errorf(0, "has no job or operation %q; specify one of %s", name, list(namesOf(all, nameOf)))
+			return reading{}, f.errorf(0, "has no job or operation %q; specify one of %s", name, list(lists.Distinct(all, nameOf)))
 		}
 	}
 	for _, operation := range []string{"sync", "write"} {
@@ -272,7 +272,7 @@ func (f *file) chooseFio(format string, results []*fioResult, names []string, p 
 			chosen = found
 		}
 	}
-	used := namesOf(chosen, nameOf)
+	used := lists.Distinct(chosen, nameOf)
 	if len(used) > 1 && !slices.Contains(names, everything) {
 		return reading{}, &AmbiguousError{File: f.name, What: "jobs or operations", Names: used, canPool: true}
 	}
@@ -280,7 +280,7 @@ func (f *file) chooseFio(format string, results []*fioResult, names []string, p 
 	if p == Fsync && operation != "sync" && !slices.Contains(names, operation) && !slices.Contains(names, used[0]) {
 		f.warn("has no latency of sync, so that of %s is used, which includes no fsync unless fio ran with --sync=1; use the normal output of fio 3.5 or later with --fdatasync=1", operation)
 	}
-	if others := lists.Unique(append(slices.Clone(used), namesOf(all, nameOf)...))[len(used):]; len(others) > 0 {
+	if others := lists.Unique(append(slices.Clone(used), lists.Distinct(all, nameOf)...))[len(used):]; len(others) > 0 {
 		f.note("not used: %s", list(others))
 	}
 	if len(chosen) > 1 {

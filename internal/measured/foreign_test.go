@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"raftzab/internal/lists"
 )
 
 const (
@@ -89,7 +91,7 @@ func TestOnlyTheReadersThatAFileIsMeantForAcceptIt(t *testing.T) {
 func TestAFileHasTheSignsOfOnlyOneProgram(t *testing.T) {
 	for _, o := range outputs {
 		matching := filter(formats, func(x format) bool { return x.matches(Clean(o.text)) })
-		if programs := namesOf(matching, func(x format) string { return x.program }); len(programs) > 1 {
+		if programs := lists.Distinct(matching, func(x format) string { return x.program }); len(programs) > 1 {
 			t.Errorf("%s has the signs of %v", o.name, programs)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftzab/internal/lists"
 )
 
 // unitNames maps the lower-case names of units of time to their values.
@@ -29,13 +31,13 @@ var unitSymbols = map[time.Duration]string{time.Nanosecond: "ns", time.Microseco
 type unitSet []time.Duration
 
 func (s *unitSet) add(unit time.Duration) {
-	if unit != 0 && !slices.Contains(*s, unit) {
-		*s = append(*s, unit)
+	if unit != 0 {
+		*s = lists.AppendNew(*s, unit)
 	}
 }
 
 func (s unitSet) String() string {
-	return strings.Join(namesOf(s, func(u time.Duration) string { return unitSymbols[u] }), " and ")
+	return strings.Join(lists.Distinct(s, func(u time.Duration) string { return unitSymbols[u] }), " and ")
 }
 
 // takeUnit removes the name of a unit from names. It returns 0 if there is none.

@@ -3,6 +3,8 @@ package measured
 import (
 	"slices"
 	"strings"
+
+	"raftzab/internal/lists"
 )
 
 // A list of pairs can name each end several times: by host, address, zone and region. This file finds the two columns with the
@@ -22,7 +24,7 @@ func matchRegion(name string, regions []string) regionMatch {
 	if exact >= 0 {
 		return regionMatch{exact, 2}
 	}
-	parts := namesOf(append(partsOf(name), name), squeeze)
+	parts := lists.Distinct(append(partsOf(name), name), squeeze)
 	for i, region := range regions {
 		if squeeze(region) != "" && slices.Contains(parts, squeeze(region)) {
 			return regionMatch{i, 1}

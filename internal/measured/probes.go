@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/text/prose"
 )
 
@@ -17,7 +18,7 @@ func (p *pingParser) reading(names []string) (reading, error) {
 	runs := filter(p.runs, func(r *pingRun) bool {
 		return r.host != "" || len(p.byName) == 0 || r.replies() > 0 || r.summary != nil
 	})
-	hosts := namesOf(runs, hostOf)
+	hosts := lists.Distinct(runs, hostOf)
 	for _, name := range names {
 		if name != everything && p.byName[name] == nil {
 			return reading{}, p.errorf(0, "has no host %q; specify one of %s", name, list(hosts))
@@ -29,7 +30,7 @@ func (p *pingParser) reading(names []string) (reading, error) {
 	case len(names) > 0 && !slices.Contains(names, everything):
 		runs = filter(runs, func(r *pingRun) bool { return slices.Contains(names, r.host) || slices.Contains(names, r.address) })
 	}
-	x := reading{format: p.program, name: list(namesOf(runs, hostOf)), unit: "ms", roundTrip: true}
+	x := reading{format: p.program, name: list(lists.Distinct(runs, hostOf)), unit: "ms", roundTrip: true}
 	for _, r := range runs {
 		p.addRun(&x, r)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/text/spelling"
 )
 
@@ -200,9 +201,9 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 	x.roundTrip = pathIn(metric) == roundTrip || vocabulary{"ping"}.in(metric)
 	if len(chosen) > 1 {
 		x.name = metric
-		labels := namesOf(chosen, func(s *series) string { return strings.TrimPrefix(s.selector(), metric) })
+		labels := lists.Distinct(chosen, func(s *series) string { return strings.TrimPrefix(s.selector(), metric) })
 		f.note("%d series are added: %s", len(chosen), list(labels))
-		if len(namesOf(chosen, func(s *series) string { return s.selector(machineLabels...) })) == 1 {
+		if len(lists.Distinct(chosen, func(s *series) string { return s.selector(machineLabels...) })) == 1 {
 			x.servers = labels
 		}
 	}
@@ -253,7 +254,7 @@ func (p *page) choose(names []string, purpose Purpose) ([]*series, error) {
 			return rest == "" && (metric == "" || s.metric == metric || s.metric+"_bucket" == metric)
 		})
 		if chosen == nil {
-			return nil, p.errorf(0, "has no buckets or quantiles of %s; the closest match is %s", name, spelling.Nearest(name, namesOf(usable, func(s *series) string { return s.selector() })))
+			return nil, p.errorf(0, "has no buckets or quantiles of %s; the closest match is %s", name, spelling.Nearest(name, lists.Distinct(usable, func(s *series) string { return s.selector() })))
 		}
 	}
 	if !named {
@@ -263,10 +264,10 @@ func (p *page) choose(names []string, purpose Purpose) ([]*series, error) {
 			return nil, err
 		}
 	}
-	if metrics := namesOf(chosen, metricOf); len(metrics) > 1 {
+	if metrics := lists.Distinct(chosen, metricOf); len(metrics) > 1 {
 		return nil, &AmbiguousError{File: p.name, What: "metrics", Names: metrics}
 	}
-	if kinds := namesOf(chosen, func(s *series) string { return s.selector(machineLabels...) }); len(kinds) > 1 && !slices.Contains(names, everything) {
+	if kinds := lists.Distinct(chosen, func(s *series) string { return s.selector(machineLabels...) }); len(kinds) > 1 && !slices.Contains(names, everything) {
 		err := &AmbiguousError{File: p.name, What: "series", Names: kinds, canPool: true}
 		if strings.Contains(chosen[0].metric, peerProbes) {
 			return nil, fmt.Errorf("%w. These are %s", err, peerProbesProblem)
@@ -287,7 +288,7 @@ func (p *page) obvious(all []*series, purpose Purpose) ([]*series, error) {
 	if times := filter(all, func(s *series) bool { return p.unitOf(s.metric) != 0 }); times != nil {
 		all = times
 	}
-	metrics := namesOf(all, func(s *series) string { return s.metric })
+	metrics := lists.Distinct(all, func(s *series) string { return s.metric })
 	if purpose == Other || all[0].metric == "" || p.stored && len(metrics) == 1 {
 		return all, nil
 	}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"raftzab/internal/lists"
 )
 
 // A Reference names a file in a scenario, as in "samples(pings.csv, rtt_ms, count)/2".
@@ -119,13 +117,4 @@ func filter[T any](s []T, keep func(T) bool) (kept []T) {
 		}
 	}
 	return kept
-}
-
-// namesOf returns the distinct names of the elements of s.
-func namesOf[T any](s []T, name func(T) string) []string {
-	names := make([]string, len(s))
-	for i, x := range s {
-		names[i] = name(x)
-	}
-	return lists.Unique(names)
 }

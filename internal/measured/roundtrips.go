@@ -191,7 +191,7 @@ func (t *table) checkPairs(r *RoundTrips, regions []string, byPair map[[2]string
 
 // matchRegions returns the links for each pair of the given regions.
 func (t *table) matchRegions(links []link, regions []string) (map[[2]string][]link, error) {
-	sides := [2][]string{namesOf(links, func(l link) string { return l.from }), namesOf(links, func(l link) string { return l.to })}
+	sides := [2][]string{lists.Distinct(links, func(l link) string { return l.from }), lists.Distinct(links, func(l link) string { return l.to })}
 	regionsOf := map[string][]string{} // by the name in the table
 	for _, region := range regions {
 		names, err := t.namesFor(region, sides)
@@ -245,7 +245,7 @@ func (t *table) namesFor(region string, sides [2][]string) (names []string, err 
 			}
 		}
 		names = append(names, found...)
-		if len(namesOf(found, squeeze)) > 1 {
+		if len(lists.Distinct(found, squeeze)) > 1 {
 			return nil, t.errorf(0, "has several regions that match %q; use one of %s", region, list(found))
 		}
 	}

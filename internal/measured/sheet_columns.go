@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftzab/internal/lists"
 )
 
 // This file decides which columns of a sheet have the times, the counts and the unit.
@@ -109,7 +111,7 @@ func (s *sheet) findColumns(names []string) error {
 
 // isMatrix reports whether several names in a header also begin a row.
 func isMatrix(header row, body []row) bool {
-	labels := namesOf(body[:min(len(body), MaxColumns)], func(r row) string { return r.cells[0] })
+	labels := lists.Distinct(body[:min(len(body), MaxColumns)], func(r row) string { return r.cells[0] })
 	return len(filter(header.cells, func(name string) bool { return name != "" && slices.Contains(labels, name) })) > 1
 }
 
@@ -159,7 +161,7 @@ func (s *sheet) findTimes(columns []int) (int, error) {
 	case len(times) == 0:
 		times = columns
 	}
-	return 0, &AmbiguousError{File: s.name, What: "columns", Names: namesOf(times, name)}
+	return 0, &AmbiguousError{File: s.name, What: "columns", Names: lists.Distinct(times, name)}
 }
 
 // endsInterval reports whether a column is like end_ms, beside a column start_ms.
@@ -188,10 +190,10 @@ func (s *sheet) reportUnused(columns []int, named bool) error {
 		}
 		s.warn("has the column %s, which is not used; if it says how often each time occurred, use %v", name(data[0]), both)
 	} else if data != nil && !named && s.weightColumn < 0 {
-		s.warn("has columns that are not used: %s; use %v to confirm this", list(namesOf(columns, name)),
+		s.warn("has columns that are not used: %s; use %v to confirm this", list(lists.Distinct(columns, name)),
 			Reference{File: s.name, Names: []string{name(s.timeColumn)}})
 	} else {
-		s.note("columns that are not used: %s", list(namesOf(columns, name)))
+		s.note("columns that are not used: %s", list(lists.Distinct(columns, name)))
 	}
 	return nil
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"raftzab/internal/lists"
 )
 
 // Load generators and people summarize times in many layouts. Read as measurements, the few numbers of a summary give a
@@ -60,7 +62,7 @@ func (s *sheet) checkSummary() error {
 
 // hasStatisticNames reports whether a column has labels such as "99th percentile" or "mean latency".
 func (s *sheet) hasStatisticNames(column int) bool {
-	labels := namesOf(s.body[:min(len(s.body), 1000)], func(r row) string { return r.at(column) })
+	labels := lists.Distinct(s.body[:min(len(s.body), 1000)], func(r row) string { return r.at(column) })
 	ranks, others := len(filter(labels, percentileName.MatchString)), len(filter(labels, namesStatistic))
 	return ranks > 0 && 2*(ranks+others) >= len(labels) || others > 1 && others == len(s.body) ||
 		slices.ContainsFunc(labels, percentileWords.in)

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -18,6 +17,8 @@ import (
 	"github.com/go-text/typesetting/font"
 	"github.com/go-text/typesetting/font/opentype"
 	"gonum.org/v1/plot/vg"
+
+	"raftzab/internal/lists"
 )
 
 // Em is the font size in the coordinates of a Glyph.
@@ -181,19 +182,14 @@ func Warnings(text string) (warnings []string) {
 // listOf lists the first 40 different characters.
 func listOf(all []rune) string {
 	const most = 40
-	var names []string
-	for _, r := range all {
-		name := string(r)
-		if !unicode.IsGraphic(r) {
-			name = fmt.Sprintf("%U", r)
+	names := lists.Distinct(all, func(r rune) string {
+		if unicode.IsGraphic(r) {
+			return string(r)
 		}
-		if slices.Contains(names, name) {
-			continue
-		}
-		if len(names) == most {
-			return strings.Join(names, " ") + " and more"
-		}
-		names = append(names, name)
+		return fmt.Sprintf("%U", r)
+	})
+	if len(names) > most {
+		return strings.Join(names[:most], " ") + " and more"
 	}
 	return strings.Join(names, " ")
 }
