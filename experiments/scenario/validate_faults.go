@@ -19,7 +19,7 @@ type scheduledFault struct {
 	path                       string
 	spec                       *settings.FaultSpec
 	earliestStart, latestStart protocols.Time
-	earliestEnd, latestEnd     protocols.Time // both equal the constant never if the fault does not end
+	latestEnd                  protocols.Time // from "for", or never; settings.Length would trust the repairs under test
 }
 
 const never = protocols.Time(1<<63 - 1)
@@ -38,9 +38,9 @@ func (v *validator) checkFaults() {
 		}
 		earliest, latest, ok := v.checkTime(path, p)
 		if ok && v.d.isValid(path) {
-			x := scheduledFault{path, p, earliest, latest, never, never}
+			x := scheduledFault{path, p, earliest, latest, never}
 			if p.For > 0 {
-				x.earliestEnd, x.latestEnd = earliest+p.For.Time(), latest+p.For.Time()
+				x.latestEnd = latest + p.For.Time()
 			}
 			plan = append(plan, x)
 		}

@@ -153,6 +153,20 @@ type Plan struct {
 	Ready    bool           // the fault waits until all servers are active
 }
 
+// IsEndedBy reports whether a kind of repair can end f. Whether it does also depends on its servers or links. A fault that
+// degrades a link, disk or clock has no such kind, because its own kind with Back ends it.
+func (f *Fault) IsEndedBy(repair Kind) bool {
+	switch repair {
+	case Heal:
+		return f.Kind.Has(Cuts)
+	case Resume:
+		return f.Kind == Pause
+	case Restart:
+		return f.Kind.Has(Stops) || f.Fail // a failed fsync stops its server
+	}
+	return false
+}
+
 // Undo returns the fault that reverts f. It returns false if f cannot be reverted.
 func (f Fault) Undo() (Fault, bool) {
 	switch k := f.Kind; {

@@ -58,15 +58,7 @@ func firstRepair(s *Settings, f FaultSpec, id protocols.NodeID) (first int) {
 
 // undoes reports whether r is the kind of repair that f needs.
 func undoes(r, f FaultSpec) bool {
-	switch r.Kind {
-	case fault.Heal:
-		return f.Kind.Has(fault.Cuts)
-	case fault.Resume:
-		return f.Kind == fault.Pause
-	case fault.Restart:
-		return f.Kind.Has(fault.Stops) || f.Fail
-	}
-	return false
+	return (&fault.Fault{Kind: f.Kind, Fail: f.Fail}).IsEndedBy(r.Kind)
 }
 
 // reaches reports whether a repair can apply to a server. One that names its servers is meant for a role only if no other fault

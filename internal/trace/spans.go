@@ -27,9 +27,7 @@ func (t *Trace) Spans() []Span {
 		switch e := &t.Events[i]; e.Kind {
 		case Boot:
 			b.incarnation[e.Node] = b.open(i, e.Node)
-			b.endFaults(e, func(f *fault.Fault) bool {
-				return (f.Kind.Has(fault.Stops) || f.Kind == fault.Disk && f.Fail) && slices.Contains(f.Nodes, e.Node)
-			})
+			b.endFaultsAt(e, fault.Restart, e.Node)
 		case Stop:
 			b.close(&b.state[e.Node], e.At)
 			b.close(&b.incarnation[e.Node], e.At)
@@ -45,11 +43,21 @@ func (t *Trace) Spans() []Span {
 
 // A spanBuilder collects spans and tracks which of them are still open.
 type spanBuilder struct {
-	trace              *Trace
-	spans              []Span
-	incarnation, state []int                      // index of each node's open uptime span and state span, or -1
-	faults             []int                      // indexes of the spans of the active faults
-	cuts               map[int]map[[2]NodeID]bool // for each span, the one-way links that are still cut
+	trace *Trace
+
+	// spans only grows, so its indexes stay valid. An open span has the end of the trace as its To.
+	spans []Span
+
+	// incarnation and state hold, by node, the index of the open span of that kind, or -1. A Stop event closes both. A state
+	// also ends where the next one begins, so the states of a node never overlap.
+	incarnation, state []int
+
+	// faults holds the indexes of the open spans of faults, in ascending order. A span leaves it when its To is set.
+	faults []int
+
+	// cuts holds, for each index in faults, the one-way links that the fault has cut and no later Heal has named. It is
+	// empty for a fault that cuts nothing. The entries of closed spans stay, but are never read.
+	cuts map[int]map[[2]NodeID]bool
 }
 
 func (b *spanBuilder) open(event int, node NodeID) int {
@@ -76,6 +84,13 @@ func (b *spanBuilder) endFaults(e *Event, over func(*fault.Fault) bool) {
 	})
 }
 
+// endFaultsAt ends the active faults that a repair of some nodes ends. One node is enough to end a fault of several.
+func (b *spanBuilder) endFaultsAt(e *Event, repair fault.Kind, nodes ...NodeID) {
+	b.endFaults(e, func(f *fault.Fault) bool {
+		return f.IsEndedBy(repair) && slices.ContainsFunc(f.Nodes, func(id NodeID) bool { return slices.Contains(nodes, id) })
+	})
+}
+
 // addFault handles a fault event. The fault may end other faults, and may open a span of its own.
 func (b *spanBuilder) addFault(i int, e *Event) {
 	f := e.Fault
@@ -85,9 +100,7 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	}
 	switch k := f.Kind; {
 	case k == fault.Resume:
-		b.endFaults(e, func(x *fault.Fault) bool {
-			return x.Kind == fault.Pause && slices.ContainsFunc(x.Nodes, func(n NodeID) bool { return slices.Contains(f.Nodes, n) })
-		})
+		b.endFaultsAt(e, fault.Resume, f.Nodes...)
 		return
 	case k == fault.Disk, k == fault.Clock:
 		b.endFaults(e, func(x *fault.Fault) bool { return x.Kind == f.Kind && sameNodes(x) })
@@ -112,7 +125,7 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	b.cuts[s] = b.cutDirections(f)
 }
 
-func isCut(f *fault.Fault) bool { return f.Kind.Has(fault.Cuts) }
+func isCut(f *fault.Fault) bool { return f.IsEndedBy(fault.Heal) }
 
 // handleHeal ends the spans that the Heal fault f repairs. If f.From is empty, all cuts end. Otherwise a cut
 // ends once all its links are repaired in the directions that it blocked.
