@@ -11,13 +11,16 @@ import (
 // process cannot know on which socket data arrived first. So the host reads its connections in a random
 // order, and each connection completely. As in a live node, a finished fsync comes first and the timer comes
 // last.
+//
+// Afterwards h.deferred holds the events that are neither input nor the current timer, with their old ranks, and then the
+// inputs in their new order. The timer has already returned to the queue.
 func (c *Cluster[M]) shuffleDeferred(h *host[M]) {
 	type input struct {
-		turn  uint64 // random number of the event's connection
-		event *event[M]
+		turn  uint64    // equal for all inputs of one socket, so a stable sort keeps them together and in order
+		event *event[M] // a deliver or submit event; its rank is stale until the inputs are sorted
 	}
 	var inputs []input
-	turns := map[uint64]uint64{}
+	turns := map[uint64]uint64{} // by socket; drawn in the order of first arrival, so no iteration over the map is needed
 	rng := random.Stream(c.seed, c.trial, random.Resume, uint64(h.id)<<48^uint64(c.now))
 	others := h.deferred[:0]
 	for _, e := range h.deferred {
