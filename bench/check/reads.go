@@ -79,12 +79,6 @@ func (r *Reads) Behind(p float64) float64 { return r.versionLag.quantile(p) }
 // there are no reads.
 func (r *Reads) Late(p float64) float64 { return r.timeLag.quantile(p) / 1e6 }
 
-// Failed returns the fraction of reads without a result. It returns NaN if there are no reads.
-func (r *Reads) Failed() float64 {
-	failed := r.Refused + r.Unknown
-	return float64(failed) / float64(r.Completed+failed)
-}
-
 // A histogram counts values from 0 to 2^42 (73 minutes in ns) with a precision of 1%. Larger values count as
 // 2^42.
 type histogram struct{ h *hdrhistogram.Histogram } // h is nil until the first value is added

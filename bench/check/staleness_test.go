@@ -150,16 +150,16 @@ func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	words += ", c3r9/leader* 10000-10002, c3r9/leader*! 10000-10003, c3r9/leader*? 10000-10004, c3r9/leader*? 10000-10005"
 	s := measureStaleness(parseOps(t, words))
 	r := s.Reads(protocols.Observer, protocols.ReadLocal)
-	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || r.Failed() != 0 ||
+	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || r.Refused+r.Unknown != 0 ||
 		!isNear(r.Late(1), 9000, 90) || !isNear(r.Late(0.5), 4000, 40) {
 		t.Errorf("%+v: k %v to %v, t %v to %v", r, r.Behind(0.5), r.Behind(1), r.Late(0.5), r.Late(1))
 	}
 	r = s.Reads(protocols.Leader, protocols.ReadIndex)
-	if r.Completed != 1 || r.Refused != 1 || r.Unknown != 2 || r.Failed() != 0.75 || r.Stale != 0 {
+	if r.Completed != 1 || r.Refused != 1 || r.Unknown != 2 || r.Stale != 0 {
 		t.Errorf("leader's ReadIndex reads = %+v, want 1 completed, 1 refused, 2 unknown, 0 stale, 75 %% failed", r)
 	}
 	r = s.Reads(protocols.Follower, protocols.ReadLocal)
-	if r.Completed != 0 || !math.IsNaN(r.Late(0.5)) || !math.IsNaN(r.Failed()) {
+	if r.Completed != 0 || !math.IsNaN(r.Late(0.5)) {
 		t.Errorf("follower's local reads = %+v, want none, and NaN from Late and Failed", r)
 	}
 }

@@ -1,7 +1,6 @@
 package metric
 
 import (
-	"math"
 	"math/rand/v2"
 )
 
@@ -42,29 +41,10 @@ func (s Sample) MedianInterval(level float64, seed uint64) Interval {
 	return s.QuantileInterval(0.5, level, seed)
 }
 
-// StudentInterval returns the interval of the mean from Student's distribution.
-// The sample needs at least two measurements.
-func (s Sample) StudentInterval(level float64) Interval {
-	mean, n, squares := s.Mean(), float64(len(s)), 0.0
-	for _, x := range s {
-		squares += float64((x - mean) * (x - mean))
-	}
-	half := studentQuantile(level, n-1) * math.Sqrt(squares/(n-1)/n)
-	return Interval{mean - half, mean + half}
-}
-
 // percentileInterval returns the central interval that contains the given fraction of the values.
 func percentileInterval(values []float64, level float64) Interval {
 	s := NewSample(values)
 	return Interval{s.Quantile((1 - level) / 2), s.Quantile((1 + level) / 2)}
-}
-
-// studentQuantile returns the end of the central range that has the given share of Student's distribution. It uses the
-// series in Abramowitz and Stegun 26.7.5.
-func studentQuantile(level, df float64) float64 {
-	z := math.Sqrt2 * math.Erfinv(level)
-	z2 := z * z
-	return z * (1 + (z2+1)/(4*df) + ((5*z2+16)*z2+3)/(96*df*df) + (((3*z2+19)*z2+17)*z2-15)/(384*df*df*df))
 }
 
 // A resampler draws from a sample with replacement. It counts how often each measurement is drawn. From these

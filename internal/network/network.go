@@ -136,11 +136,9 @@ func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 // A Network holds the state of all links.
 type Network struct {
 	cfg         Config
-	links       []link // indexed by sender and receiver
-	clients     []path // indexed by session, node and direction
-	idleAt      []Time // time at which each element of clientLinks becomes idle
-	seed        uint64
-	trial       int
+	links       []link           // indexed by sender and receiver
+	clients     []path           // indexed by session, node and direction
+	idleAt      []Time           // time at which each element of clientLinks becomes idle
 	rng         random.Generator // random numbers of the client links
 	clientLinks []Quality        // indexed by site, node and direction
 }
@@ -187,7 +185,6 @@ func New(cfg Config, seed uint64, trial int) *Network {
 
 // Reset starts a new trial on the same network and removes all faults.
 func (n *Network) Reset(seed uint64, trial int) {
-	n.seed, n.trial = seed, trial
 	for i := n.cfg.Nodes + 2; i < len(n.links); i++ { // there is no node 0
 		l := &n.links[i]
 		l.q = l.base
