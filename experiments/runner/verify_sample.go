@@ -63,7 +63,7 @@ func (t *verifyTarget) causeOfChange() string {
 	if ties {
 		drawn = append(drawn, "the order of simultaneous messages and timers")
 	}
-	if drawn == nil || t.stored.Manifest.Format >= results.Format20 {
+	if drawn == nil || !t.stored.Manifest.LacksDraws {
 		return unknown
 	}
 	cause := "version 2.0 corrected the simulator, which now draws " + strings.Join(drawn, ", and ")

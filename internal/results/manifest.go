@@ -32,6 +32,8 @@ type Manifest struct {
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`
 	Verdicts    []Verdict         `json:"verdicts,omitempty"` // verdicts on data that are reproducible byte for byte
+
+	LacksDraws bool `json:"-"` // its simulator drew neither the phase of heartbeats nor the order of simultaneous events
 }
 
 // A Cell is one point of an experiment: a combination of run, case, sweep point and system.

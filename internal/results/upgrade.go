@@ -52,9 +52,14 @@ var upgrades = []struct {
 	{format: Format16, data: addViolationsOfNotes, rows: markLostWrites},
 	{format: Format18, data: addSharedCores},
 	{format: 18, data: addStarts},
+	{format: Format20, data: markLackOfDraws},
 	{format: 20, data: keepWindowsOfFewReads},
 	{format: Format30, data: markTwoRuns},
 }
+
+// markLackOfDraws records why simulated trials from before version 2.0 may not reproduce. Only live trials can be older than
+// their manifest.
+func markLackOfDraws(d *Data) { d.Manifest.LacksDraws = d.Manifest.Format < Format20 }
 
 // keepWindowsOfFewReads keeps the statistics that earlier versions have published. A correction warns of them.
 func keepWindowsOfFewReads(d *Data) {
