@@ -59,7 +59,11 @@ func tagsOf(row reflect.Type) []fileColumn {
 	var columns []fileColumn
 	for f := range row.Fields() {
 		if tag := f.Tag.Get; f.IsExported() { // the others come last
-			columns = append(columns, fileColumn{name: tag("csv"), unit: tag("unit"), doc: tag("doc"), group: tag("asked")})
+			doc := tag("doc")
+			if statistic := tag("statistic"); statistic != "" {
+				doc = strings.TrimSuffix(doc, ".") + ". Outputs show `" + statistic + "`"
+			}
+			columns = append(columns, fileColumn{name: tag("csv"), unit: tag("unit"), doc: doc, group: tag("asked")})
 		}
 	}
 	parsedTags.Store(row, columns)
