@@ -63,7 +63,8 @@ func TestAQuantityIsTheSameInAllOutputs(t *testing.T) {
 		all, paper := filepath.Dir(dir), t.TempDir()
 		mustRun(t, "report", all)
 		raftzab("paper", all, "--out", paper) // without LaTeX, it writes only the sources
-		report, tables := unpackReport(t, all), strings.ReplaceAll(string(read(t, filepath.Join(paper, "medians.tex"))), `\_`, "_")
+		report, tables := unpackReport(t, all), string(read(t, filepath.Join(paper, "medians.tex")))
+		tables = strings.NewReplacer(`\_`, "_", `\allowbreak{}`, "").Replace(tables)
 		var run struct {
 			Scenarios []struct{ Warnings []warning.Warning }
 		}

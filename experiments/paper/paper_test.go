@@ -154,7 +154,8 @@ func TestNumbersMatchTheTrials(t *testing.T) {
 	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`,
 		cell+`elect_ms/mean}{\ensuremath{\geq}\,315}`,
 		cell+`outage_ms/median}{140}`, cell+`outage_ms/n}{7}`)
-	contains(t, read(t, out, "medians.tex"), "\\textbf{raft} crash \\& burn, raft.check\\_quorum=true} \\\\*\nelect\\_ms & 7 & 1 & 40 [")
+	contains(t, read(t, out, "medians.tex"), "\\textbf{raft} crash \\& burn, raft.check\\_quorum=true} \\\\*\nmean(outage\\_ms) & 7 & 1 & ",
+		`mean(elect\_ms) & 7 & 1 & \ensuremath{\geq}\,315`)
 	if tail := "elect_ms/p95}"; strings.Contains(read(t, out, "numbers", "some.tex"), tail) {
 		t.Error("seven trials have a 95th percentile")
 	}

@@ -185,7 +185,8 @@ func TestMeasuresComeFromTheSummaryIfDataAreMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := read(t, dir, files)
-	want := [][]string{{"raft", "sim", "", "3", "elect_ms", "40", "1234.5", "25.0", "30.2", "9", "unknown", "10"}, {"zab", "sim", "", "3", "elect_ms", "5", "0.125", "", "", "", "", "0"}}
+	want := [][]string{{"raft", "sim", "", "3", "median(elect_ms)", "40", "1234.5", "25.0", "30.2", "10"},
+		{"zab", "sim", "", "3", "median(elect_ms)", "5", "0.125", "", "", "0"}}
 	if got := byName(r, "small").measuresTable().Rows; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -85,7 +85,7 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.firstVote = f.firstVote || s.Observe > 0 && settings.IsUndisturbed(s)
 		f.windows = f.windows || w.Window > 0
 		f.timeline = f.timeline || s.Probe.Timeline > 0
-		f.waits = f.waits || s.Probe.Interval > 0 && len(s.Faults) > 0
+		f.waits = f.waits || settings.HasWriters(s) && len(s.Faults) > 0
 	}
 	elected := map[string]bool{} // by case; the leader can survive every fault, and a declared program shows no elections
 	for i := range d.Trials {
@@ -167,6 +167,7 @@ func (facts Facts) figuresOfColumns(s verdict.Scope) (all []defaultFigure) {
 	endsWithElection := !s.Watched || facts.firstVote
 	addIf(facts.failover || facts.Probed && !facts.waits && endsWithElection, "outage", "Failover time", column.Outage, "")
 	addIf(facts.waits && !facts.failover, "outage", "Longest write stall", analysis.LongestWait, "")
+	addIf(facts.waits && facts.elections.some, "failover", "Failover time", column.Outage, facts.elections.where)
 	addIf(!s.Watched, "election-latency", "Election latency", "elect_ms", "")
 	addIf(facts.elections.some, "election-latency", "Election latency", "elect_ms", facts.elections.where)
 	addIf(facts.elections.some, "election-rounds", "Elections needing more than one round", "rounds", facts.elections.where)

@@ -26,7 +26,6 @@ import (
 	tables "raftzab/internal/measured"
 	"raftzab/internal/results"
 	"raftzab/internal/text/escape"
-	"raftzab/internal/text/number"
 	"raftzab/internal/text/typeset"
 	"raftzab/plots/answer"
 	"raftzab/plots/canvas"
@@ -147,10 +146,7 @@ func (r *Request) prepare(data *results.Data, declared figure.File) (*figure.Sou
 
 // newWarnings returns the warnings of all figures that the caller has not mentioned.
 func (r *Request) newWarnings() (texts []string) {
-	isMentioned := func(w warning.Warning) bool {
-		// The user has not chosen the median of a default figure, and the terminal shows the mean. The caption has the warning.
-		return r.Mentioned != nil && (r.Mentioned(w.Name) || r.isDefault && w.Name == number.BetweenModes)
-	}
+	isMentioned := func(w warning.Warning) bool { return r.Mentioned != nil && r.Mentioned(w.Name) }
 	for _, w := range slices.DeleteFunc(r.warnings.Warnings(), isMentioned) {
 		texts = append(texts, w.String())
 	}

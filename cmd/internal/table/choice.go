@@ -47,12 +47,15 @@ func (s *summary) chooseQuantities() {
 	wanted := s.askedMeasures()
 	for _, q := range s.usualQuantities() {
 		if i := slices.IndexFunc(wanted, func(o measure) bool { return o.subject() == q.subject() }); i >= 0 {
-			wanted[i].rank, wanted[i].selects = min(q.rank, wanted[i].rank), nil
+			wanted[i].rank = min(q.rank, wanted[i].rank)
 		} else {
 			s.quantities = append(s.quantities, q)
 		}
 	}
 	for _, x := range wanted {
+		if x.place() < len(results.Ranked) { // a main quantity matters in all cells, also if a figure shows only some
+			x.selects = nil
+		}
 		s.add(x)
 	}
 	slices.SortStableFunc(s.quantities, func(a, b *quantity) int { return a.place() - b.place() })
