@@ -65,6 +65,9 @@ func TestAQuantityIsTheSameInAllOutputs(t *testing.T) {
 		raftzab("paper", all, "--out", paper) // without LaTeX, it writes only the sources
 		report, tables := unpackReport(t, all), string(read(t, filepath.Join(paper, "medians.tex")))
 		tables = strings.NewReplacer(`\_`, "_", `\allowbreak{}`, "").Replace(tables)
+		_, report, _ = strings.Cut(report, "Measured, by cell\",")
+		report, _, _ = strings.Cut(report, "]]")
+		report += "]"
 		var run struct {
 			Scenarios []struct{ Warnings []warning.Warning }
 		}
