@@ -30,7 +30,7 @@
 //
 //	check         invariants, linearizability and stale reads
 //	swarm         random runs that search for violations, and planted bugs
-//	protocoltest  scripted conversations and the conformance suite for a protocol
+//	protocoltest  scripted conversations, and the checker of a replica's contract
 //	conversation  the conversations of Raft and Zab
 //
 // Analyzing results:

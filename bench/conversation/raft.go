@@ -26,21 +26,7 @@ var Raft = protocoltest.Protocol[raft.Message]{
 		return raft.New(c, r, rng), nil
 	},
 	Candidate: "candidate", Round: "term", Epoch: "term",
-	Reads:     []protocols.ReadMode{protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease},
-	Observers: true,
-	Changes:   true,
-	Datagram:  true,
-	Variants: []string{
-		"trailing=0 chunk=64",
-		"prevote trailing=3",
-		"checkquorum trailing=0 chunk=100",
-		"checkquorum drift=0.3 trailing=2",
-		"prevote checkquorum drift=0.05 window=2 entries=3 commit_notice=eager trailing=0 chunk=64",
-		"backtrack=one window=1 trailing=1",
-		"commit_notice=eager entries=1 prevote trailing=10",
-		"checkquorum window=1 backtrack=one candidate=50ms trailing=0 chunk=16",
-		"checkquorum drift=0.05 disconnect=20ms trailing=2",
-	},
+	System: "raft",
 }
 
 // raftOption applies an option of a conversation to c.

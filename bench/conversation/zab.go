@@ -26,22 +26,8 @@ var Zab = protocoltest.Protocol[zab.Message]{
 		return zab.New(c, r, rng), nil
 	},
 	Candidate: "looking", Round: "round", Epoch: "epoch",
-	Past:  recoveredDisk,
-	Reads: []protocols.ReadMode{protocols.ReadLeader, protocols.ReadSync},
-	Fresh: func(e protocoltest.Ensemble, m protocols.ReadMode) bool {
-		return m == protocols.ReadSync && slices.Contains(e.Options, protocoltest.Option{Key: "sync", Value: "quorum"})
-	},
-	Observers: true,
-	Changes:   true,
-	Variants: []string{
-		"committed_log=0",
-		"sync=quorum committed_log=2",
-		"sync=quorum finalize_wait=0s committed_log=5",
-		"last_counter=12 committed_log=3",
-		"sync=quorum last_counter=20 finalize_wait=20ms observer_delay=0s",
-		"sync=quorum finalize_early committed_log=2",
-		"sync=quorum connected_candidates committed_log=2",
-	},
+	Past:   recoveredDisk,
+	System: "zab",
 }
 
 // recoveredDisk returns the disk content of a server whose current epoch is the first argument. The second

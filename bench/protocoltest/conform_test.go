@@ -4,19 +4,28 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/fault"
 	"raftzab/internal/testenv/need"
+	"raftzab/protocols"
 )
 
 func TestToyConforms(t *testing.T) {
 	need.Slow(t)
-	seen, err := check(toyProtocol(""), 150)
-	if err != nil {
-		t.Error(err)
+	var withObservers, restores, transfers, reads int
+	for seed := uint64(1); seed <= 150; seed++ {
+		r := inspect(toyProtocol(""), seed)
+		if r.Violation != "" {
+			t.Fatalf("seed %d: %s", seed, r.Violation)
+		}
+		withObservers += min(1, r.Learners)
+		restores += r.Restores
+		transfers += r.Faults[fault.Transfer]
+		reads += r.Reads[protocols.ReadIndex]
 	}
-	t.Log(seen)
 	// A situation that never occurred has not been tested.
-	if len(seen.variants) != 3 || seen.withObservers < 50 || seen.onDatagrams < 30 || seen.restored < 30 || seen.transfers < 100 || seen.fresh < 100 {
-		t.Errorf("the driving proves little: %v", seen)
+	if withObservers < 50 || restores < 30 || transfers < 100 || reads < 100 {
+		t.Errorf("the runs prove little: %d with observers, %d snapshots installed, %d transfers, %d linearizable reads",
+			withObservers, restores, transfers, reads)
 	}
 }
 
@@ -34,21 +43,21 @@ func TestEachViolationIsDetected(t *testing.T) {
 		"delivers twice":                           "delivers",
 		"leaves one out":                           "delivers",
 		"rewrites a cell":                          "have become",
-		"acknowledges before it is durable":        "on 1 disks",
+		"acknowledges before it is durable":        "disks of",
 		"counts its own copy before it is durable": "disks of",
 		"commits without a majority":               "on 1 disks",
 		"does not answer":                          "has not answered",
 		"answers twice":                            "which nobody waits for",
-		"refuses what it has ordered":              "which was refused",
+		"refuses what it has ordered":              "RefusedKept",
 		"trusts the order of datagrams":            "disks of",
 		"counts an observer":                       "disks of",
-		"reads what is old":                        "it misses a write",
+		"reads what is old":                        "ReadFresh",
 		"has its log begin behind its snapshot":    "behind its snapshot",
 		"goes back to an older snapshot":           "goes back",
 		"sends a snapshot before the last":         "its last write names",
 		"sends a snapshot that it has not got":     "which it does not have",
-		"sends more than there is":                 "of the snapshot",
-		"installs before all is there":             "of which not all is here",
+		"sends more than there is":                 "of snapshot",
+		"installs before all is there":             "never arrived",
 		"goes back to the leader's snapshot":       "it has delivered up to",
 		"restores before it is durable":            "durable are the writes",
 		"delivers while it installs":               "delivers",

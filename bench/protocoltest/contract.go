@@ -23,12 +23,11 @@ import (
 //  6. Output.Restore moves only forward, to a snapshot whose write is durable.
 //  7. The replica answers only open requests, and answers each once.
 //  8. An entry that has appeared in an output is never modified in memory.
-//  9. A write names a snapshot from Recovered or Compact, or a snapshot whose chunks have all arrived.
-//  10. A chunk names a snapshot from Recovered or Compact, or a durably installed snapshot. This snapshot is
+//  9. A chunk names a snapshot from Recovered or Compact, or a durably installed snapshot. This snapshot is
 //     not older than the Snapshot of the last write.
 //
-// The checker cannot see whether a replica acknowledges data that is not yet durable. Conform detects this
-// bug through crashes and stalled disks.
+// The drivers know the sizes of snapshots, so they check that all chunks of an installed snapshot have arrived. A checker
+// cannot see whether a replica acknowledges data that is not yet durable; Conform compares the disks of all nodes for that.
 type checker[M protocols.Message] struct {
 	id            nodeID
 	first, second protocols.Replica[M]
@@ -36,14 +35,16 @@ type checker[M protocols.Message] struct {
 	booted        bool
 	wake          instant
 	written       protocols.Recovered // disk contents that result from all writes so far
+	disk          protocols.Recovered // disk contents that result from the durable writes
+	pending       []protocols.Write   // the other writes
 	seq, durable  uint64
-	snapshots     []namedSnapshot              // snapshots that the replica's writes have referred to
-	own           []protocols.EntryID          // the node's own snapshots, from Recovered and Compact
-	hasAllChunks  func(protocols.EntryID) bool // reports whether all chunks of a snapshot have arrived
+	snapshots     []namedSnapshot     // snapshots that the replica's writes have referred to
+	own           []protocols.EntryID // the node's own snapshots, from Recovered and Compact
 	delivered     protocols.EntryID
 	proposals     []protocols.RequestID // unanswered proposals
 	reads         []protocols.RequestID // unanswered reads
 	shared        []sharedEntries
+	onOutput      func(*protocols.Output[M]) // gets each output that has passed the checks; can be nil
 }
 
 type namedSnapshot struct {
@@ -60,9 +61,16 @@ func (b violation) Error() string { return string(b) }
 
 const unset instant = -1 << 62
 
-func newChecker[M protocols.Message](id nodeID, first, second protocols.Replica[M], r protocols.Recovered) *checker[M] {
-	r.Entries = slices.Clone(r.Entries)
-	return &checker[M]{id: id, first: first, second: second, written: r, delivered: r.Snapshot.At, snapshots: []namedSnapshot{{0, r.Snapshot.At}}, own: []protocols.EntryID{r.Snapshot.At}}
+// newChecker calls create twice, and must get two replicas with equal random sources.
+func newChecker[M protocols.Message](id nodeID, r protocols.Recovered,
+	create func(protocols.Recovered) protocols.Replica[M]) *checker[M] {
+	disk := func() protocols.Recovered {
+		own := r
+		own.Entries = slices.Clone(r.Entries)
+		return own
+	}
+	return &checker[M]{id: id, first: create(disk()), second: create(disk()), written: disk(), disk: disk(),
+		delivered: r.Snapshot.At, snapshots: []namedSnapshot{{0, r.Snapshot.At}}, own: []protocols.EntryID{r.Snapshot.At}}
 }
 
 func (l *checker[M]) fail(format string, args ...any) {
@@ -84,6 +92,13 @@ func (l *checker[M]) Wake(now protocols.Time, out *protocols.Output[M]) {
 	l.clobber()
 }
 
+// wakeEarly tests that a wake-up before the deadline does nothing. The swarm has no fault that causes one.
+func (l *checker[M]) wakeEarly(now protocols.Time, out *protocols.Output[M]) {
+	if l.wake == 0 || now < l.wake {
+		l.Wake(now, out)
+	}
+}
+
 func (l *checker[M]) Receive(now protocols.Time, from protocols.NodeID, m M, out *protocols.Output[M]) {
 	for _, es := range entrySlices(&m) {
 		l.shared = append(l.shared, sharedEntries{es, slices.Clone(es)})
@@ -92,6 +107,7 @@ func (l *checker[M]) Receive(now protocols.Time, from protocols.NodeID, m M, out
 	l.callBoth(out, func(o *protocols.Output[M]) { l.first.Receive(now, from, lent, o); overwrite() },
 		func(o *protocols.Output[M]) { l.second.Receive(now, from, m, o) })
 	l.clobber()
+	l.wakeEarly(now, out)
 }
 
 func (l *checker[M]) Disconnected(now protocols.Time, peer protocols.NodeID, out *protocols.Output[M]) {
@@ -117,8 +133,12 @@ func (l *checker[M]) Read(now protocols.Time, id protocols.RequestID, mode proto
 
 func (l *checker[M]) Persisted(now protocols.Time, seq uint64, out *protocols.Output[M]) {
 	l.durable = seq
+	for ; len(l.pending) > 0 && l.pending[0].Seq <= seq; l.pending = l.pending[1:] {
+		l.disk.Apply(l.pending[0])
+	}
 	l.call(out, func(r protocols.Replica[M], out *protocols.Output[M]) { r.Persisted(now, seq, out) })
 	l.clobber()
+	l.wakeEarly(now, out)
 }
 
 func (l *checker[M]) Compact(now protocols.Time, s protocols.Snapshot, out *protocols.Output[M]) {
@@ -127,8 +147,12 @@ func (l *checker[M]) Compact(now protocols.Time, s protocols.Snapshot, out *prot
 	l.clobber()
 }
 
-// Transfer requires that the replicas implement protocols.Transferrer.
+// Transfer does nothing unless the replicas implement protocols.Transferrer.
 func (l *checker[M]) Transfer(now protocols.Time, to protocols.NodeID, out *protocols.Output[M]) {
+	if _, ok := l.first.(protocols.Transferrer[M]); !ok {
+		l.Wake(now, out) // every call must set the wake time
+		return
+	}
 	l.call(out, func(r protocols.Replica[M], out *protocols.Output[M]) {
 		r.(protocols.Transferrer[M]).Transfer(now, to, out)
 	})
@@ -184,6 +208,9 @@ func (l *checker[M]) callBoth(out *protocols.Output[M], first, second func(*prot
 	l.checkDeliveries(o)
 	if s := l.first.Status(); s.Last != l.last() {
 		l.fail("Status says that the log ends at %v, and its writes say %v", s.Last, l.last())
+	}
+	if l.onOutput != nil {
+		l.onOutput(o)
 	}
 	out.Messages = append(out.Messages, o.Messages...)
 	out.Writes = append(out.Writes, o.Writes...)
@@ -269,12 +296,10 @@ func (l *checker[M]) checkWrite(w protocols.Write) {
 		l.shared = append(l.shared, sharedEntries{w.Entries, slices.Clone(w.Entries)})
 	}
 	if w.Snapshot != l.written.Snapshot.At {
-		if !slices.Contains(l.own, w.Snapshot) && !l.hasAllChunks(w.Snapshot) {
-			l.fail("write %d names the snapshot %v, of which not all is here", w.Seq, w.Snapshot)
-		}
 		l.snapshots = append(l.snapshots, namedSnapshot{w.Seq, w.Snapshot})
 	}
 	l.written.Apply(w)
+	l.pending = append(l.pending, w)
 }
 
 // checkChunk checks the snapshot chunk of an outgoing message.

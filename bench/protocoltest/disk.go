@@ -85,11 +85,6 @@ func (s *snapshotStore) assembledSnapshot(at protocols.EntryID) *kv.Image {
 	return nil
 }
 
-// hasAllChunks reports whether all chunks of a snapshot have arrived.
-func (s *snapshotStore) hasAllChunks(at protocols.EntryID) bool {
-	return s.assembledSnapshot(at) != nil
-}
-
 // recoverSnapshot returns the content of the snapshot from which a node restarts, and sets named.Size. It
 // discards all other saved snapshots, because no durable write refers to them.
 func (s *snapshotStore) recoverSnapshot(named *protocols.Snapshot) *kv.Image {

@@ -86,7 +86,7 @@
 //
 // # Conformance
 //
-// Conform drives a protocol at random with many seeds, and checks the contract. Check and contract.go list
-// the properties. A Protocol declares its optional features: read modes, observers, datagrams and options.
-// Conform then tests these too.
+// Conform runs a protocol in package swarm with many seeds, with a checker of the contract around each replica. Check and
+// contract.go list the properties. A Protocol declares its optional features: read modes, observers, datagrams and
+// options. Conform then tests these too.
 package protocoltest

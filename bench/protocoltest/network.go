@@ -37,7 +37,7 @@ func (w *world[M]) send(h *host[M], to nodeID, m M) {
 	}
 	l := &w.links[from][to]
 	content := h.chunkSource(from, m.Chunk())
-	switch p := (packet[M]{msg: m, content: content, due: w.now + w.delay()}); {
+	switch p := (packet[M]{msg: m, content: content, due: w.now + w.delay}); {
 	case w.datagrams && l.cut:
 		w.notify.lost(from, to, m)
 	case w.datagrams:
@@ -75,7 +75,7 @@ func (l *link[M]) pushDatagram(p packet[M]) {
 // sendBreak queues a notification that the stream broke. The notification arrives after the packets in
 // flight.
 func (w *world[M]) sendBreak(from, to nodeID) {
-	w.links[from][to].push(packet[M]{broken: true, due: w.now + w.delay()})
+	w.links[from][to].push(packet[M]{broken: true, due: w.now + w.delay})
 }
 
 // deliverNext removes the first packet from a link and delivers it.
@@ -175,7 +175,7 @@ func (w *world[M]) setCuts(cut func(a, b nodeID) bool) {
 func (w *world[M]) setCut(a, b nodeID, cut bool) {
 	l := &w.links[a][b]
 	if l.cut && !cut {
-		d := w.now + w.delay()
+		d := w.now + w.delay
 		for i := range l.queue {
 			l.queue[i].due = max(l.queue[i].due, d)
 		}

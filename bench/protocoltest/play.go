@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"raftzab/internal/files/glob"
@@ -109,4 +110,19 @@ func Converse[M protocols.Message, T interface {
 			}
 		})
 	}
+}
+
+// catchPanic calls f, and converts a panic into an error. The panic may be a violation or a replica's
+// assertion.
+func catchPanic(f func() error) (err error) {
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case violation:
+			err = r
+		default:
+			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
+		}
+	}()
+	return f()
 }

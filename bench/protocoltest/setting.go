@@ -89,13 +89,12 @@ func (c *conversation[M]) runEnsemble(args []string) error {
 		return err
 	}
 	s.voters = int(n)
-	always := func(d instant) func() instant { return func() instant { return d } }
 	printf := func(node nodeID, format string, args ...any) {
 		if c.print.detail == messages {
 			c.print.printPlain(c.world.now, []nodeID{node}, format, args...)
 		}
 	}
-	w, err := newWorld(c.protocol, s, always(s.delay), always(s.fsync), callbacks[M]{
+	w, err := newWorld(c.protocol, s, callbacks[M]{
 		event:     c.handleEvent,
 		reply:     c.reply,
 		arrived:   func(from, to nodeID, m M) { printf(to, "%d->%d %v", from, to, m) },
@@ -107,8 +106,6 @@ func (c *conversation[M]) runEnsemble(args []string) error {
 				c.print.printNode(c.world.now, at, "makes the snapshot %v", s.At)
 			}
 		},
-		delivered: func(nodeID, protocols.Entry) {},
-		restored:  func(nodeID, protocols.EntryID) {},
 	})
 	if err != nil {
 		return err

@@ -36,15 +36,13 @@ type Protocol[M protocols.Message] struct {
 	// across epochs.
 	Past func(epoch uint64, epochs []uint64) protocols.Recovered
 
+	// System is "raft" or "zab" for the protocols that the swarm configures itself. Conform then tests all their options and
+	// features, and ignores New and the remaining fields.
+	System string
+
 	// The remaining fields declare the features that Conform may test.
-	Reads []protocols.ReadMode // supported modes besides ReadLocal
-
-	// Fresh reports whether reads in the mode m must see all earlier writes. If Fresh is nil, this applies to
-	// ReadIndex and ReadLease.
-	Fresh func(e Ensemble, m protocols.ReadMode) bool
-
+	Reads     []protocols.ReadMode // supported modes besides ReadLocal; ReadIndex and ReadLease must be linearizable
 	Observers bool
-	Changes   bool // the replicas implement protocols.Reconfigurer, and accept Ensemble.Spares
 	Datagram  bool // the protocol tolerates loss, duplication and reordering
 
 	// Variants lists the sets of options to test, written as for the ensemble command. If it is empty, only
@@ -71,7 +69,7 @@ type world[M protocols.Message] struct {
 	snapshotEvery int  // entries between two automatic snapshots; 0 disables them
 	datagrams     bool // channels carry datagrams instead of streams
 	now           instant
-	delay, fsync  func() instant
+	delay, fsync  instant
 	hosts         []*host[M]  // indexed by NodeID from 1: voters, then observers
 	links         [][]link[M] // indexed by sender and receiver
 	activity      int         // number of events, writes and replies so far
@@ -89,8 +87,6 @@ type callbacks[M protocols.Message] struct {
 	broke     func(at, peer nodeID)
 	persisted func(at nodeID, seq uint64)
 	saved     func(at nodeID, s protocols.Snapshot)
-	delivered func(at nodeID, e protocols.Entry)
-	restored  func(at nodeID, to protocols.EntryID)
 }
 
 // A host is one node, its disk and its clock.
@@ -108,7 +104,6 @@ type host[M protocols.Message] struct {
 	pending []protocols.Write // writes that are not yet durable
 	syncing int               // number of pending writes that the current fsync covers
 	synced  instant           // time when the current fsync completes
-	stalled bool              // no fsync completes while this is set
 	snapshotStore
 
 	// The node's clock was set to clockBase at the world time clockSetAt. The field rate is the speed of the
@@ -116,15 +111,15 @@ type host[M protocols.Message] struct {
 	clockBase, clockSetAt instant
 	rate                  float64
 	wake                  instant // next deadline on the node's clock; 0 if there is none
-	delayTimersUntil      instant // no timer expires before this world time
 }
 
 // newWorld creates an ensemble of nodes that are not yet running. It returns an error if the protocol rejects
 // an option.
-func newWorld[M protocols.Message](p Protocol[M], s setting, delay, fsync func() instant, notify callbacks[M]) (*world[M], error) {
+func newWorld[M protocols.Message](p Protocol[M], s setting, notify callbacks[M]) (*world[M], error) {
 	members := s.voters + s.observers
 	n := members + s.spares
-	w := &world[M]{protocol: p, seed: s.seed, snapshotEvery: s.snapshotEvery, datagrams: s.datagrams, delay: delay, fsync: fsync, notify: notify}
+	w := &world[M]{protocol: p, seed: s.seed, snapshotEvery: s.snapshotEvery, datagrams: s.datagrams,
+		delay: s.delay, fsync: s.fsync, notify: notify}
 	w.out.Listen = protocols.AllEvents
 	w.hosts, w.links = make([]*host[M], n+1), make([][]link[M], n+1)
 	for id := range w.hosts {
@@ -169,7 +164,7 @@ func (h *host[M]) wakeTime() instant {
 	if h.rate != 1 {
 		d = instant(float64(d)/h.rate) + 1
 	}
-	return max(h.clockSetAt+d, h.delayTimersUntil)
+	return h.clockSetAt + d
 }
 
 // Starting and stopping nodes.
@@ -178,20 +173,12 @@ func (h *host[M]) wakeTime() instant {
 // notified before it receives a message from the restarted node.
 func (w *world[M]) start(id nodeID) {
 	h := w.hosts[id]
-	h.up, h.wake, h.delayTimersUntil = true, 0, 0
+	h.up, h.wake = true, 0
 	h.incarnation++
 	image := h.recoverSnapshot(&h.disk.Snapshot)
-	make := func() protocols.Replica[M] {
-		r := h.disk
-		r.Entries = slices.Clone(r.Entries)
-		replica, err := w.protocol.New(w.ensemble, id, r, random.Stream(w.seed, 0, random.Replica, uint64(id)<<32|h.incarnation))
-		if err != nil {
-			panic(err) // newWorld has already validated these options
-		}
-		return replica
-	}
-	h.checker = newChecker(id, make(), make(), h.disk)
-	h.checker.hasAllChunks = h.hasAllChunks
+	h.checker = newChecker(id, h.disk, func(disk protocols.Recovered) protocols.Replica[M] {
+		return w.protocol.maker(w.ensemble)(id, disk, random.Stream(w.seed, 0, random.Replica, uint64(id)<<32|h.incarnation))
+	})
 	h.node = node.New(id, h.checker, image, w.snapshotEvery, h.findSnapshot)
 	h.node.IgnoreSizes = true
 	h.store = kv.Store{}
@@ -201,12 +188,10 @@ func (w *world[M]) start(id nodeID) {
 	h.node.Delivered = func(restore protocols.EntryID, committed []protocols.Entry) {
 		if restore != (protocols.EntryID{}) {
 			h.store.Load(h.findSnapshot(restore))
-			w.notify.restored(id, restore)
 		}
 		for _, e := range committed {
 			e.Command.Size = 0 // as in the node
 			h.store.Apply(e)
-			w.notify.delivered(id, e)
 		}
 	}
 	for p := range w.links[id] {
@@ -320,10 +305,10 @@ func (w *world[M]) processOutput(h *host[M]) {
 		h.node.Receive(w.clock(h), h.id, &m, &w.out)
 	}
 	if h.syncing == 0 && len(h.pending) > 0 { // all pending writes share one fsync
-		h.syncing, h.synced = len(h.pending), w.now+w.fsync()
+		h.syncing, h.synced = len(h.pending), w.now+w.fsync
 	}
 	if h.node.Save != nil && h.saving == nil {
-		h.saving, h.node.Save, h.savedAt = h.node.Save, nil, w.now+w.fsync()
+		h.saving, h.node.Save, h.savedAt = h.node.Save, nil, w.now+w.fsync
 	}
 }
 
@@ -342,7 +327,7 @@ func (w *world[M]) step(until instant) bool {
 		}
 	}
 	for _, h := range w.hosts[1:] {
-		if h.stalled || h.paused {
+		if h.paused {
 			continue
 		}
 		if h.syncing > 0 && h.synced < best {

@@ -43,7 +43,7 @@ type memberWatch[M protocols.Message] struct {
 }
 
 // watchMembers returns a function that creates replicas like the given one, and records them.
-func (w *world[M]) watchMembers(create replicaMaker[M]) replicaMaker[M] {
+func (w *world[M]) watchMembers(create ReplicaMaker[M]) ReplicaMaker[M] {
 	w.watch = &memberWatch[M]{replicas: make([]protocols.Reconfigurer[M], w.n+1), applied: make([]protocols.EntryID, w.n+1)}
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
 		replica := any(create(id, r, rng))

@@ -36,7 +36,7 @@ func (s *Story) server(id NodeID) registry.Server {
 func (s *Story) asConfigured() (configured *Story, known bool) {
 	r := registry.Lookup(s.System)
 	if r == nil {
-		return s, true
+		return s, s.System != guestName
 	}
 	c, err := r.Configured(s.server)
 	if err != nil {

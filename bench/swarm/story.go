@@ -33,6 +33,8 @@ type Story struct {
 	Requests []Ask    // sorted by time
 	Heal     Time     // time at which all faults end and progress is required; 0 means never
 	End      Time     // the run ends at this time at the latest
+
+	inspector any // an Inspector for the messages of System, or nil
 }
 
 // An Air describes the network and the disks of a run.

@@ -119,8 +119,8 @@ func (o Options) Record(system string, seed uint64) (*Story, *Report) {
 	return o.play(system, seed, true, nil)
 }
 
-// play draws a run and simulates it. The story has the faults and requests only if records is true.
-func (o Options) play(system string, seed uint64, records bool, emit func(*trace.Event)) (*Story, *Report) {
+// draw is drawRun with the options applied.
+func (o Options) draw(system string, seed uint64) (*Story, *randomDriver) {
 	s, d := drawRun(system, seed)
 	s.Options = o
 	if o.Membership {
@@ -132,6 +132,12 @@ func (o Options) play(system string, seed uint64, records bool, emit func(*trace
 	if o.Connected && system == "zab" {
 		d.addConnected(s)
 	}
+	return s, d
+}
+
+// play draws a run and simulates it. The story has the faults and requests only if records is true.
+func (o Options) play(system string, seed uint64, records bool, emit func(*trace.Event)) (*Story, *Report) {
+	s, d := o.draw(system, seed)
 	var record *Story
 	if records {
 		record = s

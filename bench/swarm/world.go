@@ -34,7 +34,8 @@ type environment interface {
 	membersAt(id NodeID) protocols.Configuration // the last configuration that a server has written
 }
 
-type replicaMaker[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
+// A ReplicaMaker creates the replica of a server that starts.
+type ReplicaMaker[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
 
 // playStory simulates a run. If the argument record is not nil, the driver's faults and requests are appended
 // to it.
@@ -75,6 +76,8 @@ type world[M protocols.Message] struct {
 	rules    check.Protocol
 	kindName func(kind uint8) string
 
+	inspector Inspector[M] // nil in an ordinary run
+
 	n       int
 	cluster *sim.Cluster[M]
 	checks  *check.Invariants
@@ -102,9 +105,10 @@ type world[M protocols.Message] struct {
 
 // runWorld simulates the run and returns its report. A failed assertion in a replica also counts as a
 // violation.
-func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica replicaMaker[M]) (report *Report) {
+func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica ReplicaMaker[M]) (report *Report) {
 	s := w.story
 	w.n = s.nodeCount()
+	replica = w.inspect(replica)
 	if s.changesMembers() {
 		replica = w.watchMembers(replica)
 	}
@@ -154,7 +158,7 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 		report.Commits = w.checks.Commits()
 		report.Events, report.Checksum = w.cluster.Events()
 	}()
-	for t := Time(0); t < s.End && !w.hasRecovered() && w.firstViolation() == nil && w.err == nil; {
+	for t := Time(0); t < s.End && !(w.hasRecovered() && w.unfinished() == nil) && w.firstViolation() == nil && w.err == nil; {
 		t = min(t+10*ms, s.End)
 		w.cluster.Run(w, t)
 		if w.watch != nil {
@@ -169,6 +173,8 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 		report.setViolation(v)
 	case w.err != nil:
 		report.Violation, report.At = w.err.Error(), w.cluster.Now()
+	case w.unfinished() != nil:
+		report.Violation, report.At = w.unfinished().Error(), s.End
 	case s.Heal != 0 && !w.hasRecovered():
 		report.Violation, report.At = w.describeStall(), s.End
 		report.failedCheck = Progress

@@ -8,12 +8,14 @@ import (
 	"raftzab/analysis/warning"
 	"raftzab/bench/lab"
 	"raftzab/bench/live/guest"
+	"raftzab/bench/protocoltest"
 	"raftzab/bench/run"
 	"raftzab/experiments"
 	"raftzab/experiments/report"
 	"raftzab/experiments/scenario"
 	internal "raftzab/internal/results"
 	"raftzab/plots"
+	"raftzab/raft"
 	"raftzab/results"
 )
 
@@ -27,6 +29,9 @@ func main() {
 
 		// make golden generates pages of the manual with these.
 		warning.Page, warning.CorrectionsList, scenario.Reference, scenario.IndexByTopic, internal.Dictionary,
+
+		// Tests check the contract of a replica with this, which needs parts of the swarm.
+		protocoltest.Check[raft.Message],
 
 		// The tests of several packages read reports.
 		report.Unpacked,

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"raftzab/bench/conversation"
 	"raftzab/bench/internal/zkmodel"
 	"raftzab/bench/protocoltest"
 	"raftzab/internal/testenv/need"
@@ -19,7 +18,7 @@ func TestConformance(t *testing.T) {
 			c.ID, c.Voters, c.Observers, c.Tick, c.CommittedLog = id, e.Voters, e.Observers, 45_000_000, 2
 			return zkmodel.New(c, 1_000_000, r, rng), nil
 		},
-		Past: conversation.Zab.Past, Reads: conversation.Zab.Reads, Fresh: conversation.Zab.Fresh, Observers: true,
+		Reads: []protocols.ReadMode{protocols.ReadLeader, protocols.ReadSync}, Observers: true,
 	}
 	if err := protocoltest.Check(model, need.Sample(30, 300)); err != nil {
 		t.Error(err)
