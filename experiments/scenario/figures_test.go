@@ -8,9 +8,6 @@ import (
 	"testing"
 
 	"raftzab/analysis/outline"
-	"raftzab/analysis/verdict"
-	"raftzab/internal/results"
-	"raftzab/plots/figure"
 )
 
 const styledScenario = `title = "T"
@@ -108,18 +105,13 @@ func TestAKeyThatAMarkIgnoresGivesAWarning(t *testing.T) {
 func TestDefaultFiguresLeadWithTheTimeWithoutWrites(t *testing.T) {
 	const crash = "fault = [{kind = 'crash', target = 'leader'}]\n"
 	for text, want := range map[string]string{
-		crash: "outage_ms",
-		"fault = [{kind = 'isolate', target = 'leader'}]":          "longest_wait_ms",
-		crash + "sweep.'fault[0].target' = ['leader', 'follower']": "median(longest_wait_ms)",
+		crash: "outage of outage_ms, election-latency of elect_ms",
+		"fault = [{kind = 'isolate', target = 'leader'}]":          "failover of outage_ms, outage of longest_wait_ms",
+		crash + "sweep.'fault[0].target' = ['leader', 'follower']": "failover of mean(outage_ms), outage of mean(longest_wait_ms)",
 	} {
-		if f := load(t, text, Options{}).Figures()[0]; f.Name != "outage" || f.Y != want {
-			t.Errorf("%s\nleads with %s of %s, want outage of %s", text, f.Name, f.Y, want)
+		f := load(t, text, Options{}).Figures()
+		if got := f[0].Name + " of " + f[0].Y + ", " + f[1].Name + " of " + f[1].Y; got != want {
+			t.Errorf("%s\nleads with %s, want %s", text, got, want)
 		}
-	}
-
-	d := load(t, crash, Options{}).withoutTrials()
-	d.Manifest.Format = results.Format20
-	if f := figure.Default(verdict.ScopeOf(d), figure.FactsOf(d))[0]; f.Y != "longest_wait_ms" {
-		t.Errorf("stored results now lead with %s", f.Y)
 	}
 }

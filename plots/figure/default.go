@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"raftzab/analysis"
-	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
@@ -33,7 +32,7 @@ type Facts struct {
 	preVotes   bool // A pre-vote has failed.
 	firstVote  bool // The first election is measured, and then the running cluster.
 
-	failover    bool   // The write stall is the failover time, because the only fault of every cell kills the leader.
+	failover    bool   // The write stall is the failover time, because each cell only kills a leader that had no probes.
 	elections   cases  // Elections are measured, with their rounds.
 	speed       string // Selects the cells whose throughput and latencies mean something; see whereCPUIsKnown.
 	staleWindow cases  // The staleness window is measured without a fault.
@@ -102,7 +101,10 @@ func FactsOf(d *results.Data) (f Facts) {
 	f.preVotes = slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return t.FailedPreVotes > 0 })
 	isKeptWithoutWait := func(t results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(&t) }
 	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !slices.ContainsFunc(d.Trials, isKeptWithoutWait)
-	hasOtherStall := func(c results.Cell) bool { return !settings.OnlyKillsLeader(settings.Of(c.Settings)) }
+	hasOtherStall := func(c results.Cell) bool {
+		s := settings.Of(c.Settings)
+		return !settings.OnlyKillsLeader(s) || s.Probe.Interval > 0 && s.Probe.From != settings.FromFault
+	}
 	f.failover = f.waits && !slices.ContainsFunc(d.Manifest.Cells, hasOtherStall)
 	return f
 }
@@ -132,7 +134,7 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 		all = append(all, f.Figure)
 	}
 	if !s.Watched || facts.firstVote { // some trials end with an election
-		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Election phases"}, "mean(elect_ms)")
+		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Election phases"}, "", "")
 		phases.Mark, phases.Y, phases.Measures = Phases, "", []string{"detect_ms", "vote_ms", "activate_ms"}
 		all = append(all, phases)
 		if facts.Regions {
@@ -154,7 +156,7 @@ func (facts Facts) figuresOfColumns(s verdict.Scope) (all []defaultFigure) {
 	addIf := func(wanted bool, name, title, column, where string) {
 		isNew := !slices.ContainsFunc(all, func(f defaultFigure) bool { return f.column.Name == column })
 		if wanted && isNew && where != noCell {
-			f := withDefaultMark(s, Figure{Name: name, Title: title, Where: where}, facts.data.StatisticOf(column))
+			f := withDefaultMark(s, Figure{Name: name, Title: title, Where: where}, column, facts.data.StatisticOf(column))
 			if column == "rounds" {
 				f = withPreVotes(f, facts.preVotes)
 			}
@@ -204,9 +206,9 @@ func withPreVotes(f Figure, haveFailed bool) Figure {
 	return f
 }
 
-// withDefaultMark returns f with settings that plot a statistic, or the distribution behind it. It chooses the mark and the
+// withDefaultMark returns f with settings that plot the statistic of a column, or its distribution. It chooses the mark and the
 // axes according to what the scenario varies.
-func withDefaultMark(s verdict.Scope, f Figure, statistic string) Figure {
+func withDefaultMark(s verdict.Scope, f Figure, name, statistic string) Figure {
 	cells, keys := cellsIn(s), sweptKeys(s)
 	dimensions := varyingDimensions(cells, keys)
 	count := func(key string) int { return distinctValues(cells, key) }
@@ -216,11 +218,10 @@ func withDefaultMark(s verdict.Scope, f Figure, statistic string) Figure {
 			f.Mark, f.X = Line, key
 		}
 	}
-	x := expression.Parse(statistic).Statistic()
-	hasDistribution := x.IsBare() && x.Name != "share" && x.Column != column.StalenessWindow // a trial's window is mostly noise
+	hasDistribution := !strings.HasPrefix(statistic, "share(") && name != column.StalenessWindow // a trial's window is mostly noise
 	hasOneSetting := dimensions == nil || slices.Equal(dimensions, []string{"system"}) || slices.Equal(dimensions, []string{"system", "mode"})
 	if hasDistribution && hasOneSetting {
-		f.Mark, f.Y = CDF, x.Column
+		f.Mark, f.Y = CDF, name
 	}
 	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.
 		if f.Mark == Line && f.Panel == "" && key != f.X && slices.Contains(dimensions, key) && count(key) <= 9 {

@@ -27,7 +27,7 @@ func (p *chart) longTable() []byte {
 	}
 	rows := [][]string{p.withVersion(nil, head...)}
 	var values []verdict.Value
-	expected := map[int]string{} // by position in values
+	expected, means := map[int]string{}, map[int]string{} // by position in values
 	for _, panel := range slices.Concat(p.panels, p.leftOut) {
 		for i := range panel.Series {
 			s := &panel.Series[i]
@@ -40,12 +40,12 @@ func (p *chart) longTable() []byte {
 				values = append(values, v)
 			}
 			for _, q := range slices.Sorted(maps.Keys(s.Quantiles)) {
+				if s.Mean != nil && q == 0.5 && p.f.Mark != figure.Histogram {
+					means[len(values)] = fieldsOf(inUnitOf(panel.Axis, &panel, 0, *s.Mean)).Value
+				}
 				if p.f.Mark != figure.Histogram {
 					add(panel.Axis, "p"+number.Setting(100*q), s.Quantiles[q])
 				}
-			}
-			if s.Mean != nil && p.f.Mark != figure.Histogram {
-				add(panel.Axis, "mean", *s.Mean)
 			}
 			for _, x := range s.Points {
 				at, more := number.Field(x.X, csvDigits), []string(nil)
@@ -93,6 +93,7 @@ func (p *chart) longTable() []byte {
 	addColumn(rows, "open_ends", func(i int) string { return openEndsOf(values[i]) })
 	addColumn(rows, "expected", func(i int) string { return expected[i] })
 	addColumn(rows, "warnings", func(i int) string { return values[i].Warnings })
+	addColumn(rows, "mean", func(i int) string { return means[i] })
 	return escape.CSV(rows)
 }
 

@@ -64,8 +64,8 @@ figure = [{name = "f", mark = "line", x = "mean(rounds)", y = "mean(votes)"}]
 		if b.chart.hasLines() != wantLines || !strings.Contains(textOf(b), "PreVote on") {
 			t.Errorf("%s: the text is %q, want the categories in it, and lines: %t", more, textOf(b), wantLines)
 		}
-		if strings.Contains(string(b.table), "PreVote") {
-			t.Errorf("%s: the row keys have changed: %s", more, b.table)
+		if !strings.Contains(string(b.table), ",PreVote on,") {
+			t.Errorf("%s: the CSV file lacks the series of the drawing: %s", more, b.table)
 		}
 	}
 }

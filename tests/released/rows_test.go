@@ -152,7 +152,7 @@ func TestReleasedRowsGiveTheSameNumbers(t *testing.T) {
 			if err := os.Remove(redrawn); err != nil {
 				t.Fatal(err)
 			}
-			r.mustStillRun(t, "plot", dir)
+			r.mustStillRun(t, withFormerFigure(t, name, "plot", dir)...)
 			headings := headingsOf(t, stored)
 			copies := slices.Index(headings, "aliases:") // the columns after it repeat numbers under former headings
 			for i, heading := range headings {
@@ -165,6 +165,23 @@ func TestReleasedRowsGiveTheSameNumbers(t *testing.T) {
 			}
 		}
 	})
+}
+
+// formerFigures has the upgrade guide's declarations for the stored default figures that showed medians.
+var formerFigures = map[string]string{
+	"results/ticks/figures/election-latency.csv": `figure = [{name = "election-latency", mark = "line", y = "median(elect_ms)"}]`,
+}
+
+// withFormerFigure adds the upgrade step of a stored figure to a command, if there is one.
+func withFormerFigure(t *testing.T, name string, args ...string) []string {
+	if formerFigures[name] == "" {
+		return args
+	}
+	file := filepath.Join(t.TempDir(), "figure.toml")
+	if err := os.WriteFile(file, []byte(formerFigures[name]), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return append(args, "--scenario", file)
 }
 
 // mayChange matches the headings of labels, intervals and warnings. A later version may improve these.
