@@ -40,11 +40,11 @@ var writers = &kind{
 		case !c.Forwards() && w.Stay:
 			return "all servers without forwarding"
 		case !c.Forwards(), !w.Stay && (knowsLeader || w.FindLeader == "each"):
-			return Servers["leader"]
+			return settings.AttachInWords("leader")
 		case c.writersPlace() == "leader": // a follower that forwards writes never redirects a client
-			return Servers["any"]
+			return settings.AttachInWords("any")
 		}
-		return Servers[c.writersPlace()]
+		return settings.AttachInWords(c.writersPlace())
 	},
 	differ: func(a, b *cell, _ string) bool {
 		return a.Forwards() != b.Forwards() && (a.couldWriteAtLeader() || b.couldWriteAtLeader())
@@ -65,12 +65,6 @@ func (c *cell) couldWriteAtLeader() bool {
 	w := &c.Workload
 	atLeader := c.writersPlace() == "leader" && !w.Stay && (w.FindLeader == "" || w.FindLeader == "known")
 	return !atLeader && c.Declared == nil && !slices.Contains(c.Columns, "own_write_missed")
-}
-
-// Servers describes each value of the key attach in words.
-var Servers = map[string]string{
-	"any": "all servers", "leader": "the leader", "followers": "all followers", "observers": "all observers",
-	"nearest": "the nearest server", "nearest-follower": "the nearest follower", "nearest-observer": "the nearest observer",
 }
 
 var ofWriters = writeLatency.and(throughput, staleness, visibility, resume, named("write_hops", "write_messages", "writes_failed"), writeTraffic)

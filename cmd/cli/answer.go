@@ -10,8 +10,10 @@ import (
 	"raftzab/experiments/conclusion"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/terminal"
+	"raftzab/plots/describe"
 	"raftzab/plots/figure"
 )
 
@@ -78,7 +80,7 @@ func conditionsOf(s *scenario.Scenario) string {
 	x := &s.Cells[0].Settings
 	text := fmt.Sprintf("There are %d servers.", x.Cluster.Voters)
 	if !slices.Contains(s.SweptKeys, "network.delay") {
-		text += fmt.Sprintf(" The one-way delay is %s.", figure.Plain(x.Network.Delay.String()))
+		text += fmt.Sprintf(" The one-way delay is %s.", settings.TimeInWords(x.Network.Delay.String()))
 	}
 	switch w := &x.Workload; {
 	case w.Clients > 0:
@@ -90,7 +92,7 @@ func conditionsOf(s *scenario.Scenario) string {
 			"range. After a crash, Zab and ZooKeeper react to the closed connections without waiting for their timeout."
 	}
 	return text + fmt.Sprintf(" Raft's election timeout is %s. A round is one attempt to elect a leader. "+
-		"A Raft server votes once per round, but a Zab server can change its vote.", figure.Plain(x.Raft.ElectionTimeout.String()))
+		"A Raft server votes once per round, but a Zab server can change its vote.", describe.Timeout(x, "raft", "raft"))
 }
 
 // printPanel prints the simulated points at both ends of the axis and at a position between them, with a row for each system.

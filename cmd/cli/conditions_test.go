@@ -19,7 +19,7 @@ func TestOneLineRunsWithoutAWarningAndNamesItsTimeouts(t *testing.T) {
 	t.Parallel()
 	file, out := writeOneLine(t)
 	text := printedBy(t, "run", file, "--out", out)
-	wantText(t, "the heading", text, `3 servers, 4-6 ms apart; timeout 1-2 s \(Zab 1.5 s\); .* Raft Zab Δ`)
+	wantText(t, "the heading", text, `3 servers, 4-6 ms apart; .*timeout 1-2 s \(Raft\) and 1.5 s \(Zab\).* Raft Zab Δ`)
 	if regexp.MustCompile(`warning|note:|\*`).MatchString(text) {
 		t.Errorf("want no warning, note or asterisk: %s", text)
 	}

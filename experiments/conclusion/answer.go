@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
-	"raftzab/plots/figure"
+	"raftzab/plots/describe"
 )
 
 // A quantity is one panel of a main question.
@@ -64,9 +64,9 @@ var topics = map[string]topic{
 	},
 }
 
-func raftTimeout(s *settings.Settings) string { return figure.Plain(s.Raft.ElectionTimeout.String()) }
+func raftTimeout(s *settings.Settings) string { return describe.Timeout(s, "raft", "raft") }
 
-func delay(s *settings.Settings) string { return figure.Plain(s.Network.Delay.String()) }
+func delay(s *settings.Settings) string { return settings.TimeInWords(s.Network.Delay.String()) }
 
 // An Answer answers a main question at the setting at which real servers run.
 type Answer struct {
@@ -100,8 +100,8 @@ func AnswerOf(s Scenario) *Answer {
 	}
 	p := a.Measurements[0].panel
 	at := p.settingsAt(p.RealPosition())
-	a.Setting = fmt.Sprintf("Timeout %s for Raft and %s for Zab, %d servers, one-way delay %s.",
-		raftTimeout(at), figure.Plain(settings.ZabTimeout(&at.Zab).String()), at.Cluster.Voters, delay(at))
+	a.Setting = fmt.Sprintf("Timeout %s (Raft) and %s (Zab), %d servers, one-way delay %s.",
+		raftTimeout(at), describe.Timeout(at, "zab", "zab"), at.Cluster.Voters, delay(at))
 	a.First = slices.Concat(plain("With "+a.topic.condition(at)+", "), a.compare())
 	a.Second = a.secondSentence()
 	a.Warnings = s.Question.Warnings

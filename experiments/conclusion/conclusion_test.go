@@ -191,7 +191,7 @@ func TestTheDetailsHaveWhatTheSummaryOmits(t *testing.T) {
 	c := conclude(t, 60)
 	var out strings.Builder
 	c.PrintDetails(&out)
-	wantParts(t, out.String(), "Timeout 400-800 ms for Raft and 600 ms for Zab", "95% interval trials reference", "] 60 ",
+	wantParts(t, out.String(), "Timeout 400-800 ms (Raft) and 600 ms (Zab)", "95% interval trials reference", "] 60 ",
 		"Confirmed: R1, R5. Consistent so far: D2.", "Optional servers that are missing: etcd and Consul.")
 	wantParts(t, c.Answers[0].Second.String(),
 		"With a 150-300 ms timeout, however, after a crash our Raft recovers 66 [32, 97] ms faster than our Zab.")

@@ -39,6 +39,7 @@ func methodOf(main []*scenario, total int) string {
 	b.WriteString("A trial that reaches the time limit is \\emph{censored}: only a lower bound of its time is known. " +
 		"A statistic that such trials can change is given by its bounds. Each caption states the number of trials.\n\n")
 	b.WriteString("\\subsection{Settings}\n\nA setting has its default value wherever none is listed. " +
+		"A range of times stands for a uniform distribution. " +
 		"Rows marked Raft or Zab apply to all implementations of that protocol, unless they name some. " +
 		"Faults are listed in the order of their mean times, which are counted from the start of a trial; " +
 		"a number in square brackets is the position of a fault in the scenario file. " +

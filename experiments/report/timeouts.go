@@ -1,70 +1,22 @@
 package report
 
 import (
-	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"raftzab/internal/results"
-	"raftzab/internal/settings"
-	"raftzab/plots/figure"
+	"raftzab/plots/describe"
 )
 
 // This file names the timeouts behind a table. Scenarios use different ones, so their numbers would otherwise seem to conflict.
 
-type timeout struct{ least, most time.Duration }
-
-func (t timeout) String() string {
-	if t.least == t.most {
-		return figure.Plain(t.least.String())
-	}
-	return figure.Plain(t.least.String() + "-" + t.most.String())
-}
-
-// timeoutOf returns the configured timeout of a cell. It is zero if raftzab sets none for the system.
-func timeoutOf(c *results.Cell) (t timeout) {
-	for _, protocol := range []string{"raft", "zab"} {
-		if c.Mode != "conversation" && c.Uses(protocol) {
-			t.least, t.most = settings.VoterTimeout(settings.Of(c.Settings), protocol)
-		}
-	}
-	return t
-}
-
-// describeTimeouts returns a sentence such as "Timeout: 150-300 ms (Raft, etcd); 10 s (Zab).", or "" if no cell has a timeout.
+// describeTimeouts returns a sentence such as "Timeout 1-2 s (Raft) and 10 s (Zab).", or "" if no cell has a timeout.
 func describeTimeouts(cells []results.Cell) string {
-	var systems, texts []string
-	bySystem, byText := map[string][]timeout{}, map[string][]string{}
-	for i := range cells {
-		system, t := cells[i].Title(), timeoutOf(&cells[i])
-		if t.most == 0 || slices.Contains(bySystem[system], t) {
-			continue
-		}
-		if bySystem[system] == nil {
-			systems = append(systems, system)
-		}
-		bySystem[system] = append(bySystem[system], t)
-	}
-	for _, system := range systems {
-		all := bySystem[system]
-		slices.SortFunc(all, func(a, b timeout) int { return cmp.Or(cmp.Compare(a.least, b.least), cmp.Compare(a.most, b.most)) })
-		text := all[0].String()
-		if len(all) > 1 {
-			text = "varies from " + text + " to " + all[len(all)-1].String()
-		}
-		if byText[text] == nil {
-			texts = append(texts, text)
-		}
-		byText[text] = append(byText[text], system)
-	}
-	if texts == nil {
+	text := describe.Of(&results.Manifest{}, cells).Timeouts()
+	if text == "" {
 		return ""
 	}
-	for i, text := range texts {
-		texts[i] += " (" + strings.Join(byText[text], ", ") + ")"
-	}
-	return "Timeout: " + strings.Join(texts, "; ") + "."
+	return strings.ToUpper(text[:1]) + text[1:] + "."
 }
 
 func timeoutsOf(s *Scenario) string { return s.timeouts }

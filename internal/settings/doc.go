@@ -14,4 +14,5 @@
 //	observe.go     how long a trial must last
 //	decode.go      the settings in a manifest
 //	keys.go        the same as texts, by their keys
+//	words.go       how outputs name a key; words_values.go words its values
 package settings

@@ -137,14 +137,13 @@ func keyOf(f reflect.StructField) string {
 
 func join(path, key string) string { return strings.TrimPrefix(path+"."+key, ".") }
 
-// A Key is a key of a scenario, with the tags that say where it applies and how outputs name it.
+// A Key is a key of a scenario, with the tags that say where it applies.
 type Key struct {
 	Name    string // such as "raft.window"
 	Section string
 
-	Only    string // the systems that support it, with commas; "" if all that read its section do
-	Else    string // why the other systems do not; optional
-	Caption string // the words before its value in captions; optional
+	Only string // the systems that support it, with commas; "" if all that read its section do
+	Else string // why the other systems do not; optional
 
 	index []int // of its field in Settings
 }
@@ -157,8 +156,7 @@ var Keys = func() (all []Key) {
 		}
 		for f := range section.Type.Fields() {
 			all = append(all, Key{Name: join(keyOf(section), keyOf(f)), Section: keyOf(section),
-				Only: f.Tag.Get("only"), Else: f.Tag.Get("else"), Caption: f.Tag.Get("caption"),
-				index: slices.Concat(section.Index, f.Index)})
+				Only: f.Tag.Get("only"), Else: f.Tag.Get("else"), index: slices.Concat(section.Index, f.Index)})
 		}
 	}
 	return all

@@ -23,8 +23,12 @@ func captionOf(mark string, v verdict.Value, remarks Remarks) Caption {
 }
 
 // draftOf returns an empty caption for a figure of one cell.
-func draftOf(y string, cell results.Cell) *draft {
-	return newDraft(Subject{Figure: &figure.Figure{Y: y}, Data: &results.Data{}, Placed: []figure.Placed{{Cell: &cell}}})
+func draftOf(y string, cells ...results.Cell) *draft {
+	s := Subject{Figure: &figure.Figure{Y: y}, Data: &results.Data{}}
+	for i := range cells {
+		s.Placed = append(s.Placed, figure.Placed{Cell: &cells[i]})
+	}
+	return newDraft(s)
 }
 
 // Three of ten elections are censored.

@@ -66,7 +66,7 @@ func (c *draft) describeLibraries(cells []results.Cell) string {
 		var shared []string
 		for _, key := range []string{"deadline", "session_timeout", "keepalive", "keepalive_timeout"} {
 			if value := c.sharedBy(alike, "clients."+key); value != "" {
-				shared = append(shared, strings.ReplaceAll(key, "_", " ")+" "+value)
+				shared = append(shared, settings.WordsOf("clients."+key).With(value))
 			}
 		}
 		text := catalog.Of(cell.System).Library

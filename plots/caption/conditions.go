@@ -3,9 +3,9 @@ package caption
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftzab/analysis/warning"
@@ -85,7 +85,8 @@ func (c *draft) quantities() string {
 	case mark == figure.Rate:
 		return text + " over time"
 	case mark == figure.Line && c.Panels[0].XAxis != "":
-		return text + " vs. " + unitOfAxis.ReplaceAllString(cmp.Or(c.Figure.XLabel, keyNames[c.Figure.X], c.Panels[0].XAxis), "")
+		axis := strings.TrimSuffix(c.Panels[0].XAxis, " ("+settings.WordsOf(c.Figure.X).Unit+")")
+		return text + " vs. " + unitOfAxis.ReplaceAllString(cmp.Or(c.Figure.XLabel, axis), "")
 	}
 	return text
 }
@@ -146,9 +147,8 @@ func (c *draft) addCluster() {
 		server = name + " " + server
 	}
 	parts := []string{system, cmp.Or(c.count("cluster.voters", server), c.rangeOfVoters()+server+"s"),
-		c.count("cluster.observers", "observer"), delayOf(c.cells),
-		c.phrase("network.loss", "%s packet loss"), c.transport(), c.phrase("network.bandwidth", "%s links"),
-		c.fsync(), c.timeouts()}
+		c.setup.Phrase("cluster.observers"), delayOf(c.cells), c.setup.Phrase("network.loss"), c.transport(),
+		c.setup.Phrase("network.bandwidth"), c.fsync(), c.timeouts()}
 	parts = slices.Concat(parts, c.setup.Options(c.isOption), c.processors())
 	c.addList("Setup", append(parts, c.setup.Exceptions()))
 }
@@ -159,50 +159,24 @@ func (c *draft) addList(heading string, parts []string) {
 	c.addIf(len(parts) > 0, heading+": "+strings.Join(parts, ", "))
 }
 
-// phrase formats the value that all cells share for a key. It returns "" if they differ, or if the value is zero.
-func (c *draft) phrase(key, format string) string {
-	value := c.setup.Shared(key)
-	if value == "" || c.setup.IsZero(key) {
-		return ""
-	}
-	return fmt.Sprintf(format, value)
-}
-
+// count puts the number that all cells share for a key before a noun that says more than the key's own.
 func (c *draft) count(key, noun string) string {
-	switch n := c.phrase(key, "%s"); n {
-	case "":
+	n, err := strconv.Atoi(strings.ReplaceAll(c.setup.Shared(key), ",", ""))
+	if err != nil || n == 0 {
 		return ""
-	case "1":
-		return "1 " + noun
-	default:
-		return n + " " + noun + "s"
 	}
+	return prose.Counted(n, noun)
 }
 
-// timeoutValues returns the timeouts that the setup states. Either can be "".
-func (c *draft) timeoutValues() (raft, zab string) {
-	const key = "raft.election_timeout"
-	if !c.dependsOnTimeouts() {
-		return "", ""
-	}
-	raft = cmp.Or(sharedValue(c.cells, key, raftTimeout), bySystem(c.cells, key, raftTimeout))
-	return raft, sharedValue(c.cells, "zab.tick", figure.ZabTimeout)
-}
-
+// timeouts leaves them to the axis or the legend if those of all systems vary.
 func (c *draft) timeouts() string {
-	switch raft, zab := c.timeoutValues(); {
-	case raft+zab == "":
+	if !c.dependsOnTimeouts() || !c.setup.HasFixedTimeout() {
 		return ""
-	case raft == "":
-		return "Zab timeout " + zab
-	case zab == "":
-		return "election timeout " + raft
-	default:
-		return "election timeout " + raft + " (Zab: " + zab + ")"
 	}
+	return c.setup.Timeouts()
 }
 
-// isOption selects the keys that a caption names if they are unusual. The costs in [cpu] are too many for that.
+// isOption selects the keys that a caption names if they are unusual.
 func (c *draft) isOption(k settings.Key) bool {
 	switch k.Name {
 	case "raft.election_timeout", "zab.tick", "zab.sync_limit", "zab.init_limit", "zab.jvm", "zab.jvm_warmup", "zab.shared_cores",
@@ -213,25 +187,7 @@ func (c *draft) isOption(k settings.Key) bool {
 	case "network.duplicate", "network.reorder", "cluster.behind", "cluster.snapshot_entries":
 		return true
 	}
-	return k.Section == "raft" || k.Section == "zab" || k.Caption != "" && k.Section != "cpu"
-}
-
-// bySystem lists the values of a key if each system has its own, and else returns "". No warning names differences that
-// the user has chosen.
-func bySystem(cells []results.Cell, key string, valueOf func(json.RawMessage) string) string {
-	var parts []string
-	values := map[string]string{}
-	for _, cell := range cells {
-		switch value, known := valueOf(cell.Settings), values[cell.Title()]; {
-		case !cell.Uses(key) || value == known:
-		case known != "":
-			return ""
-		default:
-			values[cell.Title()] = value
-			parts = append(parts, value+" in "+cell.Title())
-		}
-	}
-	return strings.Join(parts, ", ")
+	return k.Section == "raft" || k.Section == "zab"
 }
 
 // addBackoff names a limit of TCP's back-off that is not the usual one of Linux, unless the figure compares limits.
@@ -239,9 +195,7 @@ func (c *draft) addBackoff() {
 	const key = "network.rto_max"
 	limit := c.sharedBy(c.cellsWhere(warning.DependsOnBackoff), key)
 	isSwept := func(cell results.Cell) bool { return len(valuesIn(c.cells, cell.Case, key)) > 1 }
-	if limit != "" && !slices.ContainsFunc(c.cells, isSwept) {
-		c.addf("TCP's retransmission timeout is capped at %s", limit)
-	}
+	c.addIf(limit != "" && !slices.ContainsFunc(c.cells, isSwept), "the "+settings.WordsOf(key).Name+" is "+limit)
 }
 
 // cellsWhere returns the cells that meet a condition for a column of the figure.
@@ -253,14 +207,6 @@ func (c *draft) cellsWhere(meets func(cell *results.Cell, column string) bool) [
 	return slices.DeleteFunc(slices.Clone(c.cells), func(cell results.Cell) bool {
 		return !slices.ContainsFunc(columns, func(column string) bool { return meets(&cell, column) })
 	})
-}
-
-// raftTimeout returns the election timeout of most servers, formatted for readers. It returns "" if the settings do not say.
-func raftTimeout(text json.RawMessage) string {
-	if timeout := settings.UsualTimeout(settings.Of(text)); timeout.Max > 0 {
-		return describe.Time(timeout.String())
-	}
-	return ""
 }
 
 // sharedBy returns the formatted value of a key, if some of the figure's cells agree on it.

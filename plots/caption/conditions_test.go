@@ -12,7 +12,7 @@ func TestCaptionsNameTheTimeoutsAndDelaysThatTheServersHave(t *testing.T) {
 	cell := results.Cell{Mode: "sim", System: "raft", Settings: []byte(settings)}
 	got := draftOf("", cell)
 	got.addCluster()
-	if want := "Setup: 2 Raft servers, one-way delay 9 ms, election timeout 80-85 ms.\n"; got.String() != want {
+	if want := "Setup: 2 Raft servers, one-way delay 9 ms, timeout 80-85 ms.\n"; got.String() != want {
 		t.Errorf("the caption is %q, want %q", got.String(), want)
 	}
 }
@@ -23,7 +23,7 @@ func TestCaptionsNameEqualConditionsWhereTheyMatter(t *testing.T) {
 	for _, c := range []struct{ system, y, want string }{
 		{"zab", "mean(commit_p50_ms)", "Writes go to the leader.\n"},
 		{"raft", "mean(commit_p50_ms)", "\n"},
-		{"zab", "mean(down_ms)", "TCP's retransmission timeout is capped at 1 s.\n"},
+		{"zab", "mean(down_ms)", "The maximum TCP RTO is 1 s.\n"},
 		{"zab", "mean(rounds)", "\n"},
 	} {
 		cell := results.Cell{Mode: "sim", System: c.system, Settings: []byte(settings)}
@@ -56,10 +56,10 @@ func TestCaptionsNameTheTimeoutOfEachSystem(t *testing.T) {
 		return results.Cell{Mode: "sim", System: system, Settings: []byte(`{"Raft": {"ElectionTimeout": "` + timeout + `"}}`)}
 	}
 	cells := []results.Cell{cell("raft", "150ms-300ms"), cell("etcd", "1s-2s")}
-	if got, want := bySystem(cells, "raft.election_timeout", raftTimeout), "150-300 ms in Raft, 1-2 s in etcd/raft"; got != want {
+	if got, want := draftOf("", cells...).timeouts(), "timeout 150-300 ms (Raft) and 1-2 s (etcd/raft)"; got != want {
 		t.Errorf("the timeouts are %q, want %q", got, want)
 	}
-	if got := bySystem(append(cells, cell("raft", "1s-2s")), "raft.election_timeout", raftTimeout); got != "" {
+	if got := draftOf("", cells[0], cell("raft", "1s-2s")).timeouts(); got != "" {
 		t.Errorf("a sweep has the timeouts %q", got)
 	}
 }

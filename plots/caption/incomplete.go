@@ -36,8 +36,10 @@ func (c *draft) addUnfinished(t *tally) {
 	if t.censored >= 0.01 {
 		which = "Up to " + number.Share(t.censored) + " of the trials"
 	}
-	why := "ended before the measurement was complete" +
-		cmp.Or(c.phrase("observe", " (observation period %s)"), c.phrase("limit", " (time limit %s)"))
+	why := "ended before the measurement was complete"
+	if end := cmp.Or(c.setup.Phrase("observe"), c.setup.Phrase("limit")); end != "" {
+		why += " (" + end + ")"
+	}
 	if t.censored > 0 && c.anyCell(func(s *settings.Settings) bool { return s.AwaitRecovery }) && c.lostMajority() {
 		why = "did not recover before the time limit, or lost their majority for good"
 	}

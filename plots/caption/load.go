@@ -8,6 +8,7 @@ import (
 
 	"raftzab/analysis/warning"
 	"raftzab/internal/column"
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/plots/figure"
@@ -37,17 +38,16 @@ func (c *draft) addLoad() {
 	if slices.ContainsFunc(c.cells, func(cell results.Cell) bool { return !settings.HasClosedLoop(settings.Of(cell.Settings)) }) {
 		client = "client"
 	}
-	parts := []string{c.count("workload.clients", client), c.phrase("workload.rate", "%s operations/s"),
-		c.phrase("workload.reads", "%s reads")}
+	parts := []string{c.count("workload.clients", client), c.setup.Phrase("workload.rate"),
+		c.setup.Phrase("workload.reads")}
 	if c.setup.IsZero("workload.reads") {
 		parts = append(parts, "writes only")
 	}
 	if showsStaleness {
-		parts = append(parts, c.count("workload.keys", "key"), c.phrase("workload.skew", "Zipf skew %s"))
+		parts = append(parts, c.setup.Phrase("workload.keys"), c.setup.Phrase("workload.skew"))
 	}
-	size, _, hasSize := strings.Cut(c.setup.Shared("workload.value_size"), " ")
-	if hasSize && c.showsLoad() {
-		parts = append(parts, size+"-byte values")
+	if c.showsLoad() {
+		parts = append(parts, c.setup.Phrase("workload.value_size"))
 	}
 	if !needsOnlyRate {
 		parts = slices.Concat(parts, c.clientDelays(), c.requestTimeout())
@@ -59,22 +59,22 @@ func (c *draft) addLoad() {
 func (c *draft) clientDelays() (parts []string) {
 	where := c.hosts()
 	isSimulated := func(cell results.Cell) bool { return cell.Mode == "sim" }
-	for _, who := range []string{"client", "reader", "writer"} {
-		switch delay := c.setup.Shared(who + "s.delay"); {
+	for _, who := range []string{"clients", "readers", "writers"} {
+		switch name, delay := settings.WordsOf(who+".delay").Name+" ", c.setup.Shared(who+".delay"); {
 		case delay == "":
-		case where.ClientDistance(who+"s") == "":
-			parts = append(parts, "one-way "+who+" delay "+delay)
+		case where.ClientDistance(who) == "":
+			parts = append(parts, name+delay)
 		case where.Others: // the sentence on the hosts has their distance
-			parts = append(parts, "one-way "+who+" delay "+delay+" except on the hosts")
+			parts = append(parts, name+delay+" except on the hosts")
 		case slices.ContainsFunc(c.cells, isSimulated):
-			parts = append(parts, "one-way "+who+" delay "+delay+" in simulation only")
+			parts = append(parts, name+delay+" in simulation only")
 		}
 	}
 	hasOwn := func(cell results.Cell) bool {
 		s := settings.Of(cell.Settings)
 		return cmp.Or(s.Clients.Delay, s.Readers.Delay, s.Writers.Delay) != nil || len(s.Links) > 0
 	}
-	if c.showsLoad() && !slices.ContainsFunc(c.cells, hasOwn) && c.phrase("network.delay", "%s") != "" {
+	if c.showsLoad() && !slices.ContainsFunc(c.cells, hasOwn) && c.setup.Phrase("network.delay") != "" {
 		return []string{"the same delay to clients as between servers"}
 	}
 	return parts
@@ -83,7 +83,7 @@ func (c *draft) clientDelays() (parts []string) {
 // requestTimeout names a timeout that is unusual, or that a warning refers to.
 func (c *draft) requestTimeout() []string {
 	if c.hasWarning(warning.ShortRequestTimeout) {
-		return []string{c.phrase("workload.timeout", "request timeout %s")}
+		return []string{c.setup.Phrase("workload.timeout")}
 	}
 	return c.setup.Options(func(k settings.Key) bool { return k.Name == "workload.timeout" })
 }
@@ -98,10 +98,7 @@ func (c *draft) processors() (parts []string) {
 	if slices.ContainsFunc(c.cells, hasCosts) {
 		parts = append(parts, "modelled CPU costs")
 	}
-	if quota := c.count("cpu.quota", "core"); quota != "" {
-		parts = append(parts, quota+" per server")
-	}
-	return parts
+	return append(parts, c.setup.Phrase("cpu.quota"))
 }
 
 // dependsOnDisk lists the columns that include the time of a write.
@@ -111,13 +108,13 @@ var dependsOnDisk = []string{"throughput_ops_s", "write_latency_ms", "commit_p50
 func (c *draft) fsync() string {
 	writes := func(cell results.Cell) bool { return cell.Mode == "sim" && attachOf(&cell, true) != "" }
 	showsWrites := (c.showsThroughputOverTime() || c.showsOnAnyAxis(dependsOnDisk)) && slices.ContainsFunc(c.cells, writes)
-	switch value := c.setup.Shared("disk.fsync"); {
+	switch value := settings.WordsOf("disk.fsync").With(c.setup.Shared("disk.fsync")); {
 	case value == "", c.setup.IsZero("disk.fsync") && !showsWrites:
 		return ""
 	case slices.ContainsFunc(c.cells, func(cell results.Cell) bool { return cell.Mode != "sim" }):
-		return "simulated fsync " + value
+		return "simulated " + value
 	default:
-		return "fsync " + value
+		return value
 	}
 }
 
@@ -154,7 +151,7 @@ func (c *draft) reads() string {
 	}
 	mode := sharedValue(cells, "workload.read_mode", modeOf)
 	if mode == "" {
-		return bySystem(cells, "workload.read_mode", modeOf)
+		return bySystem(cells, modeOf)
 	}
 	isElsewhere := func(cell results.Cell) bool {
 		region, attach := placeOf(&cell, false)
@@ -163,5 +160,15 @@ func (c *draft) reads() string {
 	if slices.ContainsFunc(cells, isElsewhere) {
 		return "clients use " + mode
 	}
-	return mode + " go to " + warning.Servers[attachOf(&cells[0], false)]
+	return mode + " go to " + settings.AttachInWords(attachOf(&cells[0], false))
+}
+
+// bySystem lists the values of a key if each system has its own, and else returns "". No warning names differences that
+// the user has chosen.
+func bySystem(cells []results.Cell, valueOf func(json.RawMessage) string) string {
+	parts := lists.Distinct(cells, func(cell results.Cell) string { return valueOf(cell.Settings) + " in " + cell.Title() })
+	if len(parts) > len(lists.Distinct(cells, func(cell results.Cell) string { return cell.Title() })) {
+		return ""
+	}
+	return strings.Join(parts, ", ")
 }

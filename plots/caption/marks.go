@@ -1,13 +1,13 @@
 package caption
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"raftzab/analysis"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
 	"raftzab/plots/figure"
@@ -71,19 +71,12 @@ func (c *draft) addMark() {
 	c.addLeftOutTrials(t, c.irregularCells())
 }
 
-// keyNames has the words for the keys whose label on an axis does not fit into a sentence.
-var keyNames = map[string]string{
-	"workload.clients": "number of clients",
-	"workload.rate":    "offered load",
-	"cluster.voters":   "number of servers",
-}
-
 func (c *draft) addLine(t *tally) {
 	c.addStatistics(t, wording{statistics: t.withIntervals(), bothModes: linesOrPoints, arrows: t.arrowsMean()})
 	if c.Panels[0].Along == "" {
 		return
 	}
-	name := func(key string) string { return cmp.Or(keyNames[key], figure.KeyName(key)) }
+	name := func(key string) string { return settings.WordsOf(key).Name }
 	parts := labels{name(c.Panels[0].Along)}
 	for _, panel := range c.Panels {
 		for _, s := range panel.Series {
@@ -172,7 +165,7 @@ func (c *draft) addRemarks() {
 	r := c.Remarks
 	var pooled []string
 	for _, key := range r.Pooled {
-		pooled = append(pooled, cmp.Or(keyNames[key], figure.KeyName(key)))
+		pooled = append(pooled, settings.WordsOf(key).Name)
 	}
 	c.addIf(pooled != nil, "Trials are pooled regardless of "+strings.Join(pooled, " and "))
 	c.addIf(r.OtherParts != nil, "“Other” combines "+prose.List(r.OtherParts))

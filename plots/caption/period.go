@@ -46,7 +46,7 @@ func (c *draft) addPeriod() {
 	case lead == "0s":
 		c.addf("Requests are measured from the first fault until %s", end)
 	case lead != "":
-		c.addf("Requests are measured from %s before the first fault until %s", figure.Plain(lead), end)
+		c.addf("Requests are measured from %s before the first fault until %s", settings.TimeInWords(lead), end)
 	default:
 		c.add("The measurement can include requests from before the first fault")
 	}

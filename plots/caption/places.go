@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"raftzab/analysis/warning"
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
@@ -43,7 +42,7 @@ func placeNotes(cells []results.Cell) (notes []string) {
 		var regions, servers []string
 		for i := range cells {
 			if region, attach := placeOf(&cells[i], name == "writers"); attach != "" {
-				regions, servers = append(regions, region), append(servers, warning.Servers[attach])
+				regions, servers = append(regions, region), append(servers, settings.AttachInWords(attach))
 			}
 		}
 		regions, servers = slices.Compact(regions), slices.Compact(servers)

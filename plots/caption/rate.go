@@ -14,7 +14,6 @@ import (
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/describe"
-	"raftzab/plots/figure"
 )
 
 // addRate counts the trials in the fullest window of each series.
@@ -36,7 +35,7 @@ func (c *draft) addRate() {
 			}
 			trials.add(s.Mode, most)
 			if len(s.Points) > 1 { // Short windows are joined, so the key window can be too small.
-				windows.add(figure.Plain(number.Field(s.Points[1].X-s.Points[0].X, 6) + "s"))
+				windows.add(settings.TimeInWords(number.Field(s.Points[1].X-s.Points[0].X, 6) + "s"))
 			}
 			endsDiffer = endsDiffer || len(s.Points) > 0 && s.Points[len(s.Points)-1].Values[0].N < most
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
@@ -41,6 +42,8 @@ func (c *draft) rangeOfVoters() string {
 	return fmt.Sprintf("%d to %d ", counts[0], counts[len(counts)-1])
 }
 
+var delayName = settings.WordsOf("network.delay").Name
+
 // delayOf describes the one-way delay. If the cells have different delays, it gives the least and the greatest.
 func delayOf(cells []results.Cell) string {
 	var all []string
@@ -66,13 +69,13 @@ func delayOf(cells []results.Cell) string {
 	case all == nil:
 		return ""
 	case last == 0:
-		return "one-way delay " + describe.Time(all[0])
+		return delayName + " " + settings.TimeInWords(all[0])
 	case last == 1:
-		return "one-way delay " + describe.Alternatives(slices.Compact([]string{describe.Time(all[0]), describe.Time(all[1])})) + byLink
+		return delayName + " " + describe.Alternatives(lists.Distinct(all, settings.TimeInWords)) + byLink
 	case !(figure.Size(all[0]) < figure.Size(all[last])): // Measured delays have no size.
-		return "several one-way delays"
+		return "several " + delayName + "s"
 	case !slices.ContainsFunc(all, func(d string) bool { return !strings.HasPrefix(d, "uniform(") }): // the spread matters too
-		return "one-way delay from " + describe.Time(all[0]) + " to " + describe.Time(all[last]) + byLink
+		return delayName + " from " + settings.TimeInWords(all[0]) + " to " + settings.TimeInWords(all[last]) + byLink
 	}
 	return fmt.Sprintf("%s %s to %s ms%s", nameOfDelays(all),
 		number.Format(figure.Size(all[0])), number.Format(figure.Size(all[last])), byLink)
@@ -90,13 +93,13 @@ func nameOfDelays(all []string) string {
 	}
 	switch shape := strings.Join(shapes, " or "); {
 	case shape == "constant":
-		return "one-way delay"
+		return delayName
 	case shape == "lognormal":
-		return "log-normal one-way delay with median"
+		return "log-normal " + delayName + " with median"
 	case slices.Contains(shapes, "lognormal"):
-		return "typical one-way delay"
+		return "typical " + delayName
 	default:
-		return strings.NewReplacer("pareto", "Pareto", "normal", "Gaussian").Replace(shape) + " one-way delay with mean"
+		return strings.NewReplacer("pareto", "Pareto", "normal", "Gaussian").Replace(shape) + " " + delayName + " with mean"
 	}
 }
 
@@ -111,7 +114,7 @@ func (c *draft) transport() string {
 	if !slices.ContainsFunc(c.cells, isRelevant) {
 		return ""
 	}
-	return c.phrase("network.channel", "%s transport")
+	return c.setup.Phrase("network.channel")
 }
 
 // dependsOnTimeouts is false for the requests of a healthy cluster, in which no timeout ends.

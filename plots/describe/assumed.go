@@ -104,8 +104,8 @@ func literal(value any) string {
 	case float64:
 		return strconv.FormatFloat(v, 'f', -1, 64)
 	case string:
-		if m := call.FindStringSubmatch(v); m != nil && m[1] == "constant" {
-			v = m[2]
+		if inner, ok := strings.CutPrefix(v, "constant("); ok {
+			v = strings.TrimSuffix(inner, ")")
 		}
 		return strconv.Quote(strings.ReplaceAll(v, "µs", "us"))
 	case []any:

@@ -3,12 +3,13 @@
 // included by default: one that has no wording here appears under its own name.
 //
 //	cell.go      the values of one cell
-//	words.go     the label of a key, and the format of its value
+//	words.go     lists of values; package settings has the words for a key and for one value
 //	section.go   one [[link]], [[node]] or [[request]]; fault.go does the same for a [[fault]]
 //	schedule.go  all faults in time order, either exactly or summarized for a caption
 //	scope.go     which cells have a value
 //	rows.go      the complete description, from which a reader can rebuild the scenario
-//	heading.go   the few conditions above a results table
+//	heading.go   the conditions above a results table; clauses.go words the main ones
+//	timeout.go   the timeout of a cell, for all outputs
 //	assumed.go   the keys that the user left open, and those in which two runs differ
 //	notes.go     the same values by key, for notes.csv
 package describe
@@ -18,6 +19,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
@@ -92,6 +94,9 @@ func (c *cell) applies(key string) bool {
 // text returns the formatted value of a key, or "" if it is not set.
 func (c *cell) text(key string) string { return format(key, c.values[key]) }
 
+// phrase returns the value of a key with its words, or "" if it is not set.
+func (c *cell) phrase(key string) string { return settings.WordsOf(key).Setting(c.values[key]) }
+
 func (c *cell) swept(key string) string {
 	if i := slices.IndexFunc(c.Swept, func(x results.Setting) bool { return x.Key == key }); i >= 0 {
 		return c.Swept[i].Value
@@ -127,15 +132,21 @@ func (c *cell) isUnusual(key string) bool {
 	case c.values[key] == nil:
 		return false
 	case key == "raft.heartbeat":
-		return c.unusualHeartbeat() != ""
+		usual, heartbeat := time.Duration(settings.UsualTimeout(c.settings).Min)/10, time.Duration(c.settings.Raft.Heartbeat)
+		return heartbeat != usual && heartbeat != usual.Truncate(time.Millisecond) // the products round to whole milliseconds
 	case c.usual(key) != "":
 		return c.text(key) != format(key, c.usual(key))
 	}
 	return !settings.IsZero(fmt.Sprint(c.values[key]))
 }
 
+// where returns the description of the cells that meet a condition.
+func (s *Setup) where(meets func(*cell) bool) *Setup {
+	return &Setup{s.manifest, slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return !meets(c) })}
+}
+
 func (s *Setup) cellsWith(key string) []*cell {
-	return slices.DeleteFunc(slices.Clone(s.cells), func(c *cell) bool { return !c.applies(key) })
+	return s.where(func(c *cell) bool { return c.applies(key) }).cells
 }
 
 // Shared returns the formatted value of a key, or "" if it is unset or differs between the cells to which it applies.
@@ -144,7 +155,15 @@ func (s *Setup) Shared(key string) string {
 	if len(cells) == 0 || slices.ContainsFunc(cells, func(c *cell) bool { return c.text(key) != cells[0].text(key) }) {
 		return ""
 	}
-	return brief(cells[0].text(key))
+	return cells[0].text(key)
+}
+
+// Phrase returns the shared value of a key with its words, as in "5 servers". It returns "" for zero.
+func (s *Setup) Phrase(key string) string {
+	if s.IsZero(key) {
+		return ""
+	}
+	return settings.WordsOf(key).With(s.Shared(key))
 }
 
 // IsZero reports whether the shared value of a key is zero.
@@ -160,21 +179,9 @@ func (s *Setup) Options(selects func(settings.Key) bool) (phrases []string) {
 		if !selects(k) || !slices.ContainsFunc(cells, func(c *cell) bool { return c.isUnusual(k.Name) }) {
 			continue
 		}
-		values, groups := lists.GroupBy(cells, func(c *cell) string { return brief(c.text(k.Name)) })
-		if !separates([]string{"system"}, groups) {
-			continue
-		}
-		text := list(distinct(values, func(value string) string {
-			switch {
-			case value == "":
-				return ""
-			case len(values) == 1:
-				return value
-			}
-			return value + " (" + strings.Join(distinct(groups[value], (*cell).Title), ", ") + ")"
-		}), "or")
-		if text != "" {
-			phrases = append(phrases, nameOf(k.Name)+" "+text)
+		textOf := func(c *cell) string { return c.text(k.Name) }
+		if _, groups := lists.GroupBy(cells, textOf); separates([]string{"system"}, groups) {
+			phrases = append(phrases, s.bySystem(k.Name, cells, textOf))
 		}
 	}
 	return phrases

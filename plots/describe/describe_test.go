@@ -35,7 +35,7 @@ func setupOf(t *testing.T, text string) *Setup {
 
 func TestRowsAndNotesSayWhichCellsHaveAValue(t *testing.T) {
 	for text, parts := range map[string][]string{ // A part that begins with ! must be absent.
-		"": {"{voters 5}", "{setting all cluster.voters = 5}", "!{warm-up", "!{Raft: window", "!heartbeat = 0s"},
+		"": {"{number of voting servers 5}", "{setting all cluster.voters = 5}", "!{warm-up", "!{Raft: window", "!heartbeat = 0s"},
 
 		"warmup = '1s'\nconditions = 'equal'": {"{warm-up 1 s}", "{conditions equal}", "{timeouts given}"},
 
@@ -53,7 +53,7 @@ func TestRowsAndNotesSayWhichCellsHaveAValue(t *testing.T) {
 
 		`fault = [{at = '4s', kind = 'isolate', target = [1, 2, 3]},
 			{at = 'uniform(2s, 3s)', kind = 'link', from = 'leader', loss = 0.3}]`: {
-			"at uniform(2 s, 3 s), the links from the leader have 30% packet loss [fault 1]; at 4 s, servers 1-3 are isolated [fault 0]"},
+			"at 2-3 s, the links from the leader have 30% packet loss [fault 1]; at 4 s, servers 1-3 are isolated [fault 0]"},
 
 		`sweep.'network.delay' = ['1ms', '2ms']
 		run = [{mode = 'sim', systems = ['raft'], trials = 9},
@@ -159,6 +159,20 @@ func TestDifferentLinkFaultsReadDifferently(t *testing.T) {
 		"kind = 'cut', from = 'follower', both = true": "the links to and from a follower are cut",
 	} {
 		if got := setupOf(t, "fault = [{at = '2s', for = '5s', "+keys+"}]").Faults().Text; !strings.HasPrefix(got, want) {
+			t.Errorf("%s is described as %q, want %q", keys, got, want)
+		}
+	}
+}
+
+func TestAPartitionAroundTheLeaderNamesItsSmallerSide(t *testing.T) {
+	for keys, want := range map[string]string{
+		"target = 'leader', groups = [[1, 2], [3, 4, 5]]":    "the leader and 1 follower are cut off for 5 s",
+		"target = 'leader', groups = [[2, 3, 4, 5], [1]]":    "the leader is cut off for 5 s",
+		"target = 'leader', groups = [[1, 4, 5], [2, 3]]":    "2 followers are cut off for 5 s",
+		"target = 'leader', groups = [[1, 2], [2, 3, 4, 5]]": "the network is partially partitioned into {1, 2} and {2-5}",
+		"groups = [[1, 2], [3, 4, 5]]":                       "the network is partitioned into {1, 2} and {3-5} for 5 s",
+	} {
+		if got := setupOf(t, "fault = [{kind = 'partition', for = '5s', "+keys+"}]").Faults().Text; !strings.HasPrefix(got, want) {
 			t.Errorf("%s is described as %q, want %q", keys, got, want)
 		}
 	}

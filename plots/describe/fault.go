@@ -3,9 +3,11 @@ package describe
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"raftzab/internal/fault"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // An event is one fault of a cell.
@@ -14,6 +16,8 @@ type event struct {
 	index int // in the file
 	words section
 	order order // set by briefSchedule
+
+	servers int // of the cluster, if all of them vote; otherwise 0
 }
 
 // A clause keeps its subject and its ending apart, so that alternatives can share them.
@@ -50,6 +54,9 @@ func (e event) clause() clause {
 func (e event) action(s section) (subject, predicate string) {
 	switch e.Kind {
 	case fault.Partition:
+		if subject, predicate = e.cutOff(s); subject != "" {
+			return subject, predicate
+		}
 		if s["groups"] != varyingGroups && settings.IsPartial(&settings.FaultSpec{Groups: e.Groups}) {
 			return "the network", "is partially partitioned" + s.take("groups", " into $")
 		}
@@ -86,6 +93,30 @@ func (e event) action(s section) (subject, predicate string) {
 	return cmp.Or(s.take("target", "$"), "every server"), join(" ", words.One, predicate)
 }
 
+// cutOff names the smaller side of a partition around the leader, whose groups are roles and not IDs. It returns no words for
+// any other partition.
+func (e event) cutOff(s section) (subject, predicate string) {
+	isInTwo := len(e.Groups) == 2 && len(e.Groups[0])+len(e.Groups[1]) == e.servers && !settings.IsPartial(e.FaultSpec)
+	if !isInTwo || e.Target.Who != fault.Leader || s["groups"] == varyingGroups {
+		return "", ""
+	}
+	delete(s, "groups")
+	delete(s, "target")
+	withLeader := len(e.Groups[0])
+	if !slices.Contains(e.Groups[0], 1) {
+		withLeader = len(e.Groups[1])
+	}
+	switch others := e.servers - withLeader; {
+	case withLeader == 1:
+		return "the leader", "is cut off"
+	case others == 1:
+		return "a follower", "is cut off"
+	case others < withLeader:
+		return prose.Counted(others, "follower"), "are cut off"
+	}
+	return "the leader and " + prose.Counted(withLeader-1, "follower"), "are cut off"
+}
+
 func (e event) details(s section) string {
 	ready, roles := "once all servers are ready", ""
 	switch e.Kind {
@@ -98,5 +129,5 @@ func (e event) details(s section) string {
 		s.take("handover", "with leadership handover"), s.take("one_way", "each link fails in one random direction"),
 		s.take("spread", "link failures spread over $"), s.take("phase", "at a random phase of the next $ interval"),
 		s.take("ready", ready), s.take("caught_up", "once all members have caught up"),
-		s.take("measure", "failover is measured from this fault"), s.rest())
+		s.take("measure", "failover is measured from this fault"), s.rest("fault"))
 }

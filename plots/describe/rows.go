@@ -33,27 +33,30 @@ func (s *Setup) Rows() []Row {
 			rows = append(rows, Row{labelOf(key), s.setting(key, cells) + qualifier(key, cells)})
 		}
 	}
-	inWords := func(c *cell, name string, skip int, word func(section) string) string {
-		var parts []string
-		all := c.sections(name)
-		for _, one := range s.withSweeps(c, name, all[min(skip, len(all)):]) {
-			parts = append(parts, word(one))
-		}
-		return strings.Join(parts, "; ")
-	}
 	return slices.Concat(rows,
 		s.rowsOf("round-trip times", func(c *cell) string {
 			text, _ := c.roundTrips()
 			return text
 		}),
-		s.rowsOf("links", func(c *cell) string {
-			_, fromTable := c.roundTrips()
-			return inWords(c, "link", fromTable, section.link)
-		}),
-		s.rowsOf("per server", func(c *cell) string { return inWords(c, "node", 0, section.node) }),
-		s.rowsOf("requests", func(c *cell) string { return inWords(c, "request", 0, section.request) }),
+		s.rowsOf("links", func(c *cell) string { return s.listed(c, "link") }),
+		s.rowsOf("per server", func(c *cell) string { return s.listed(c, "node") }),
+		s.rowsOf("requests", func(c *cell) string { return s.listed(c, "request") }),
 		s.rowsOf("faults", s.exactFaults),
 		s.linkFaultRows())
+}
+
+// listed words a cell's sections of the list "link", "node" or "request". It omits the links of the table network.rtt.
+func (s *Setup) listed(c *cell, name string) string {
+	all := c.sections(name)
+	if _, fromTable := c.roundTrips(); name == "link" {
+		all = all[min(fromTable, len(all)):]
+	}
+	word := map[string]func(section) string{"link": section.link, "node": section.node, "request": section.request}[name]
+	var parts []string
+	for _, one := range s.withSweeps(c, name, all) {
+		parts = append(parts, word(one))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // linkFaultRows says whom the faults cut off, because "isolated" alone suggests that clients lose the server too.

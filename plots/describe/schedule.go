@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/random"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
 )
 
 // These limits keep a caption readable. The method section has none.
@@ -69,28 +70,41 @@ func (all schedule) orderAt(i int, s *settings.Settings) order {
 }
 
 func scheduleOf(c *cell, sections []section) (all schedule) {
+	var servers int
+	if cluster := &c.settings.Cluster; cluster.Servers() == cluster.Voters {
+		servers = cluster.Voters
+	}
 	for i := range min(len(sections), len(c.settings.Faults)) {
-		all = append(all, event{FaultSpec: &c.settings.Faults[i], index: i, words: sections[i]})
+		all = append(all, event{FaultSpec: &c.settings.Faults[i], index: i, words: sections[i], servers: servers})
 	}
 	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.At.Mean(), b.At.Mean()) })
 	return all
 }
 
-// exactFaults lists all faults of a cell with all their keys. It adds their positions in the file where these are not
-// obvious, because sweeps and columns refer to them.
+// exactFaults lists all faults of a cell with all their keys.
 func (s *Setup) exactFaults(c *cell) string {
+	return cmp.Or(strings.Join(s.faultClauses(c, true), "; "), "none")
+}
+
+// faultClauses words each fault of a cell. It adds their positions in the file where these are not obvious, because sweeps and
+// columns refer to them. Only default times can be left out, since each of these follows the previous fault.
+func (s *Setup) faultClauses(c *cell, withTimes bool) (clauses []string) {
 	all := scheduleOf(c, s.withSweeps(c, "fault", c.sections("fault")))
 	isSwept := slices.ContainsFunc(c.Swept, func(x results.Setting) bool { return strings.HasPrefix(x.Key, "fault[") })
 	isNumbered := len(all) > 1 && isSwept || !slices.IsSortedFunc(all, func(a, b event) int { return a.index - b.index })
-	var parts []string
-	for _, e := range all {
-		text := join(" ", e.words.take("at", "at $,"), e.clause().String())
+	for i, e := range all {
+		text := e.clause().String()
+		if withTimes {
+			text = join(" ", e.words.take("at", "at $,"), text)
+		} else if i > 0 {
+			text = connectives[afterEnd] + text
+		}
 		if isNumbered {
 			text += fmt.Sprintf(" [fault %d]", e.index)
 		}
-		parts = append(parts, text)
+		clauses = append(clauses, text)
 	}
-	return cmp.Or(strings.Join(parts, "; "), "none")
+	return clauses
 }
 
 // A Summary words faults in one sentence for a caption.
@@ -140,9 +154,6 @@ func briefSchedule(c *cell) schedule {
 		return t.Who == fault.Listed && len(t.Nodes) == c.settings.Cluster.Servers()
 	}
 	for i, e := range all {
-		for key, text := range e.words {
-			e.words[key] = brief(text)
-		}
 		omitted := []string{"at", "measure", "phase"}
 		if e.Kind != fault.Add {
 			omitted = append(omitted, "ready")
@@ -158,7 +169,7 @@ func briefSchedule(c *cell) schedule {
 		// Gaps are true whatever the origin of a figure's time axis is.
 		isFixed := e.At.Shape == random.Constant && all[i-1].At.Shape == random.Constant
 		if isFixed && all[i].order != eitherOrder && !e.Ready && !e.CaughtUp {
-			e.words["at"] = duration((settings.Mean(&e.At) - settings.Mean(&all[i-1].At)).String())
+			e.words["at"] = number.Duration(settings.Mean(&e.At) - settings.Mean(&all[i-1].At))
 		}
 	}
 	return all
@@ -203,12 +214,7 @@ func merge(all []schedule) schedule {
 	for i := range merged {
 		words := section{}
 		for key := range merged[i].words {
-			values := distinct(all, func(one schedule) string { return one[i].words[key] })
-			slices.SortStableFunc(values, func(a, b string) int { return cmp.Compare(sizeOf(a), sizeOf(b)) })
-			words[key] = Alternatives(values)
-			if len(values) > mostValues {
-				words[key] = values[0] + " to " + values[len(values)-1]
-			}
+			words[key] = span(distinct(all, func(one schedule) string { return one[i].words[key] }))
 		}
 		if words["groups"] != merged[i].words["groups"] {
 			words["groups"] = varyingGroups

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"raftzab/internal/lists"
+	"raftzab/internal/settings"
+	"raftzab/internal/text/prose"
 )
 
 // A dimension is "system", "mode", "case" or a swept key.
@@ -35,7 +37,7 @@ func (c *cell) coordinate(dimension string) string {
 }
 
 func (c *cell) sweepsAllPartitions(key string) bool {
-	return lastPart(key) == "groups" && c.written["sweep."+key] == "all" && c.written["run.sweep."+key] == nil
+	return strings.HasSuffix(key, ".groups") && c.written["sweep."+key] == "all" && c.written["run.sweep."+key] == nil
 }
 
 func (c *cell) position(dimensions []string) (text string) {
@@ -59,8 +61,7 @@ func (s *Setup) dimensions() []string {
 }
 
 func coordinates(cells []*cell, dimension string) []string {
-	values := lists.Distinct(cells, func(c *cell) string { return c.coordinate(dimension) })
-	return values
+	return lists.Distinct(cells, func(c *cell) string { return c.coordinate(dimension) })
 }
 
 // sweptValues lists the values of a swept key in some cells.
@@ -160,3 +161,37 @@ func scopeOf(box, all []*cell, dimensions []string) string {
 	}
 	return strings.Join(parts, ", ")
 }
+
+// bySystem words a key with the values that each system has in some cells, as in "timeout 1-2 s (Raft) and 1.5 s (Zab)". The
+// text of a cell is "" if it has no value. Systems need no names if all have the same values.
+func (s *Setup) bySystem(key string, cells []*cell, textOf func(*cell) string) string {
+	having := slices.DeleteFunc(slices.Clone(cells), func(c *cell) bool { return textOf(c) == "" })
+	if len(having) == 0 {
+		return ""
+	}
+	titles, cellsOf := lists.GroupBy(having, (*cell).Title)
+	values, systems := lists.GroupBy(titles, func(title string) string { return span(distinct(cellsOf[title], textOf)) })
+	others, mode := s.cells, ""
+	isOtherMode := func(c *cell) bool { return c.Mode != having[0].Mode }
+	isTwin := func(c *cell) bool { return isOtherMode(c) && cellsOf[c.Title()] != nil }
+	if !slices.ContainsFunc(having, isOtherMode) && slices.ContainsFunc(others, isTwin) {
+		others, mode = slices.DeleteFunc(slices.Clone(others), isOtherMode), onlyInMode[having[0].Mode]
+	}
+	text, named := settings.WordsOf(key).With(values[0]), "("+strings.Join(titles, ", ")+")"
+	if len(values) > 1 {
+		text = settings.WordsOf(key).With(prose.List(distinct(values, func(value string) string {
+			return value + " (" + strings.Join(systems[value], ", ") + ")"
+		})))
+	}
+	if len(values) > 1 || len(titles) == len(distinct(others, (*cell).Title)) {
+		named = ""
+	}
+	if slices.ContainsFunc(others, func(c *cell) bool { return cellsOf[c.Title()] != nil && c.applies(key) && textOf(c) == "" }) {
+		text += " " + inSomeCells
+	}
+	return join(" ", text, mode, named)
+}
+
+var onlyInMode = map[string]string{"sim": "in simulation", "live": "on real servers"}
+
+const inSomeCells = "in some cells"

@@ -12,6 +12,8 @@ import (
 	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
 )
 
 // A section holds the formatted values of one [[fault]], [[link]], [[node]] or [[request]]. Wording a key removes it, and
@@ -45,7 +47,7 @@ func (c *cell) sections(name string) (all []section) {
 // withRegion adds the name of a region to a text that lists exactly its servers.
 func (c *cell) withRegion(text string) string {
 	regions := c.settings.Cluster.Regions
-	ids := idsIn(text)
+	ids := settings.IDsIn(text)
 	if ids == nil || ids[0] < 1 || ids[0] > len(regions) {
 		return text
 	}
@@ -55,7 +57,7 @@ func (c *cell) withRegion(text string) string {
 			members = append(members, i+1)
 		}
 	}
-	if servers(members) == text {
+	if settings.ServersInWords(members) == text {
 		return text + " (in " + regions[ids[0]-1] + ")"
 	}
 	return text
@@ -71,12 +73,11 @@ func (s section) take(key, phrase string) string {
 	return strings.Replace(phrase, "$", value, 1)
 }
 
-func (s section) rest() string {
-	var parts []string
-	for _, key := range slices.Sorted(maps.Keys(s)) {
-		parts = append(parts, strings.ReplaceAll(key, "_", " ")+" "+s[key])
-	}
-	return strings.Join(parts, ", ")
+// rest words the remaining keys of a section in a list such as "node".
+func (s section) rest(name string) string {
+	return strings.Join(distinct(slices.Sorted(maps.Keys(s)), func(key string) string {
+		return settings.WordsOf(name + "[0]." + key).With(s[key])
+	}), ", ")
 }
 
 // links names the links of a section with their direction.
@@ -96,32 +97,37 @@ func (s section) links() string {
 		return "the links between " + from + " and " + to
 	case both:
 		return "the links from " + from + " to " + to + " and back"
-	case from == to && strings.HasPrefix(from, severalServers):
+	case from == to && strings.HasPrefix(from, "servers "):
 		return "the links among " + from
 	}
 	return "the links from " + from + " to " + to
 }
 
 func (s section) quality() string {
-	parts := []string{s.take("delay", "a one-way delay of $"), s.take("loss", "$ packet loss"),
-		s.take("duplicate", "$ packet duplication"), s.take("reorder", "$ packet reordering"), s.take("bandwidth", "$ bandwidth")}
-	return cmp.Or(list(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "and"), "the network's settings")
+	parts := distinct([]string{"delay", "loss", "duplicate", "reorder", "bandwidth"}, func(key string) string {
+		name := settings.WordsOf("network." + key).Name
+		if key == "delay" {
+			return s.take(key, "a "+name+" of $")
+		}
+		return s.take(key, "$ "+name)
+	})
+	return cmp.Or(prose.List(parts), "the network's settings")
 }
 
-func (s section) link() string { return join(", ", s.links()+" have "+s.quality(), s.rest()) }
+func (s section) link() string { return join(", ", s.links()+" have "+s.quality(), s.rest("link")) }
 
-func (s section) node() string { return join(" with ", s.take("id", "$"), s.rest()) }
+func (s section) node() string { return join(" with ", s.take("id", "$"), s.rest("node")) }
 
 func (s section) request() string {
 	return join(" ", s.take("at", "at $,"), s.take("write", "write $"), s.take("read", "$ read"), s.take("key", "(key $)"),
-		s.take("to", "sent to $"), s.rest())
+		s.take("to", "sent to $"), s.rest("request"))
 }
 
 // Exceptions describes the [[node]] sections for a caption, if all cells share them and they are few.
 func (s *Setup) Exceptions() string {
 	texts := lists.Distinct(s.cells, func(c *cell) string {
 		nodes := c.sections("node")
-		if len(nodes) == 1 && len(nodes[0]) == 2 && nodes[0]["election_timeout"] == times(settings.UsualTimeout(c.settings).String()) {
+		if len(nodes) == 1 && len(nodes[0]) == 2 && nodes[0]["election_timeout"] == settings.TimeInWords(settings.UsualTimeout(c.settings).String()) {
 			return "" // the caption already has the timeout of most servers
 		}
 		if len(nodes) > mostClauses {
@@ -149,7 +155,7 @@ func (c *cell) roundTrips() (text string, links int) {
 		if slices.Compare(ends, previous) <= 0 || slices.Min(ends) < 1 || slices.Max(ends) > len(regions) {
 			break
 		}
-		pair, trip := [2]string{regions[ends[0]-1], regions[ends[1]-1]}, duration((2 * settings.Mean(l.Delay)).String())
+		pair, trip := [2]string{regions[ends[0]-1], regions[ends[1]-1]}, number.Duration(2*settings.Mean(l.Delay))
 		if trips[pair] == "" {
 			pairs = append(pairs, pair)
 		}

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"raftzab/analysis/verdict"
-	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
@@ -86,7 +85,7 @@ func parseDistribution(text []byte) (position, error) {
 
 // positionsOf returns the positions of some values of a key, or nil if they are categories.
 func positionsOf(key string, values []string) (*valueType, []position) {
-	field, isKnown := fieldOf(key)
+	field, isKnown := settings.FieldOrProductsField(key)
 	for i, t := range valueTypes {
 		if isKnown && !slices.Contains(t.fields, field.Type) {
 			continue
@@ -116,16 +115,8 @@ func InOrder(key string, values []string) []string {
 	})
 }
 
-// fieldOf returns the field of the settings that a key sets. The section of a product has the keys of its protocol.
-func fieldOf(key string) (reflect.StructField, bool) {
-	if section, rest, _ := strings.Cut(key, "."); catalog.BuiltIn(section) && catalog.Of(section).Product != nil {
-		key = catalog.Of(section).Protocol + "." + rest
-	}
-	return settings.FieldOf(key)
-}
-
 func isShareKey(key string) bool {
-	field, _ := fieldOf(key)
+	field, _ := settings.FieldOrProductsField(key)
 	return field.Tag.Get("unit") == "probability"
 }
 
@@ -193,9 +184,7 @@ func (s *Source) axisOf(key string, placements []placement) axis {
 		}
 	}
 	a := axisOfKey(key, slices.Sorted(maps.Keys(values)))
-	if s.isMatchedKey(key) {
-		a.name = "Raft's " + a.name
-	}
+	a.name = s.withOwner(key, a.name)
 	if len(placements) > 0 {
 		a.name = withServers(a.name, key, settings.Of(placements[0].series.Cell))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/spelling"
 )
 
@@ -129,7 +130,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 // whyNoDimension explains why a key of the figure cannot have its value, and says what to write instead.
 func whyNoDimension(d results.Setting, varied []string, s verdict.Scope) string {
 	others := "use one of " + strings.Join(varied, ", ")
-	_, isSetting := fieldOf(d.Value)
+	_, isSetting := settings.FieldOrProductsField(d.Value)
 	m, err := verdict.CompileMeasure(d.Value, s)
 	isColumn, isNumber := err == nil && m.Fits(true) == nil, err == nil && m.Fits(false) == nil
 	switch {

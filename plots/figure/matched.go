@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/lists"
@@ -15,27 +16,19 @@ import (
 // With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
 // present Raft's range as the timeout of Zab.
 
-// ZabTimeout returns how long Zab's servers wait for a silent leader with the given settings, formatted for
-// readers. It returns "" if the settings do not say.
-func ZabTimeout(text json.RawMessage) string {
-	timeout := settings.ZabTimeout(&settings.Of(text).Zab)
-	if timeout == 0 {
-		return ""
-	}
-	return Plain(timeout.String())
-}
+const timeoutKey = "raft.election_timeout"
 
 // matchedLabel returns the label of a Zab cell that belongs to one value of Raft's timeout.
 func (s *Source) matchedLabel(value string, cell json.RawMessage) string {
 	if own := settings.ZabTimeout(&settings.Of(cell).Zab); own != 0 {
 		return fmt.Sprintf(s.Words().Timeout, s.Words().Duration(own.String()))
 	}
-	return fmt.Sprintf(s.Words().MatchedTo, s.valueName("raft.election_timeout", value))
+	return fmt.Sprintf(s.Words().MatchedTo, s.valueName(timeoutKey, value))
 }
 
 // isMatchedKey reports whether key is Raft's timeout, and a system with another protocol runs for each of its values.
 func (s *Source) isMatchedKey(key string) bool {
-	return key == "raft.election_timeout" && slices.ContainsFunc(s.scope.Cells, func(c verdict.Cell) bool {
+	return key == timeoutKey && slices.ContainsFunc(s.scope.Cells, func(c verdict.Cell) bool {
 		return dimensionValue(&c, key) != "" && !s.cellOf(c.System, c.Mode).Uses(key)
 	})
 }
@@ -43,15 +36,16 @@ func (s *Source) isMatchedKey(key string) bool {
 // MatchedNote returns the caption note about systems whose timeout follows from a sweep over the other protocol's. It returns ""
 // if the figure has no such system, or only one of its timeouts, which the caption then states.
 func MatchedNote(cells []Placed) string {
-	var titles, timeouts []string
+	var titles []string
+	var timeouts []time.Duration
 	for _, p := range cells {
 		if settings.Of(p.Cell.Settings).Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
 			continue
 		}
 		titles = lists.AppendNew(titles, p.Cell.Title())
-		timeouts = append(timeouts, ZabTimeout(p.Cell.Settings))
+		timeouts = lists.AppendNew(timeouts, settings.ZabTimeout(&settings.Of(p.Cell.Settings).Zab))
 	}
-	if len(slices.Compact(timeouts)) < 2 {
+	if len(timeouts) < 2 {
 		return followerNote(cells)
 	}
 	return "The timeout of " + prose.List(titles) + " is the mean of Raft's range"
@@ -64,7 +58,7 @@ func followerNote(cells []Placed) string {
 		return (x.Key == "zab.tick" || x.Key == "zab.sync_limit") && x.Value != ""
 	}
 	for _, p := range cells {
-		if p.Cell.Uses("raft.election_timeout") && slices.ContainsFunc(p.Cell.Swept, isZabs) {
+		if p.Cell.Uses(timeoutKey) && slices.ContainsFunc(p.Cell.Swept, isZabs) {
 			titles = lists.AppendNew(titles, p.Cell.Title())
 			timeouts = lists.AppendNew(timeouts, settings.Of(p.Cell.Settings).Raft.ElectionTimeout.String())
 		}

@@ -248,7 +248,7 @@ func (s *Source) buildPanels(f *Figure, l layout, group []int, missing *gaps) (N
 		if p.along != "" {
 			point.X, point.Along = axisOfKey(p.along, []string{p.x}).place(p.x), p.along+"="+p.x
 		}
-		if real := etcdTimeout(p.system, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
+		if real := etcdTimeout(p.system, p.series.Cell); real != "" && p.x != "" && strings.HasSuffix(l.x, ".election_timeout") {
 			point.X = xAxis.place(real)
 		}
 		at, ok := titles[p.panel]

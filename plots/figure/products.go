@@ -154,7 +154,7 @@ func EtcdNote(cells []Placed) string {
 	var all []string
 	subject := "The etcd server"
 	for _, p := range cells {
-		t := Plain(etcdTimeout(p.Cell.System, p.Cell.Settings))
+		t := settings.TimeInWords(etcdTimeout(p.Cell.System, p.Cell.Settings))
 		if t != "" && p.Cell.System == "etcd" {
 			subject = "With ticks, etcd/raft"
 		}

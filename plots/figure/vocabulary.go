@@ -12,6 +12,7 @@ import (
 	"raftzab/analysis/naming"
 	"raftzab/internal/catalog"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 )
 
 // A figure is computed once with labels for people, and once with keys for programs. Any word in the name of a panel,
@@ -21,13 +22,14 @@ import (
 var forPeople = &naming.Vocabulary{
 	Measure: shortLabel, ShortHeading: analysis.ShortHeading, Heading: analysis.Heading,
 	Column: func(name string) string { return results.ColumnOf(name).Label },
-	System: systemLabel, Setting: settingInWords, Value: valueInWords, Duration: Plain,
+	System: systemLabel, Setting: settingInWords, Value: valueInWords, Duration: settings.TimeInWords,
 	Simulated: "simulated", Live: "real", NoLeader: "no leader",
 	Throughput: "operations per second", Latency: "latency (ms)", Time: "time (ms)",
 	Other: "value", Fraction: "fraction", Count: "number", OfTrials: "trials (%)",
 	Visible: "fraction of reads that see the write",
 	Server:  "server %s", OfRaft: "Raft's %s", NotVaried: "%s not varied", MatchedTo: "matched to %s",
-	Timeout: "timeout %s", Each: "each %s", RelativeTo: "%s, relative to %s", PerSecond: "%s per second",
+	Timeout: settings.WordsOf(timeoutKey).With("%s"),
+	Each:    "each %s", RelativeTo: "%s, relative to %s", PerSecond: "%s per second",
 }
 
 func systemLabel(name string) string {

@@ -10,7 +10,6 @@ import (
 	"raftzab/internal/lists"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
-	"raftzab/plots/figure"
 )
 
 // This file words the values of faults. It reads the descriptions of fault.Fault, which is all that a timeline stores.
@@ -73,13 +72,13 @@ func valuesIn(description string) (values []string) {
 func propertyLabel(name, value string) string {
 	switch x := number.Parse(value); {
 	case name == "delay", name == "fsync":
-		return name + " " + figure.Plain(value)
+		return name + " " + settings.TimeInWords(value)
 	case name == "skew" && value == "0s", name != "loss" && x == 0:
 		return ""
 	case name == "skew" && value[0] == '-':
-		return "back " + figure.Plain(value[1:])
+		return "back " + settings.TimeInWords(value[1:])
 	case name == "skew":
-		return "forward " + figure.Plain(value)
+		return "forward " + settings.TimeInWords(value)
 	case name == "bandwidth":
 		return number.Setting(x/1e6) + " Mbit/s"
 	default:

@@ -11,9 +11,9 @@ import (
 	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
+	"raftzab/internal/settings"
 	"raftzab/internal/text/escape"
 	"raftzab/internal/text/terminal"
-	"raftzab/plots/describe"
 	"raftzab/plots/figure"
 )
 
@@ -70,7 +70,7 @@ func (d *dimension) findValues() {
 	d.shown = len(d.values)
 	brief := func(texts []string) (all []string) {
 		for _, text := range texts {
-			all = append(all, describe.Time(text))
+			all = append(all, settings.TimeInWords(text))
 		}
 		return all
 	}

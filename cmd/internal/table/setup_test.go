@@ -10,22 +10,25 @@ import (
 
 func TestTheHeadingStatesTheConditions(t *testing.T) {
 	for _, c := range []struct{ systems, keys, want, unwanted string }{
-		{raftAndZab, crash, "3 servers, 4-6 ms apart; timeout 1-2 s (Zab 1.5 s); Raft without PreVote or CheckQuorum",
+		{raftAndZab, crash, "3 servers, 4-6 ms apart; the leader crashes; timeout 1-2 s (Raft) and 1.5 s (Zab)",
 			"heartbeat"},
 		{"'etcd-server'", crash, "timeout 1-2 s; etcd model with PreVote and CheckQuorum", "heartbeat"},
-		{raftAndZab, crash + "raft.heartbeats = 2", "heartbeat: Raft 500 ms", "Zab 150"},
+		{raftAndZab, crash + "raft.heartbeats = 2", "heartbeat every 500 ms (Raft)", "Zab 150"},
 		{raftAndZab, "", "first election, then observed for 30 s", "operations/s"},
-		{raftAndZab, crash + "sweep = {'network.delay' = ['1ms', '2ms']}", "3 servers; timeout", "apart"},
+		{raftAndZab, crash + "sweep = {'network.delay' = ['1ms', '2ms']}", "3 servers; the leader", "apart"},
 		{"'raft'", crash + "sweep = {'raft.prevote' = [false, true]}", "Raft without CheckQuorum", "PreVote"},
-		{raftAndZab, crash + "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s']}", "timeout varies", "timeout 1"},
+		{raftAndZab, crash + "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s']}",
+			"timeout 1-2, 2-4 or 3-6 s (Raft) and 1.5, 3 or 4.5 s (Zab)", "heartbeat"},
+		{"'raft'", crash + "node = [{id = [1]}]; sweep = {'node[0].election_timeout' = ['1s-1.1s', '1s-1.5s']}",
+			"timeout 1-2 s except on server 1", "heartbeat"},
 		{"'raft'", "fault = [{kind = 'isolate', target = 'leader'}]", "so a leader without a majority stays", "Zab"},
 		{"'raft'", "fault = [{kind = 'rolling-restart'}]", "without PreVote, CheckQuorum or handover", "majority"},
 		{"'raft'", "fault = [{kind = 'isolate', target = 'follower'}]", "without PreVote or CheckQuorum", "majority"},
-		{raftAndZab, crash + "link = [{from = [1], to = [2], delay = '30ms'}]", "first leader drawn in each trial", "majority"},
-		{raftAndZab, "observe = '100ms'; workload.clients = 2", "writes only; equal CPU costs", "operations/s"},
+		{raftAndZab, crash + "link = [{from = [1], to = [2], delay = '30ms'}]", "initial leader drawn in each trial", "majority"},
+		{raftAndZab, "observe = '100ms'; workload.clients = 2", "equal CPU costs", "operations/s"},
 		{"'zab'", "observe = '100ms'; workload.clients = 2", "closed loop", "CPU"},
-		{"'zab'", crash + "workload.rate = 10", "writers at the leader, deadline 1 s", "CPU"},
-		{"'zab'", "observe = '100ms'; workload = {reads = 0.9}", "10 clients 0.2 ms away, 1,000 operations/s, 90% reads", "PreVote"},
+		{"'zab'", crash + "workload.rate = 10", "writers at the leader", "CPU"},
+		{"'zab'", "observe = '100ms'; workload = {reads = 0.9}", "10 clients 0.2 ms away, 1,000 operations/s, 90% local reads", "PreVote"},
 	} {
 		text := printCells("", simulate(t, 1, 1, c.systems, c.keys)...)
 		heading, _, _ := strings.Cut(text, "simulated")
@@ -35,14 +38,14 @@ func TestTheHeadingStatesTheConditions(t *testing.T) {
 	}
 }
 
-func TestALongHeadingEndsAfterTwoLines(t *testing.T) {
+func TestALongHeadingTakesMoreLines(t *testing.T) {
 	cells := simulate(t, 1, 1, "'raft', 'zab', 'etcd', 'etcd-server', 'zookeeper'",
 		"etcd.prevote = true; workload.rate = 10; "+crash)
 	lines := newSummary(newEstimator(measurementOf("", cells...)), Options{}).setupLines()
-	if len(lines) != 2 || terminal.Widest(lines) > terminal.Width {
-		t.Errorf("want two lines of at most %d columns, got %q", terminal.Width, lines)
+	if terminal.Widest(lines) > terminal.Width {
+		t.Errorf("want lines of at most %d columns, got %q", terminal.Width, lines)
 	}
-	wantText(t, strings.Join(lines, " "), "1.5 s", "10 s", "1-2 s", "more in raftzab check")
+	wantText(t, strings.Join(lines, " "), "1.5 s", "10 s", "1-2 s", "10 operations/s", "request timeout 1 s")
 }
 
 func TestUnequalTimeoutsGetARowAndARemedy(t *testing.T) {

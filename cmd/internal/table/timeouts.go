@@ -1,11 +1,9 @@
 package table
 
 import (
-	"time"
-
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/settings"
-	"raftzab/internal/text/number"
+	"raftzab/plots/describe"
 )
 
 // No timeout is neutral, so compared systems whose timeouts differ show them beside their results.
@@ -18,9 +16,9 @@ func (s *summary) addTimeouts() {
 		return
 	}
 	q := &quantity{measure: measure{expression: "timeout", heading: "timeout"}, readings: make([]reading, len(s.Cells))}
-	for i := range s.Cells {
-		if least, most := s.timeoutOf(i); most > 0 {
-			q.readings[i].words = number.Span(number.Duration(least), number.Duration(most))
+	for i, c := range s.Cells {
+		if x := &c.Spec.Settings; s.meanTimeout(i) > 0 {
+			q.readings[i].words = describe.Timeout(x, c.System, declared.FactsOf(c.System, x.Declared).Protocol)
 		}
 	}
 	s.quantities = append(s.quantities, q)
@@ -29,13 +27,9 @@ func (s *summary) addTimeouts() {
 // timeoutsDiffer compares the means, and allows for products that round them.
 func (s *summary) timeoutsDiffer() bool {
 	const rounding = 1.05
-	mean := func(cell int) float64 {
-		least, most := s.timeoutOf(cell)
-		return float64(least+most) / 2
-	}
 	for _, g := range s.grids {
 		for cell, base := range g.comparisons() {
-			a, b := mean(cell), mean(base)
+			a, b := s.meanTimeout(cell), s.meanTimeout(base)
 			if s.Cells[cell].System != s.Cells[base].System && min(a, b) > 0 && max(a, b) > rounding*min(a, b) {
 				return true
 			}
@@ -44,15 +38,15 @@ func (s *summary) timeoutsDiffer() bool {
 	return false
 }
 
-// timeoutOf returns the timeout of most servers of a cell. It is 0 for a script, and for a program that has its own.
-func (s *summary) timeoutOf(cell int) (least, most time.Duration) {
+// meanTimeout is that of most servers of a cell. It is 0 for a script, and for a program that has its own.
+func (s *summary) meanTimeout(cell int) float64 {
 	x := &s.Cells[cell].Spec.Settings
-	switch protocol := declared.FactsOf(s.Cells[cell].System, x.Declared).Protocol; {
+	switch {
 	case x.Declared != nil && x.Declared.HasOwnTimeouts():
-		return 0, 0
-	case protocol == "zab":
-		return settings.Timeout(x, protocol)
+		return 0
+	case declared.FactsOf(s.Cells[cell].System, x.Declared).Protocol == "zab":
+		return float64(settings.ZabTimeout(&x.Zab))
 	}
 	usual := settings.UsualTimeout(x)
-	return time.Duration(usual.Min), time.Duration(usual.Max)
+	return float64(usual.Min+usual.Max) / 2
 }
