@@ -15,7 +15,7 @@ import (
 )
 
 func zookeeperModelNotes(s *settings.Settings) []string {
-	notes := []string{catalog.ModelNote("zookeeper") + settings.CoresNote("zookeeper", s),
+	notes := []string{catalog.ModelNote("zookeeper") + settings.CoresNote("zookeeper", "server", s),
 		"the model adds ZooKeeper's overhead only to leader changes: JVM startup takes no time, and reads and writes cost " +
 			"the same as in our Zab"}
 	if settings.SharesCores(&s.Zab) {

@@ -54,7 +54,7 @@ results/NAME/figures without modifying them.`,
 			incomplete := 0
 			for _, dir := range dirs {
 				printStoredViolations(cmd.ErrOrStderr(), dir)
-				r := marks.Request{Dir: dir, Warn: func(warnings []string) {
+				r := marks.Request{Dir: dir, IsUnchecked: true, Warn: func(warnings []string) {
 					for _, what := range warnings {
 						fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", dir, what)
 					}

@@ -34,7 +34,8 @@ func methodOf(main []*scenario, total int) string {
 		results.LeastForInterval)
 	b.WriteString("Quantiles have intervals from order statistics, proportions have modified Wilson intervals, " +
 		"and means have Student's intervals with a correction for skewness. " +
-		"Differences and ratios combine these intervals by the method of variance estimates recovery. " +
+		"Differences and ratios combine these intervals by our own variant of the method of variance estimates recovery (MOVER), " +
+		"which adds a term for the error that paired trials have in common. " +
 		"Trials that share a cluster start are treated as one correlated group. ")
 	b.WriteString("A trial that reaches the time limit is \\emph{censored}: only a lower bound of its time is known. " +
 		"A statistic that such trials can change is given by its bounds. Each caption states the number of trials.\n\n")

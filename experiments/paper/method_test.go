@@ -114,3 +114,9 @@ func TestEveryKeyOfEveryKindOfFaultIsDescribed(t *testing.T) {
 		t.Errorf("%d kinds of fault have only %d descriptions", fault.AllKinds, len(seen))
 	}
 }
+
+func TestTheMethodSectionSaysThatMOVERIsModified(t *testing.T) {
+	if text := methodOf(nil, 0); !strings.Contains(text, "variant of the method of variance estimates recovery") {
+		t.Errorf("the method section does not call the intervals of differences a variant:\n%s", text)
+	}
+}

@@ -53,6 +53,7 @@ type Remarks struct {
 	FaultSpans   bool     // rate: the time of some fault is shaded
 	Unanimous    bool     // some values are the same in all trials, and their interval is not drawn
 	Undecided    string   // heat map: the neutral value, if some values are in parentheses
+	OnlyColors   bool     // heat map: its cells are too narrow for their values and signs
 	Crosses      bool     // bar, box: some cells have no value
 	OpenEnds     bool     // some whiskers are dotted
 	OpenShares   bool     // cdf: unfinished trials turn a curve into an area

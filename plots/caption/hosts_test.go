@@ -57,3 +57,16 @@ func TestTheWarningNamesTheHostThatDisturbedATrial(t *testing.T) {
 		t.Errorf("the warning is %q, want %q", got, want)
 	}
 }
+
+// Each part of a footer is a line of its own, so it must be true without the one before.
+func TestTheMachinesOfAModelAreNotThoseOfRealServers(t *testing.T) {
+	live := results.Cell{Mode: "live", System: "zookeeper", Settings: []byte(`{}`)}
+	for shares, want := range map[string]string{"false": "; each simulated server has", "true": "; all simulated servers share"} {
+		model := results.Cell{Mode: "sim", System: "zookeeper", Settings: []byte(`{"Zab": {"SharedCores": ` + shares + `}}`)}
+		c := draftOf("mean(elect_ms)", live, model)
+		c.addOrigin()
+		if footer := c.footer(); !strings.Contains(footer, want) || !strings.Contains(c.String(), want) {
+			t.Errorf("the footer is %q and the caption %q, want %q in both", footer, c.String(), want)
+		}
+	}
+}

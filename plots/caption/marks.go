@@ -115,10 +115,13 @@ func (c *draft) addHeatmap(t *tally) {
 	if t.failed+t.censored > 0 {
 		arrows = "Failed: the value falls on a failed request"
 	}
-	c.addStatistics(t, wording{statistics: t.plain(), arrows: arrows})
-	if c.Remarks.Undecided != "" {
-		c.addf("Values in parentheses: the trials show no clear difference from %s", c.Remarks.Undecided)
+	undecided := "Values in parentheses: the trials show no clear difference from "
+	if c.Remarks.OnlyColors {
+		arrows, undecided = "", "For some cells, the trials show no clear difference from "
 	}
+	c.addStatistics(t, wording{statistics: t.plain(), arrows: arrows})
+	c.addIf(c.Remarks.OnlyColors, "Only colours are drawn; the CSV file has the values")
+	c.addIf(c.Remarks.Undecided != "", undecided+c.Remarks.Undecided)
 	var facts labels
 	for _, panel := range c.Panels {
 		for fact := range strings.SplitSeq(panel.Unranked, ". ") {

@@ -50,7 +50,7 @@ func (c *draft) coresNote(system string) string {
 			models = append(models, settings.Of(cell.Settings))
 		}
 	}
-	return settings.CoresNote(system, models...)
+	return settings.CoresNote(system, "simulated server", models...)
 }
 
 // footer returns the basis and the origin in short. The style can remove the footer, but not its notes on violations and signs.
@@ -59,13 +59,17 @@ func (c *draft) footer() string {
 	if c.hasWarning(warning.Violated) {
 		parts = append(parts, "safety was violated: see the caption")
 	}
+	disturbed, notRecovered := DisturbedSign+": ", number.NotRecoveredSign+": "
+	if c.Remarks.OnlyColors { // no sign is drawn
+		disturbed, notRecovered = "", "some trials had "
+	}
 	if c.hasWarning(warning.Disturbed) && c.hosts() != nil {
-		parts = append(parts, DisturbedSign+": the hosts or their network disturbed trials")
+		parts = append(parts, disturbed+"the hosts or their network disturbed trials")
 	} else if c.hasWarning(warning.Disturbed) {
-		parts = append(parts, DisturbedSign+": other work on the machine disturbed trials")
+		parts = append(parts, disturbed+"other work on the machine disturbed trials")
 	}
 	if tallyOf(c.Figure, c.Panels).notRecovered {
-		parts = append(parts, number.NotRecoveredSign+": not recovered when the observation ended")
+		parts = append(parts, notRecovered+"not recovered when the observation ended")
 	}
 	if c.Figure.Footer == nil || *c.Figure.Footer {
 		if basis := c.basis(); basis != "" {

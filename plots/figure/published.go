@@ -80,16 +80,22 @@ func Undrawn(file string, figures []Published) string {
 			}
 		}
 	}
+	var undrawn []measured.Point
 	for _, p := range figures {
-		if i := slices.IndexFunc(p.Points, func(v measured.Point) bool { return !drawn[v.Line] }); i >= 0 {
-			v := p.Points[i]
-			kind, name, names := "series", v.Series, series
-			if slices.Contains(series, v.Series) {
-				kind, name, names = "row", v.Row, rows
-			}
-			return fmt.Sprintf("%s, line %d: no figure has the %s %.60q, so its values are not drawn; use one of %q",
-				file, v.Line, kind, name, slices.Compact(slices.Sorted(slices.Values(names))))
-		}
+		undrawn = append(undrawn, slices.DeleteFunc(slices.Clone(p.Points), func(v measured.Point) bool { return drawn[v.Line] })...)
 	}
-	return ""
+	if len(undrawn) == 0 {
+		return ""
+	}
+	v := undrawn[0]
+	kind, name, names := "series", v.Series, series
+	if slices.Contains(series, v.Series) {
+		kind, name, names = "row", v.Row, rows
+	}
+	text := fmt.Sprintf("%s, line %d: no figure has the %s %.60q, so its values are not drawn; use one of %q",
+		file, v.Line, kind, name, slices.Compact(slices.Sorted(slices.Values(names))))
+	if lines := lists.Distinct(undrawn, func(v measured.Point) int { return v.Line }); len(lines) > 1 {
+		text += fmt.Sprintf(". In all, %d lines are not drawn; the next is line %d", len(lines), lines[1])
+	}
+	return text
 }

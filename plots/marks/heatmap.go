@@ -232,6 +232,7 @@ func (p *chart) drawHeatmap() drawing {
 	}
 	showsValues := labelWidth+cellsWidth+axisRoom <= g.tileWidth()
 	if !showsValues {
+		p.remarks.OnlyColors = true
 		p.warnf("its cells are too narrow for their values, which only the CSV file has; use a larger width, or exchange x and by")
 	}
 	labels := p.columnLabels(g.tileWidth() - labelWidth - axisRoom)

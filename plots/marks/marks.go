@@ -44,6 +44,9 @@ type Request struct {
 
 	// Reword is optional. It gives the results the wording that the caller is about to store. The figures then stay outdated
 	// until the caller has done so, and has called MarkCurrent.
+	// IsUnchecked says that the user has not just seen the check of the scenario, so Warn needs its warnings on published values.
+	IsUnchecked bool
+
 	Reword func(*results.Data) error
 
 	Note    func(text string)            // optional receiver of the notes on open ends of intervals
@@ -114,6 +117,9 @@ func Render(r Request) (write func() (written []string, err error), err error) {
 	if r.Warn != nil {
 		r.Warn(r.newWarnings())
 		r.Warn(fontWarnings(files))
+	}
+	if r.Warn != nil && r.IsUnchecked {
+		r.Warn(r.undrawnValues(source, figures))
 	}
 	if r.Note != nil {
 		for _, text := range r.needs.Sentences() {

@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/lists"
 	tables "raftzab/internal/measured"
 	"raftzab/plots/figure"
 )
@@ -95,4 +96,22 @@ func (p *chart) placeOf(v tables.Point, s *figure.Series) float64 {
 		return s.Points[i].X
 	}
 	return math.NaN()
+}
+
+// undrawnValues returns a warning for each file of published values that has lines for which no figure has a place.
+func (r *Request) undrawnValues(source *figure.Source, figures []figure.Figure) (warnings []string) {
+	files, byFile := lists.GroupBy(figures, func(f figure.Figure) string { return f.Published })
+	for _, file := range files {
+		var all []figure.Published
+		for _, f := range byFile[file] {
+			if text, isCopy, err := r.readPublished(&f); err == nil { // drawing reports the errors
+				values, _ := source.ReadPublished(&f, text, isCopy)
+				all = append(all, values)
+			}
+		}
+		if text := figure.Undrawn(file, all); text != "" {
+			warnings = append(warnings, text)
+		}
+	}
+	return warnings
 }

@@ -205,7 +205,7 @@ func modelNotes(cells []runner.Cell) (texts []string) {
 			}
 		}
 		if models != nil {
-			texts = append(texts, catalog.ModelNote(s.Name)+settings.CoresNote(s.Name, models...))
+			texts = append(texts, catalog.ModelNote(s.Name)+settings.CoresNote(s.Name, "simulated server", models...))
 		}
 	}
 	return texts
