@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"raftzab/analysis/outline"
+	"raftzab/internal/text/spelling"
+	"raftzab/internal/text/tomltree"
 )
 
 var (
@@ -27,12 +29,12 @@ func (x *expansion) checkClaims() {
 			x.f.r.add(at, "%q is listed twice; remove one", name)
 		case outline.ClaimOf(name) != nil:
 		case reservedClaim.MatchString(name):
-			nearest := nearestName(strings.ToUpper(name), outline.ClaimIDs())
+			nearest := spelling.Nearest(strings.ToUpper(name), outline.ClaimIDs())
 			x.f.r.add(at, `%q is not a built-in claim; the closest match is %s. R, D or E plus a number is reserved; `+
 				`give your own claim a name such as "H1"`, name, nearest)
 		case !ownClaim.MatchString(name):
 			x.f.r.add(at, `%q is not a valid name for a claim; use up to 24 letters, digits and hyphens, `+
-				`for example "H1", and put the sentence into says`, truncate(name, 60))
+				`for example "H1", and put the sentence into says`, tomltree.Truncate(name, 60))
 		}
 	}
 }

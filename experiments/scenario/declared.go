@@ -44,7 +44,7 @@ func (x *expansion) readPrograms(d *decoder) {
 		}
 		if !x.f.detached {
 			if err := p.SetFolder(filepath.Dir(x.f.path)); err != nil {
-				x.f.r.add(origin{file: x.f.path}, "its directory is unknown (%v); run it from another directory", err)
+				x.f.r.add(origin{File: x.f.path}, "its directory is unknown (%v); run it from another directory", err)
 			}
 		}
 		x.declared[p.Name], x.programs[p.Name] = run.Declare(p), p
@@ -63,8 +63,8 @@ func (x *expansion) checkProgram(p *declared.Program, path string) (valid bool) 
 	}
 	for _, problem := range p.Check() {
 		at := x.originOf(path+"."+problem.Key, -1)
-		if at.file == x.f.path && at.line > 0 {
-			at.line += x.f.linesToTemplate(at.line, problem.Line)
+		if at.File == x.f.path && at.Line > 0 {
+			at.Line += x.f.linesToTemplate(at.Line, problem.Line)
 		}
 		if problem.Warning {
 			x.f.r.warn(at, problem.Text)

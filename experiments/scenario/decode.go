@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/tomltree"
 	"raftzab/protocols"
 )
 
@@ -36,7 +37,7 @@ type decoder struct {
 const maxDuration = 24 * time.Hour
 
 func (d *decoder) fail(n *node, path, format string, args ...any) {
-	d.r.add(n.at, format, args...)
+	d.r.add(n.At, format, args...)
 	d.invalid = append(d.invalid, path)
 }
 
@@ -53,14 +54,14 @@ func (d *decoder) isValid(path string) bool {
 // decodeSection decodes a table into a struct. The argument section equals the argument path, but has no list
 // indexes.
 func (d *decoder) decodeSection(n *node, v reflect.Value, section, path string) {
-	t, ok := n.value.(*table)
+	t, ok := n.Value.(*table)
 	if !ok {
-		d.fail(n, path, "%s is not a section; use [%s] and its keys below it", n.describe(), path)
+		d.fail(n, path, "%s is not a section; use [%s] and its keys below it", n.Describe(), path)
 		return
 	}
-	for _, name := range t.names {
+	for _, name := range t.Names {
 		if _, ok := lookup(v.Type(), name); !ok {
-			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggestKey(section, path, name))
+			d.fail(t.Nodes[name], join(path, name), "unknown key; %s", suggestKey(section, path, name))
 		}
 	}
 	for _, f := range fieldsOf(v.Type()) {
@@ -68,20 +69,20 @@ func (d *decoder) decodeSection(n *node, v reflect.Value, section, path string) 
 		if f.index == nil { // a product's section is only checked here; node.merge applies it
 			target = reflect.New(f.typ).Elem()
 		}
-		if child := t.get(f.name); child != nil {
+		if child := t.Get(f.name); child != nil {
 			d.decodeValue(child, target, f, join(section, f.name), here)
 			continue
 		}
 		switch {
 		case f.required && (isFileLevel(v.Type()) || !d.partial):
-			d.fail(&node{at: origin{n.at.file, n.at.line, here}}, here, "is missing; use %s", exampleOf(f))
+			d.fail(&node{At: n.At.WithKey(here)}, here, "is missing; use %s", exampleOf(f))
 		case d.partial:
 		case f.defaultText != "":
 			if err := setDefault(f, target); err != nil {
 				panic(fmt.Sprintf("scenario: default of %s: %v", here, err))
 			}
 		case isSection(f.typ):
-			d.decodeSection(&node{at: origin{n.at.file, n.at.line, here}, value: newTable()}, target, join(section, f.name), here)
+			d.decodeSection(&node{At: n.At.WithKey(here), Value: tomltree.NewTable()}, target, join(section, f.name), here)
 		}
 	}
 }
@@ -100,28 +101,28 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 	case v.Kind() == reflect.Struct:
 		d.decodeSection(n, v, section, path)
 	case v.Kind() == reflect.Slice:
-		list, ok := n.value.([]*node)
-		if _, isText := n.value.(string); isText && section == "figure.by" || acceptsOneNumber(v.Type()) && isNumber(n) {
+		list, ok := n.Value.([]*node)
+		if _, isText := n.Value.(string); isText && section == "figure.by" || acceptsOneNumber(v.Type()) && isNumber(n) {
 			list, ok = []*node{n}, true
 		}
 		if !ok && isList(v.Type()) {
-			d.fail(n, path, "%s is not a list of sections; use [[%s]] and its keys below it", n.describe(), path)
+			d.fail(n, path, "%s is not a list of sections; use [[%s]] and its keys below it", n.Describe(), path)
 			return
 		}
-		if _, isTable := n.value.(*table); isTable && section == "figure.names" {
+		if _, isTable := n.Value.(*table); isTable && section == "figure.names" {
 			d.fail(n, path, "lists server names; to relabel series, use rename instead of names")
 			return
 		}
-		if f.name == "groups" && n.value == "all" {
+		if f.name == "groups" && n.Value == "all" {
 			d.fail(n, path, `"all" is a sweep; use "fault[0].groups" = "all" in [sweep], with this fault's index`)
 			return
 		}
-		if strings.HasPrefix(section, "link.") && n.value == "all" {
+		if strings.HasPrefix(section, "link.") && n.Value == "all" {
 			d.fail(n, path, `[[link]] needs a list of servers; [network] sets all links, and a fault of kind "link" changes them`)
 			return
 		}
 		if !ok {
-			d.fail(n, path, "%s is not a list; %s", n.describe(), suggestFix(n, v, f))
+			d.fail(n, path, "%s is not a list; %s", n.Describe(), suggestFix(n, v, f))
 			return
 		}
 		v.Set(reflect.MakeSlice(v.Type(), len(list), len(list)))
@@ -139,52 +140,54 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 
 // decodeNumberOrName decodes a whole number from 0, or one of the names of f.
 func (d *decoder) decodeNumberOrName(n *node, v reflect.Value, f field, path string) {
-	i, isWhole := n.value.(int64)
-	name, _ := n.value.(string)
+	i, isWhole := n.Value.(int64)
+	name, _ := n.Value.(string)
 	if isWhole && i >= 0 || slices.Contains(f.oneof, name) {
-		v.Set(reflect.ValueOf(n.value))
+		v.Set(reflect.ValueOf(n.Value))
 		return
 	}
-	d.fail(n, path, `%s is not a valid value; use "%s", or a whole number from 0 without quotes`, n.describe(), strings.Join(f.oneof, `" or "`))
+	d.fail(n, path, `%s is not a valid value; use "%s", or a whole number from 0 without quotes`, n.Describe(),
+		strings.Join(f.oneof, `" or "`))
 }
 
 // decodeMap decodes a table of texts whose names the user chooses.
 func (d *decoder) decodeMap(n *node, v reflect.Value, f field, path string) {
-	t, ok := n.value.(*table)
+	t, ok := n.Value.(*table)
 	if !ok {
-		d.fail(n, path, "%s is not a table; try %s", n.describe(), exampleOf(f))
+		d.fail(n, path, "%s is not a table; try %s", n.Describe(), exampleOf(f))
 		return
 	}
 	v.Set(reflect.MakeMap(v.Type()))
-	for _, name := range t.names {
-		if inner, dotted := t.nodes[name].value.(*table); dotted && len(inner.names) > 0 {
-			d.fail(t.nodes[name], path, "is a table, not a string; a name with a dot needs quotes, as in %q", name+"."+inner.names[0])
+	for _, name := range t.Names {
+		if inner, dotted := t.Nodes[name].Value.(*table); dotted && len(inner.Names) > 0 {
+			d.fail(t.Nodes[name], path, "is a table, not a string; a name with a dot needs quotes, as in %q", name+"."+inner.Names[0])
 			continue
 		}
 		text := reflect.New(v.Type().Elem()).Elem()
-		d.decodeScalar(t.nodes[name], text, field{name: strconv.Quote(name), typ: text.Type(), example: f.example[strings.Index(f.example, `"`) : len(f.example)-2]}, path)
+		d.decodeScalar(t.Nodes[name], text, field{name: strconv.Quote(name), typ: text.Type(),
+			example: f.example[strings.Index(f.example, `"`) : len(f.example)-2]}, path)
 		v.SetMapIndex(reflect.ValueOf(name), text)
 	}
 }
 
 // decodeText decodes a quoted value into a type that implements encoding.TextUnmarshaler.
 func (d *decoder) decodeText(n *node, v reflect.Value, f field, path string) {
-	s, ok := n.value.(string)
+	s, ok := n.Value.(string)
 	if !ok {
 		if isNumber(n) && (v.Type() == reflect.TypeFor[settings.Duration]() || v.Type() == reflect.TypeFor[random.Distribution]()) {
-			d.fail(n, path, "%s has no unit; use \"%ss\" or \"%sms\"", n.text(), n.text(), n.text())
+			d.fail(n, path, "%s has no unit; use \"%ss\" or \"%sms\"", n.Text(), n.Text(), n.Text())
 			return
 		}
 		if isNumber(n) && v.Type() == reflect.TypeFor[settings.Range]() {
-			d.fail(n, path, "%v", new(settings.Range).UnmarshalText([]byte(n.text())))
+			d.fail(n, path, "%v", new(settings.Range).UnmarshalText([]byte(n.Text())))
 			return
 		}
-		d.fail(n, path, "%s has the wrong type; %s", n.describe(), suggestFix(n, v, f))
+		d.fail(n, path, "%s has the wrong type; %s", n.Describe(), suggestFix(n, v, f))
 		return
 	}
 	if v.Type() == reflect.TypeFor[random.Distribution]() {
 		if x, is, err := d.decodeSamples(s, f, path); err != nil {
-			d.r.record(&d.r.errors, n.at, truncate(err.Error(), 2000)) // the text can list many metrics
+			d.r.record(&d.r.errors, n.At, tomltree.Truncate(err.Error(), 2000)) // the text can list many metrics
 			d.invalid = append(d.invalid, path)
 			return
 		} else if is {
@@ -204,7 +207,7 @@ func (d *decoder) decodeText(n *node, v reflect.Value, f field, path string) {
 		d.fail(n, path, "%s", text)
 		return
 	}
-	n.value = spelling
+	n.Value = spelling
 	low, high := durationBounds(v.Interface())
 	if high > maxDuration {
 		d.fail(n, path, "%q is longer than a day; use a shorter time", s)
@@ -245,10 +248,10 @@ func validValues(t reflect.Type) (names []string) {
 func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 	switch v.Kind() {
 	case reflect.String:
-		s, ok := n.value.(string)
+		s, ok := n.Value.(string)
 		switch {
 		case !ok:
-			d.fail(n, path, "%s is not a string; %s", n.describe(), suggestFix(n, v, f))
+			d.fail(n, path, "%s is not a string; %s", n.Describe(), suggestFix(n, v, f))
 		case slices.Contains(f.oneof, s), slices.Contains(f.unlisted, s):
 			v.SetString(s)
 		case f.oneof != nil:
@@ -260,23 +263,23 @@ func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 			v.SetString(s)
 		}
 	case reflect.Bool:
-		b, ok := n.value.(bool)
+		b, ok := n.Value.(bool)
 		if !ok && intendedValue(n, v.Type()) != "" {
-			d.fail(n, path, "%s is text; %s", n.describe(), suggestFix(n, v, f))
+			d.fail(n, path, "%s is text; %s", n.Describe(), suggestFix(n, v, f))
 		} else if !ok {
-			d.fail(n, path, "%s is neither true nor false; use true or false", n.describe())
+			d.fail(n, path, "%s is neither true nor false; use true or false", n.Describe())
 		}
 		v.SetBool(b)
 	case reflect.Float64:
-		x, ok := n.value.(float64)
-		if i, whole := n.value.(int64); whole {
+		x, ok := n.Value.(float64)
+		if i, whole := n.Value.(int64); whole {
 			x, ok = float64(i), true
 		}
 		switch {
 		case !ok || math.IsNaN(x):
-			d.fail(n, path, "%s is %snot a number; %s", n.describe(), textPrefix(n), suggestFix(n, v, f))
+			d.fail(n, path, "%s is %snot a number; %s", n.Describe(), textPrefix(n), suggestFix(n, v, f))
 		case f.unit == "probability" && (x < 0 || x > 1):
-			d.fail(n, path, "%s is not a probability; use a number from 0 to 1, for example 0.05", n.text())
+			d.fail(n, path, "%s is not a probability; use a number from 0 to 1, for example 0.05", n.Text())
 		default:
 			v.SetFloat(x)
 		}
@@ -290,20 +293,20 @@ func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 // textPrefix returns "text, " if n is a string, and "" otherwise. Error messages use the prefix to point out
 // that a number is in quotes.
 func textPrefix(n *node) string {
-	if _, ok := n.value.(string); ok {
+	if _, ok := n.Value.(string); ok {
 		return "text, "
 	}
 	return ""
 }
 
 func (d *decoder) decodeInteger(n *node, v reflect.Value, f field, path string) {
-	i, ok := n.value.(int64)
+	i, ok := n.Value.(int64)
 	if !ok {
-		if x, decimal := n.value.(float64); decimal && x == math.Trunc(x) && !math.IsInf(x, 0) {
-			d.fail(n, path, "%s has a decimal point, but must be a whole number; %s", n.describe(), suggestFix(n, v, f))
+		if x, decimal := n.Value.(float64); decimal && x == math.Trunc(x) && !math.IsInf(x, 0) {
+			d.fail(n, path, "%s has a decimal point, but must be a whole number; %s", n.Describe(), suggestFix(n, v, f))
 			return
 		}
-		d.fail(n, path, "%s is %snot a whole number; %s", n.describe(), textPrefix(n), suggestFix(n, v, f))
+		d.fail(n, path, "%s is %snot a whole number; %s", n.Describe(), textPrefix(n), suggestFix(n, v, f))
 		return
 	}
 	if v.Type() == reflect.TypeFor[protocols.NodeID]() {

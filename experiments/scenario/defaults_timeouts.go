@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/tomltree"
 )
 
 // Each system has its own timeouts, which are in the catalog. The key raft.election_timeout asks for one timeout in all
@@ -27,9 +28,9 @@ type overridden struct {
 
 // override sets a timeout, unless the section of the cell's product does.
 func override[T comparable](dr *draft, key string, field *T, value T) {
-	steps, _ := parsePath(key)
-	n, isWritten := dr.tree.find(steps)
-	if isWritten && n.product {
+	steps, _ := tomltree.ParsePath(key)
+	n, isWritten := dr.tree.Find(steps)
+	if isWritten && n.Product {
 		return
 	}
 	if isWritten && *field != value {

@@ -26,7 +26,7 @@ type draft struct {
 
 func newDraft(tree *node, s *run.System, program *declared.Program, w run.World) *draft {
 	if s.Product != "" {
-		tree.merge(s.Protocol, tree.value.(*table).get(s.Product))
+		applyProduct(tree, s.Protocol, tree.Value.(*table).Get(s.Product))
 	}
 	dr := &draft{tree: tree, system: s, facts: declared.FactsOf(s.Name, program), world: w}
 	dr.Declared = program

@@ -13,6 +13,8 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/results"
+	"raftzab/internal/text/spelling"
+	"raftzab/internal/text/tomltree"
 )
 
 // maxCells is the maximum number of cells that one [[run]] may expand to.
@@ -61,27 +63,27 @@ type sweepSpec struct {
 func (f *source) expand(sets []assignment, o Options) {
 	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
 	x.isBuiltIn = sync.OnceValue(func() bool { return len(o.Set) == 0 && outline.IsBuiltIn(f.name, string(f.text)) })
-	root := f.root.value.(*table)
-	if len(root.names) == 0 {
-		f.r.add(f.root.at, `is empty; try fault = [{ kind = "crash", target = "leader" }]`)
+	root := f.root.Value.(*table)
+	if len(root.Names) == 0 {
+		f.r.add(f.root.At, `is empty; try fault = [{ kind = "crash", target = "leader" }]`)
 	}
-	if root.get("run") == nil {
-		at := origin{f.path, f.root.at.line, "run"}
-		root.set("run", &node{at: at, value: []*node{{at: at, value: newTable()}}})
+	if root.Get("run") == nil {
+		at := f.root.At.WithKey("run")
+		root.Set("run", &node{At: at, Value: []*node{{At: at, Value: tomltree.NewTable()}}})
 	}
-	x.base = &node{at: f.root.at, value: newTable()}
+	x.base = &node{At: f.root.At, Value: tomltree.NewTable()}
 	for i, s := range sets {
-		if slices.ContainsFunc(sets[:i], func(a assignment) bool { return isSameKey(a.path, s.path) }) {
-			f.r.add(s.value.at, "is set twice; remove one")
-		} else if st, _ := parsePath(s.path); isSetting(st[0].name) {
+		if slices.ContainsFunc(sets[:i], func(a assignment) bool { return isSameKey(a.Path, s.Path) }) {
+			f.r.add(s.Value.At, "is set twice; remove one")
+		} else if st, _ := tomltree.ParsePath(s.Path); isSetting(st[0].Name) {
 			x.flagSets = append(x.flagSets, s)
-		} else if err := f.root.assign(st, s.value, f.path); err != nil {
-			f.r.add(s.value.at, "%v", err)
+		} else if err := f.root.Assign(st, s.Value, f.path); err != nil {
+			f.r.add(s.Value.At, "%v", err)
 		}
 	}
-	for _, name := range root.names {
+	for _, name := range root.Names {
 		if isSetting(name) {
-			x.base.value.(*table).set(name, root.nodes[name])
+			x.base.Value.(*table).Set(name, root.Nodes[name])
 		}
 	}
 	x.doc.Title = f.name
@@ -89,7 +91,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	d := &decoder{r: f.r, partial: true, source: f, regions: regionsOf(f.root)}
 	d.decodeSection(f.root, reflect.ValueOf(&x.doc).Elem(), "", "")
 	if len(x.doc.Runs) == 0 && d.isValid("run") {
-		f.r.add(origin{f.path, f.root.at.line, "run"}, "is empty; remove it, or use [[run]] with systems")
+		f.r.add(f.root.At.WithKey("run"), "is empty; remove it, or use [[run]] with systems")
 	}
 	x.completeRuns()
 	x.checkClaims()
@@ -139,7 +141,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	}
 	if !ran { // no cell was decoded, so check the required settings here
 		d := &decoder{r: f.r, source: f, regions: regionsOf(x.base)}
-		d.decodeSection(x.base.clone(), reflect.ValueOf(new(variableKeys)).Elem(), "", "")
+		d.decodeSection(x.base.Clone(), reflect.ValueOf(new(variableKeys)).Elem(), "", "")
 	}
 }
 
@@ -151,54 +153,54 @@ func isSetting(name string) bool {
 
 // originOf returns the origin of a key in the file. If i >= 0, it returns the origin of list element i.
 func (x *expansion) originOf(path string, i int) origin {
-	st, _ := parsePath(path)
-	n, ok := x.f.root.find(st)
-	if list, is := n.value.([]*node); ok && is && i >= 0 && i < len(list) {
+	st, _ := tomltree.ParsePath(path)
+	n, ok := x.f.root.Find(st)
+	if list, is := n.Value.([]*node); ok && is && i >= 0 && i < len(list) {
 		n = list[i]
 	}
 	if !ok {
-		return origin{x.f.path, n.at.line, path}
+		return origin{File: x.f.path, Line: n.At.Line, Key: path}
 	}
-	return n.at
+	return n.At
 }
 
 // checkAssignment reports whether an assignment from a case, a sweep or a flag is valid. The key must exist
 // and must accept the value. Otherwise checkAssignment records a problem.
 func (x *expansion) checkAssignment(a assignment) bool {
-	st, err := parsePath(a.path)
+	st, err := tomltree.ParsePath(a.Path)
 	if err != nil {
-		x.f.r.add(a.value.at, "%v", err)
+		x.f.r.add(a.Value.At, "%v", err)
 		return false
 	}
 	f, err := fieldAt(settingsType, st)
-	if slices.Contains(replaceableLists, a.path) && isInCaseOrRun(a) {
+	if slices.Contains(replaceableLists, a.Path) && isInCaseOrRun(a) {
 		err = nil
 	}
 	if err != nil {
-		if _, known := lookup(documentType, st[0].name); known && !isSetting(st[0].name) {
+		if _, known := lookup(documentType, st[0].Name); known && !isSetting(st[0].Name) {
 			err = fmt.Errorf("is the same for all cells and cannot be varied; remove it")
 		}
-		x.f.r.add(a.value.at, "%v", err)
+		x.f.r.add(a.Value.At, "%v", err)
 		return false
 	}
-	if err := x.base.clone().assign(st, a.value, x.f.path); err != nil {
-		x.f.r.add(a.value.at, "%v", err)
+	if err := x.base.Clone().Assign(st, a.Value, x.f.path); err != nil {
+		x.f.r.add(a.Value.At, "%v", err)
 		return false
 	}
 	d := &decoder{r: x.f.r, partial: true, source: x.f, regions: regionsOf(x.base)}
-	return d.accepts(a.value, f, st)
+	return d.accepts(a.Value, f, st)
 }
 
 // replaceableLists are the sections that a case or a run can replace as a whole. Swept values must be printable in a cell's name.
 var replaceableLists = []string{"fault", "node"}
 
 func isInCaseOrRun(a assignment) bool {
-	return strings.HasPrefix(a.value.at.key, "case[") || strings.HasPrefix(a.value.at.key, "run[")
+	return strings.HasPrefix(a.Value.At.Key, "case[") || strings.HasPrefix(a.Value.At.Key, "run[")
 }
 
 // isCellKey reports whether path names a setting of a cell.
 func (x *expansion) isCellKey(path string) bool {
-	st, err := parsePath(path)
+	st, err := tomltree.ParsePath(path)
 	if err == nil {
 		_, err = fieldAt(settingsType, st)
 	}
@@ -209,7 +211,7 @@ func (x *expansion) isCellKey(path string) bool {
 func (d *decoder) accepts(n *node, f field, path []step) bool {
 	key := ""
 	for _, st := range path {
-		key = join(key, st.name)
+		key = join(key, st.Name)
 	}
 	d.decodeValue(n, reflect.New(f.typ).Elem(), f, key, f.name)
 	return len(d.invalid) == 0
@@ -224,44 +226,44 @@ func (x *expansion) readCases() {
 	if x.doc.Cases == nil {
 		return
 	}
-	list, ok := x.doc.Cases.value.([]*node)
+	list, ok := x.doc.Cases.Value.([]*node)
 	if !ok {
-		x.f.r.add(x.doc.Cases.at, "%s is not a list of sections; use [[case]] and its keys below it", x.doc.Cases.describe())
+		x.f.r.add(x.doc.Cases.At, "%s is not a list of sections; use [[case]] and its keys below it", x.doc.Cases.Describe())
 		return
 	}
 	for _, n := range list {
-		t, ok := n.value.(*table)
+		t, ok := n.Value.(*table)
 		if !ok {
-			x.f.r.add(n.at, "%s is not a section; use [[case]] and its keys below it", n.describe())
+			x.f.r.add(n.At, "%s is not a section; use [[case]] and its keys below it", n.Describe())
 			continue
 		}
-		c, named := caseSpec{at: n.at}, false
-		if name := t.get("name"); name == nil {
-			x.f.r.add(origin{n.at.file, n.at.line, join(n.at.key, "name")}, `is missing; use name = "crash"`)
+		c, named := caseSpec{at: n.At}, false
+		if name := t.Get("name"); name == nil {
+			x.f.r.add(n.At.WithKey(join(n.At.Key, "name")), `is missing; use name = "crash"`)
 		} else {
-			c.name, _ = name.value.(string)
+			c.name, _ = name.Value.(string)
 			switch {
 			case c.name == "" || strings.Trim(c.name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != "":
-				x.f.r.add(name.at, `%s is not a valid name for a case; use letters, digits and hyphens, for example "power-off", `+
-					`and label = %q for the text in figures`, name.describe(), cmp.Or(c.name, "Power loss"))
+				x.f.r.add(name.At, `%s is not a valid name for a case; use letters, digits and hyphens, for example "power-off", `+
+					`and label = %q for the text in figures`, name.Describe(), cmp.Or(c.name, "Power loss"))
 			case slices.ContainsFunc(x.cases, func(o caseSpec) bool { return o.name == c.name }):
-				x.f.r.add(name.at, "%q is listed twice; give each case its own name", c.name)
+				x.f.r.add(name.At, "%q is listed twice; give each case its own name", c.name)
 			default:
 				named = true
 			}
 		}
-		if label := t.get("label"); label != nil {
-			if text, _ := label.value.(string); strings.TrimSpace(text) == "" {
-				x.f.r.add(label.at, `%s is not a label; try label = "new server, empty disk"`, label.describe())
+		if label := t.Get("label"); label != nil {
+			if text, _ := label.Value.(string); strings.TrimSpace(text) == "" {
+				x.f.r.add(label.At, `%s is not a label; try label = "new server, empty disk"`, label.Describe())
 			}
 		}
 		for _, a := range x.f.assignmentsOf(t) {
 			switch {
-			case a.path == "name" || a.path == "label":
+			case a.Path == "name" || a.Path == "label":
 			case x.checkAssignment(a):
-				a.value = a.value.withOrigin(a.value.at)
+				a.Value = a.Value.WithOrigin(a.Value.At)
 				c.sets = append(c.sets, a)
-			case x.isCellKey(a.path): // keep the invalid value, so the key is not also reported as missing
+			case x.isCellKey(a.Path): // keep the invalid value, so the key is not also reported as missing
 				c.sets = append(c.sets, a)
 			}
 		}
@@ -275,56 +277,56 @@ func (x *expansion) readSweep() {
 	if x.doc.Sweep == nil {
 		return
 	}
-	t, ok := x.doc.Sweep.value.(*table)
-	if !ok || len(t.names) == 0 {
-		x.f.r.add(x.doc.Sweep.at, `is empty; try "cluster.voters" = [3, 5], or remove it`)
+	t, ok := x.doc.Sweep.Value.(*table)
+	if !ok || len(t.Names) == 0 {
+		x.f.r.add(x.doc.Sweep.At, `is empty; try "cluster.voters" = [3, 5], or remove it`)
 		return
 	}
 	for _, a := range x.f.assignmentsOf(t) {
-		list, _ := a.value.value.([]*node)
+		list, _ := a.Value.Value.([]*node)
 		switch {
 		case isAllPartitions(a):
-		case len(list) == 0 && strings.HasSuffix(a.path, "groups"):
-			x.f.r.add(a.value.at, `has no values; use "fault[0].groups" = "all", or a list of partitions`)
+		case len(list) == 0 && strings.HasSuffix(a.Path, "groups"):
+			x.f.r.add(a.Value.At, `has no values; use "fault[0].groups" = "all", or a list of partitions`)
 			continue
 		case len(list) == 0:
-			x.f.r.add(a.value.at, "has no values; use a list, for example [3, 5]")
+			x.f.r.add(a.Value.At, "has no values; use a list, for example [3, 5]")
 			continue
 		case len(list) > maxCells:
-			x.f.r.add(a.value.at, "has more than %d values; use fewer, or split them into several files", maxCells)
+			x.f.r.add(a.Value.At, "has more than %d values; use fewer, or split them into several files", maxCells)
 			continue
 		}
-		s := sweepSpec{path: a.path, at: a.value.at}
+		s := sweepSpec{path: a.Path, at: a.Value.At}
 		if isAllPartitions(a) {
 			x.addPartitions(&s)
 		}
 		var decoded []any // the elements of s.values, decoded
 		for _, v := range list {
-			if !x.checkAssignment(assignment{a.path, v}) {
+			if !x.checkAssignment(assignment{Path: a.Path, Value: v}) {
 				continue
 			}
-			value := x.f.decodedValue(a.path, v)
+			value := x.f.decodedValue(a.Path, v)
 			switch j := slices.IndexFunc(decoded, func(o any) bool { return reflect.DeepEqual(o, value) }); {
 			case j < 0:
-				s.values, decoded = append(s.values, v.withOrigin(v.at)), append(decoded, value)
-			case s.values[j].text() == v.text():
-				x.f.r.add(v.at, "%s is listed twice; remove one", v.text())
+				s.values, decoded = append(s.values, v.WithOrigin(v.At)), append(decoded, value)
+			case s.values[j].Text() == v.Text():
+				x.f.r.add(v.At, "%s is listed twice; remove one", v.Text())
 			default:
-				x.f.r.add(v.at, "%s is the same value as %s; remove one", v.text(), s.values[j].text())
+				x.f.r.add(v.At, "%s is the same value as %s; remove one", v.Text(), s.values[j].Text())
 			}
 		}
 		for _, c := range x.cases {
 			for _, b := range c.sets {
-				if isSameKey(b.path, s.path) {
+				if isSameKey(b.Path, s.path) {
 					x.f.r.add(s.at, "is also set by case %q; remove it from one of them", c.name)
 				}
 			}
 		}
 		for _, set := range x.flagSets {
-			if set.path == s.path {
-				s.values, s.byVoters = []*node{set.value}, nil
-			} else if isSameKey(set.path, s.path) {
-				x.f.r.add(s.at, "is also set by --set, as %q; use %q there to replace the swept values", set.path, s.path)
+			if set.Path == s.path {
+				s.values, s.byVoters = []*node{set.Value}, nil
+			} else if isSameKey(set.Path, s.path) {
+				x.f.r.add(s.at, "is also set by --set, as %q; use %q there to replace the swept values", set.Path, s.path)
 			}
 		}
 		if len(s.values) > 0 {
@@ -379,7 +381,7 @@ func (x *expansion) expandRun(i int) bool {
 		for point := range points {
 			for _, s := range chosen {
 				if x.addCell(i, c, point, s) {
-					made, x.used[c.at.key] = true, true
+					made, x.used[c.at.Key] = true, true
 				}
 			}
 		}
@@ -403,7 +405,10 @@ func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 		switch {
 		case s == nil && isDeclared: // the section's own problems are reported
 		case s == nil:
-			x.f.r.add(where, "unknown system %q; %s", name, cmp.Or(suggestForeignValue("systems", name), "the closest match is "+nearestName(strings.ToLower(name), append(systemNames(), slices.Sorted(maps.Keys(x.declared))...))))
+			x.f.r.add(where,
+				"unknown system %q; %s",
+				name, cmp.Or(suggestForeignValue("systems", name), "the closest match is "+spelling.Nearest(strings.ToLower(name),
+					append(systemNames(), slices.Sorted(maps.Keys(x.declared))...))))
 		case slices.Contains(e.Systems[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		case e.Mode == "": // the mode failed to decode
@@ -434,7 +439,7 @@ func (x *expansion) casesOf(e *runSpec, path string) (out []caseSpec) {
 		case len(names) == 0:
 			x.f.r.add(where, "unknown case %q; add a [[case]] with this name", name)
 		case k < 0:
-			x.f.r.add(where, "unknown case %q; the closest match is %s", name, nearestName(name, names))
+			x.f.r.add(where, "unknown case %q; the closest match is %s", name, spelling.Nearest(name, names))
 		case slices.Contains(e.Cases[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		default:

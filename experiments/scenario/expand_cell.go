@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/lists"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
 )
 
@@ -17,20 +18,20 @@ import (
 // the file defines that cell. The result is true even if flags or the tier exclude the cell.
 func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	e, path := &x.doc.Runs[i], element("run", i)
-	if len(c.sets) > 0 && !slices.ContainsFunc(c.sets, func(a assignment) bool { return x.affects(a.path, c, s, e) }) {
+	if len(c.sets) > 0 && !slices.ContainsFunc(c.sets, func(a assignment) bool { return x.affects(a.Path, c, s, e) }) {
 		return false
 	}
-	tree := x.base.clone()
+	tree := x.base.Clone()
 	put := func(path string, v *node) { x.put(tree, path, v) }
 	for _, a := range slices.Concat(c.sets, e.sets) {
-		put(a.path, a.value)
+		put(a.Path, a.Value)
 	}
 	settingsOf, chosen := make([]results.Setting, len(x.sweep)), make([]int, len(x.sweep))
 	for k := len(x.sweep) - 1; k >= 0; k-- { // the last key varies fastest
 		w := &x.sweep[k]
 		settingsOf[k].Key, chosen[k] = w.path, point%w.count()
 		if v := w.values[chosen[k]]; x.affects(w.path, c, s, e) && !e.sweep.omits(w.path) {
-			settingsOf[k].Value = v.text()
+			settingsOf[k].Value = v.Text()
 			put(w.path, v)
 		} else if chosen[k] > 0 {
 			return false // the key has no effect, so only its first value gets a cell
@@ -40,8 +41,8 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 		point /= w.count()
 	}
 	for _, a := range x.flagSets {
-		if !e.sweep.omits(a.path) {
-			put(a.path, a.value)
+		if !e.sweep.omits(a.Path) {
+			put(a.Path, a.Value)
 		}
 	}
 	for k := range x.sweep { // partitions come last, because they depend on the number of voters
@@ -50,7 +51,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 			if v == nil {
 				return false
 			}
-			settingsOf[k].Value = v.text()
+			settingsOf[k].Value = v.Text()
 			put(w.path, v)
 		}
 	}
@@ -83,8 +84,8 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 }
 
 func (x *expansion) put(tree *node, path string, v *node) {
-	st, _ := parsePath(path)
-	tree.assign(st, v.clone(), x.f.path) // checkAssignment has ruled out an error
+	st, _ := tomltree.ParsePath(path)
+	tree.Assign(st, v.Clone(), x.f.path) // checkAssignment has ruled out an error
 }
 
 // affects reports whether a key affects a system in a case. Raft's election timeout also affects the Zab systems that follow it,
@@ -121,8 +122,8 @@ func (x *expansion) mayMatchRaft(c caseSpec, s *run.System, e *runSpec) bool {
 func (x *expansion) valueIn(path string, c caseSpec, e *runSpec) any {
 	value := valueAt(x.base, path)
 	for _, a := range x.setsOf(c, e) {
-		if a.path == path {
-			value = a.value.value
+		if a.Path == path {
+			value = a.Value.Value
 		}
 	}
 	return value
@@ -130,7 +131,7 @@ func (x *expansion) valueIn(path string, c caseSpec, e *runSpec) any {
 
 // setsOf returns what a case, a run and the flags assign, in the order in which it applies.
 func (x *expansion) setsOf(c caseSpec, e *runSpec) []assignment {
-	return slices.DeleteFunc(slices.Concat(c.sets, e.sets, x.flagSets), func(a assignment) bool { return e.sweep.omits(a.path) })
+	return slices.DeleteFunc(slices.Concat(c.sets, e.sets, x.flagSets), func(a assignment) bool { return e.sweep.omits(a.Path) })
 }
 
 // sweeps reports whether a key is swept in a run.
@@ -240,7 +241,7 @@ func (v *validator) alternatives(s *run.System, key string) (text string) {
 			text = `. The fault works with mode = "sim"`
 		}
 	}
-	if written := v.originOf(key).key; strings.Contains(written, "sweep.") || strings.HasPrefix(written, "case[") {
+	if written := v.originOf(key).Key; strings.Contains(written, "sweep.") || strings.HasPrefix(written, "case[") {
 		text += `. To run only the supported cells, set unsupported = "skip" in [[run]]`
 	}
 	return text

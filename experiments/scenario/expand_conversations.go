@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
+	"raftzab/internal/text/spelling"
 )
 
 // expandConversations builds the cells of a [[run]] in mode conversation, and reports whether there are any.
@@ -32,7 +33,7 @@ func (x *expansion) expandConversations(i int) bool {
 		for j, name := range e.Cases {
 			switch where := x.originOf(path+".cases", j); {
 			case !slices.Contains(names, name):
-				r.add(where, "%s has no conversation %q; the closest match is %s", s.Name, name, nearestName(name, names))
+				r.add(where, "%s has no conversation %q; the closest match is %s", s.Name, name, spelling.Nearest(name, names))
 			case slices.Contains(e.Cases[:j], name):
 				r.add(where, "%q is listed twice; remove one", name)
 			}
@@ -53,9 +54,9 @@ func (x *expansion) checkConversationsOnly() {
 	if slices.ContainsFunc(x.doc.Runs, func(e runSpec) bool { return run.Mode(e.Mode) != run.Conversation }) {
 		return
 	}
-	for _, name := range append(slices.Clone(x.base.value.(*table).names), "case", "sweep") {
-		if n := x.f.root.value.(*table).get(name); n != nil {
-			x.f.r.add(n.at, "has no effect on conversations, which are self-contained; remove it, or add a [[run]] with another mode")
+	for _, name := range append(slices.Clone(x.base.Value.(*table).Names), "case", "sweep") {
+		if n := x.f.root.Value.(*table).Get(name); n != nil {
+			x.f.r.add(n.At, "has no effect on conversations, which are self-contained; remove it, or add a [[run]] with another mode")
 		}
 	}
 }

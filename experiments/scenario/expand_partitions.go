@@ -7,6 +7,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/model/partition"
+	"raftzab/internal/text/tomltree"
 )
 
 // This file expands "fault[0].groups" = "all" in [sweep]. The values of that sweep depend on the number of
@@ -16,12 +17,12 @@ var groupsKey = regexp.MustCompile(`^(fault\[\d+\])\.groups$`)
 
 // isAllPartitions reports whether an assignment of [sweep] asks for all partitions.
 func isAllPartitions(a assignment) bool {
-	return a.value.value == "all" && groupsKey.MatchString(canonicalKey(a.path))
+	return a.Value.Value == "all" && groupsKey.MatchString(canonicalKey(a.Path))
 }
 
 // addPartitions gives a sweep the partitions of each cluster size that the file or a flag names.
 func (x *expansion) addPartitions(s *sweepSpec) {
-	if !x.checkAssignment(assignment{s.path, groupsNode([][]int{{1}}, s.at)}) {
+	if !x.checkAssignment(assignment{Path: s.path, Value: groupsNode([][]int{{1}}, s.at)}) {
 		return
 	}
 	s.allPartitions, s.byVoters = true, map[int64][]*node{}
@@ -52,16 +53,16 @@ func (x *expansion) clusterSizes() []int64 {
 		if n == nil {
 			continue
 		}
-		if t, ok := n.value.(*table); ok {
-			all = append(all, flatten(t, "")...)
+		if t, ok := n.Value.(*table); ok {
+			all = append(all, tomltree.Flatten(t, "")...)
 		}
 	}
 	for _, a := range all {
-		key := canonicalKey(a.path)
-		a.value.walk(func(n *node) {
-			if size, ok := n.value.(int64); ok && key == "cluster.voters" {
+		key := canonicalKey(a.Path)
+		a.Value.Walk(func(n *node) {
+			if size, ok := n.Value.(int64); ok && key == "cluster.voters" {
 				sizes = append(sizes, size)
-			} else if names, ok := n.value.([]*node); ok && key == "cluster.regions" {
+			} else if names, ok := n.Value.([]*node); ok && key == "cluster.regions" {
 				sizes = append(sizes, int64(len(names)))
 			}
 		})
@@ -75,11 +76,11 @@ func groupsNode(groups [][]int, at origin) *node {
 	for _, group := range groups {
 		var inner []*node
 		for _, id := range group {
-			inner = append(inner, &node{value: int64(id)})
+			inner = append(inner, &node{Value: int64(id)})
 		}
-		outer = append(outer, &node{value: inner})
+		outer = append(outer, &node{Value: inner})
 	}
-	return (&node{value: outer}).withOrigin(at)
+	return (&node{Value: outer}).WithOrigin(at)
 }
 
 // count returns the largest number of values that the sweep has for one cell.
@@ -122,16 +123,16 @@ func (x *expansion) drawFirstLeader(tree *node, s *run.System) {
 	i := slices.IndexFunc(x.sweep, func(w sweepSpec) bool { return w.allPartitions })
 	isPlaced := valueAt(tree, "zab.first_leader") != nil || valueAt(tree, "cluster.leader") != nil
 	if i >= 0 && s.Protocol == "zab" && registry.ProtocolOf(s.Name) != registry.Other && !isPlaced {
-		st, _ := parsePath("zab.first_leader")
-		tree.assign(st, &node{at: x.sweep[i].at, value: "random"}, x.f.path) // the decoder reports a [zab] that is no section
+		st, _ := tomltree.ParsePath("zab.first_leader")
+		tree.Assign(st, &node{At: x.sweep[i].at, Value: "random"}, x.f.path) // the decoder reports a [zab] that is no section
 	}
 }
 
 // valueAt returns the value of a key in a tree, or nil.
 func valueAt(tree *node, path string) any {
-	st, _ := parsePath(path)
-	if n, ok := tree.find(st); ok {
-		return n.value
+	st, _ := tomltree.ParsePath(path)
+	if n, ok := tree.Find(st); ok {
+		return n.Value
 	}
 	return nil
 }

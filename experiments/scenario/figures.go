@@ -6,6 +6,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
 )
 
@@ -108,11 +109,11 @@ func (x *expansion) warnOfGaps() {
 // originOfEntry returns the origin of a name in the list or table at path. If there is no such name, it returns
 // the origin of the key.
 func (x *expansion) originOfEntry(path, name string) origin {
-	steps, _ := parsePath(path)
-	n, found := x.f.root.find(steps)
-	if t, is := n.value.(*table); found && is && t.get(name) != nil {
-		return t.get(name).at
+	steps, _ := tomltree.ParsePath(path)
+	n, found := x.f.root.Find(steps)
+	if t, is := n.Value.(*table); found && is && t.Get(name) != nil {
+		return t.Get(name).At
 	}
-	list, _ := n.value.([]*node)
-	return x.originOf(path, slices.IndexFunc(list, func(e *node) bool { return e.value == name }))
+	list, _ := n.Value.([]*node)
+	return x.originOf(path, slices.IndexFunc(list, func(e *node) bool { return e.Value == name }))
 }

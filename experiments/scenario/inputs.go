@@ -92,7 +92,8 @@ func (f *source) warnIfOutside(path string) {
 	}
 	file := resolve(path)
 	if name, _ := filepath.Rel(resolve(folder), file); file != "" && !filepath.IsLocal(name) {
-		f.r.warn(origin{file: f.path}, fmt.Sprintf("the results will include a full copy of %s, which is outside the scenario's directory", file))
+		f.r.warn(origin{File: f.path},
+			fmt.Sprintf("the results will include a full copy of %s, which is outside the scenario's directory", file))
 	}
 }
 

@@ -163,7 +163,7 @@ func acceptsOneName(f field, t reflect.Type, section string) bool {
 		name = f.oneof[0]
 	}
 	d := &decoder{r: &report{}, partial: true, regions: []string{name}}
-	d.decodeValue(&node{value: name}, reflect.New(t).Elem(), f, section, section)
+	d.decodeValue(&node{Value: name}, reflect.New(t).Elem(), f, section, section)
 	return len(d.invalid) == 0
 }
 

@@ -13,6 +13,7 @@ import (
 	"raftzab/internal/machine/limit"
 	"raftzab/internal/measured"
 	"raftzab/internal/model/partition"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
 )
 
@@ -33,9 +34,9 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 		measured.MaxSize>>20, measured.MaxLines, measured.MaxTableSize>>20, measured.MaxColumns, measured.MaxLineSize)
 	row("a file with [published values](reference/files.md#published-values)", "as for a table of measurements, and %v values",
 		measured.MaxPoints)
-	row("nested brackets", "%v", maxNesting)
-	row("name of a key, with its section", "%v parts and %v bytes", maxKeyParts, maxKeyLength)
-	row("one text or number", "%v bytes", maxValueLength)
+	row("nested brackets", "%v", tomltree.MaxNesting)
+	row("name of a key, with its section", "%v parts and %v bytes", tomltree.MaxKeyParts, tomltree.MaxKeyLength)
+	row("one text or number", "%v bytes", tomltree.MaxValueLength)
 	row("cells of one `[[run]]` with a sweep, and values of one swept key", "%v", maxCells)
 	row("voters in a sweep over [all partitions](reference/faults.md#all-partitions)", "%v to %v, and no observers", partition.MinVoters, partition.MaxVoters)
 	row("`[[system]]` sections of one scenario", "%v", maxPrograms)
@@ -127,7 +128,7 @@ func TestHugeKeysAndValuesAreRefusedBeforeParsing(t *testing.T) {
 		{add: "[" + dotted + "]", want: "more than 16 parts"},
 		{add: "x = " + strings.Repeat("{a.a = ", 10) + "1" + strings.Repeat("}", 10), want: "more than 16 parts"},
 		{add: "[" + strings.Repeat("a", 1000) + "]", want: "longer than 200 bytes"},
-		{add: `x = "` + strings.Repeat("(", maxValueLength) + `"`, want: "the value of cluster.x is longer than"},
+		{add: `x = "` + strings.Repeat("(", tomltree.MaxValueLength) + `"`, want: "the value of cluster.x is longer than"},
 		{add: "[sweep]\nseed = [" + strings.Repeat("1,", maxCells+1) + "]", want: "has more than 10000 values"},
 		{set: "cluster.voters={" + dotted + " = 1}", want: "--set: cluster.voters: the key"},
 		{set: "cluster.absent=" + strings.Repeat("[", 100), want: "nested brackets"},

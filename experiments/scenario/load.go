@@ -10,12 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/BurntSushi/toml"
-
 	"raftzab"
 	"raftzab/internal/files/glob"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
+	"raftzab/internal/text/spelling"
 	"raftzab/internal/text/textfile"
 	"raftzab/internal/text/tomltree"
 )
@@ -53,18 +52,19 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	flags := &report{}
 	sets := parseSets(o.Set, flags)
 	if n := results.Network(o.Network); n != "" && n != results.OnSwitch && n != results.OnRelay {
-		flags.add(origin{file: "--network"}, "%q is not a network; use switch or relay", n)
+		flags.add(origin{File: "--network"}, "%q is not a network; use switch or relay", n)
 	}
 	if o.Tier != "" && o.Tier != Quick && o.Tier != Full {
-		flags.add(origin{file: "--tier"}, "%q is not a tier; use quick or full", o.Tier)
+		flags.add(origin{File: "--tier"}, "%q is not a tier; use quick or full", o.Tier)
 	}
 	if o.Trials < 0 {
-		flags.add(origin{file: "--trials"}, "%d is too small; use 1 or more", o.Trials)
+		flags.add(origin{File: "--trials"}, "%d is too small; use 1 or more", o.Trials)
 	}
 	for i, f := range files {
 		for _, other := range files[:i] {
 			if other.name == f.name && other.root != nil && f.root != nil {
-				f.r.add(origin{file: f.path}, "has the same name as %s, so they would share a results directory; rename one of them", other.path)
+				f.r.add(origin{File: f.path}, "has the same name as %s, so they would share a results directory; rename one of them",
+					other.path)
 			}
 		}
 		if f.root != nil {
@@ -77,14 +77,14 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	var out []*Scenario
 	for _, f := range files {
 		earlier := all // a file reports each of its problems once, so only earlier files and flags can repeat one
-		for _, p := range f.r.errors.sorted() {
+		for _, p := range f.r.errors.Sorted() {
 			if !slices.Contains(earlier, p) {
 				all = append(all, p)
 			}
 		}
 		if f.scenario != nil {
-			f.scenario.warnings, f.scenario.Tables = f.r.warnings.sorted(), f.tables
-			f.scenario.advice = f.r.advice.sorted()
+			f.scenario.warnings, f.scenario.Tables = f.r.warnings.Sorted(), f.tables
+			f.scenario.advice = f.r.advice.Sorted()
 			f.scenario.keys = f.root
 		}
 		out = append(out, f.scenario)
@@ -122,12 +122,12 @@ func nameOf(path string) string {
 // open reads a scenario file and parses it into a tree.
 func open(path string) *source {
 	f := &source{path: cmp.Or(raftzab.BuiltIn(path), path), name: nameOf(path), r: &report{}}
-	wholeFile := origin{file: path}
+	wholeFile := origin{File: path}
 	text, err := readText(path)
 	var notText *textfile.Error
 	switch {
 	case errors.As(err, &notText):
-		f.r.add(origin{file: path, line: notText.Line}, "%s", notText.Problem)
+		f.r.add(origin{File: path, Line: notText.Line}, "%s", notText.Problem)
 	case errors.Is(err, fs.ErrNotExist):
 		f.r.add(wholeFile, "there is no such file%s", suggestFile(path))
 	case errors.Is(err, errFolder):
@@ -152,26 +152,17 @@ func readText(path string) ([]byte, error) {
 
 // parseTree parses text into f.root. After a syntax error, f.root stays nil.
 func (f *source) parseTree(text []byte) {
-	path, wholeFile := f.path, origin{file: f.path}
-	f.text = text
-	s := scan(string(text))
-	if s.excess != "" {
-		f.r.add(origin{path, s.line, ""}, "%s", s.excess)
-		return
+	root, err := tomltree.Read(f.path, string(text))
+	f.text, f.root = text, root
+	switch {
+	case err == nil:
+	case err.Excess != "":
+		f.r.add(err.At, "%s", err.Excess)
+	case err.Other != nil:
+		f.r.add(err.At, "is not valid TOML: %v; see the other scenarios for the format", err.Other)
+	default:
+		f.r.add(err.At, "is not valid TOML: %s; %s", strings.TrimSuffix(err.Syntax, "."), syntaxRemedy(err.Syntax))
 	}
-	tree, keys, err := tomltree.Parse(string(text))
-	if err != nil {
-		var syntax toml.ParseError
-		if !errors.As(err, &syntax) {
-			f.r.add(wholeFile, "is not valid TOML: %v; see the other scenarios for the format", err)
-			return
-		}
-		f.r.add(s.originOfLine(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s",
-			strings.TrimSuffix(syntax.Message, "."), syntaxRemedy(syntax.Message))
-		return
-	}
-	f.root = buildTree(path, tree, keys, s)
-	f.root.at.line = 1
 }
 
 // syntaxRemedy returns the remedy for a message of the TOML parser.
@@ -226,12 +217,12 @@ func suggestFile(path string) string {
 	case name != "":
 		return "; the built-in scenario is called " + name
 	case filepath.Base(path) == path && filepath.Ext(path) == "":
-		return " or built-in scenario; the closest match is " + nearestName(path, append(files, raftzab.ScenarioNames()...))
+		return " or built-in scenario; the closest match is " + spelling.Nearest(path, append(files, raftzab.ScenarioNames()...))
 	case len(files) == 0:
 		return "; specify a scenario file, or a built-in scenario from raftzab list --all"
 	}
 	for i := range files {
 		files[i] = filepath.Base(files[i])
 	}
-	return "; the closest match is " + filepath.Join(filepath.Dir(path), nearestName(filepath.Base(path), files))
+	return "; the closest match is " + filepath.Join(filepath.Dir(path), spelling.Nearest(filepath.Base(path), files))
 }

@@ -80,8 +80,8 @@ func suggestFix(n *node, v reflect.Value, f field) string {
 // intendedValue converts n to type t and returns the result in TOML. It returns "" if the meaning of n is
 // unclear.
 func intendedValue(n *node, t reflect.Type) string {
-	list, isList := n.value.([]*node)
-	s, isString := n.value.(string)
+	list, isList := n.Value.([]*node)
+	s, isString := n.Value.(string)
 	switch {
 	case t.Kind() == reflect.Slice && !isList:
 		if m := intendedValue(n, t.Elem()); m != "" {
@@ -92,7 +92,7 @@ func intendedValue(n *node, t reflect.Type) string {
 		return intendedValue(list[0], t)
 	case isText(t) || t.Kind() == reflect.String:
 		if isString || t.Kind() == reflect.String && isNumber(n) {
-			return strconv.Quote(n.text())
+			return strconv.Quote(n.Text())
 		}
 		return ""
 	case t.Kind() == reflect.Bool:
@@ -103,7 +103,7 @@ func intendedValue(n *node, t reflect.Type) string {
 	}
 	x, ok := parseNumber(n)
 	if m := bitRate.FindStringSubmatch(strings.ToLower(s)); m != nil && t.Kind() == reflect.Float64 {
-		x, ok = parseNumber(&node{value: m[1] + map[string]string{"k": "e3", "m": "e6", "g": "e9"}[m[2]]})
+		x, ok = parseNumber(&node{Value: m[1] + map[string]string{"k": "e3", "m": "e6", "g": "e9"}[m[2]]})
 	}
 	if !ok || t.Kind() != reflect.Float64 && (x != math.Trunc(x) || strings.Contains(s, "%")) {
 		return ""
@@ -112,7 +112,7 @@ func intendedValue(n *node, t reflect.Type) string {
 }
 
 func isNumber(n *node) bool {
-	switch n.value.(type) {
+	switch n.Value.(type) {
 	case int64, float64:
 		return true
 	}
@@ -122,10 +122,10 @@ func isNumber(n *node) bool {
 // parseNumber returns the number in n. The node can also hold the number as a string. For example, "0.01", "1
 // %" and "0,01" give the same number.
 func parseNumber(n *node) (float64, bool) {
-	if _, isString := n.value.(string); !isString && !isNumber(n) {
+	if _, isString := n.Value.(string); !isString && !isNumber(n) {
 		return 0, false
 	}
-	s, percent := strings.CutSuffix(strings.TrimSpace(n.text()), "%")
+	s, percent := strings.CutSuffix(strings.TrimSpace(n.Text()), "%")
 	if strings.HasPrefix(s, "0,") {
 		s = strings.Replace(s, ",", ".", 1)
 	}

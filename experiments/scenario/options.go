@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog/registry"
+	"raftzab/internal/text/spelling"
 	"raftzab/internal/text/tomltree"
 )
 
@@ -30,12 +31,12 @@ func parseSets(flags []string, r *report) (out []assignment) {
 	for _, s := range flags {
 		path, text, ok := strings.Cut(s, "=")
 		path = strings.TrimSpace(path)
-		where := origin{file: "--set", key: path}
+		where := origin{File: "--set", Key: path}
 		if !ok || path == "" {
-			r.add(origin{file: "--set"}, "%q is not of the form key=value; try --set network.loss=0.1", s)
+			r.add(origin{File: "--set"}, "%q is not of the form key=value; try --set network.loss=0.1", s)
 			continue
 		}
-		st, err := parsePath(path)
+		st, err := tomltree.ParsePath(path)
 		if err != nil {
 			r.add(where, "%v", err)
 			continue
@@ -45,14 +46,14 @@ func parseSets(flags []string, r *report) (out []assignment) {
 			r.add(where, "%v", err)
 			continue
 		}
-		if excess := scan("Value = " + text).excess; excess != "" {
-			r.add(where, "%s", excess)
+		n, err := tomltree.ReadValue(where, text)
+		if err != nil {
+			r.add(where, "%v", err)
 			continue
 		}
-		n := convert("--set", "", tomltree.ParseValue(text), &scanner{}).withOrigin(where)
 		var regions []string // any text can be a region here; each cell knows its own
-		n.walk(func(x *node) {
-			if name, isText := x.value.(string); isText {
+		n.Walk(func(x *node) {
+			if name, isText := x.Value.(string); isText {
 				regions = append(regions, name)
 			}
 		})
@@ -60,7 +61,7 @@ func parseSets(flags []string, r *report) (out []assignment) {
 		if !scratch.accepts(n, f, st) {
 			continue
 		}
-		out = append(out, assignment{path, n})
+		out = append(out, assignment{Path: path, Value: n})
 	}
 	return out
 }
@@ -80,24 +81,26 @@ func checkFilters(files []*source, o Options, r *report) {
 			if slices.ContainsFunc(files, func(f *source) bool { return len(f.r.errors) > 0 }) {
 				return false // the file's own problems are reported instead
 			}
-			r.add(origin{file: flag}, "%q: these scenarios define nothing for this flag to select; remove the flag", name)
+			r.add(origin{File: flag}, "%q: these scenarios define nothing for this flag to select; remove the flag", name)
 			return false
 		}
 		if s := registry.Lookup(name); s != nil && flag == "--systems" {
-			r.add(origin{file: flag}, "%q can only join runs of %s, and these scenarios have no suitable run; add it to systems in a [[run]]", name, s.Description.Protocol)
+			r.add(origin{File: flag},
+				"%q can only join runs of %s, and these scenarios have no suitable run; add it to systems in a [[run]]", name,
+				s.Description.Protocol)
 			return false
 		}
 		const onlySelects = "%q is not in these scenarios, and this flag only selects; write run = [{ %s }]"
 		switch {
 		case flag == "--systems" && lookupSystem(name) != nil:
-			r.add(origin{file: flag}, onlySelects, name, fmt.Sprintf("systems = [%q]", name))
+			r.add(origin{File: flag}, onlySelects, name, fmt.Sprintf("systems = [%q]", name))
 			return false
 		case flag == "--mode" && (name == string(run.Sim) || name == string(run.Live)):
-			r.add(origin{file: flag}, onlySelects, name, fmt.Sprintf("mode = %q", name))
+			r.add(origin{File: flag}, onlySelects, name, fmt.Sprintf("mode = %q", name))
 			return false
 		}
 		slices.Sort(all)
-		r.add(origin{file: flag}, "%q is not in these scenarios; the closest match is %s", name, nearestName(name, all))
+		r.add(origin{File: flag}, "%q is not in these scenarios; the closest match is %s", name, spelling.Nearest(name, all))
 		return false
 	}
 	ok := true
@@ -118,7 +121,8 @@ func checkFilters(files []*source, o Options, r *report) {
 			return
 		}
 	}
-	r.add(origin{file: cmp.Or(flagOf(o.Case, "--case"), flagOf(o.Mode, "--mode"), "--systems")}, "these flags leave nothing to run; run raftzab check without them to see all cells")
+	r.add(origin{File: cmp.Or(flagOf(o.Case, "--case"), flagOf(o.Mode, "--mode"), "--systems")},
+		"these flags leave nothing to run; run raftzab check without them to see all cells")
 }
 
 func flagOf(value, flag string) string {

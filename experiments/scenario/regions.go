@@ -9,6 +9,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/random"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/spelling"
 	"raftzab/protocols"
 )
 
@@ -16,7 +17,7 @@ import (
 func regionsOf(tree *node) (names []string) {
 	list, _ := valueAt(tree, "cluster.regions").([]*node)
 	for _, one := range list {
-		names = append(names, one.text())
+		names = append(names, one.Text())
 	}
 	return names
 }
@@ -34,14 +35,14 @@ func (d *decoder) serversIn(region string) (ids []protocols.NodeID) {
 // decodeServers decodes a server, a region or a list of them. It returns false if n is any other
 // value. The caller must then decode n in the usual way.
 func (d *decoder) decodeServers(n *node, v reflect.Value) bool {
-	list, ok := n.value.([]*node)
+	list, ok := n.Value.([]*node)
 	if !ok {
 		list = []*node{n}
 	}
 	var ids []protocols.NodeID
 	regions := false
 	for _, one := range list {
-		switch x := one.value.(type) {
+		switch x := one.Value.(type) {
 		case string:
 			in := d.serversIn(x)
 			if in == nil {
@@ -199,6 +200,6 @@ func (v *validator) checkClientRegion(section, region string, delay *random.Dist
 	case names == nil:
 		v.fail(section+".region", `needs the regions of the servers; try regions = ["us", "us", "eu"] in [cluster]`)
 	case !slices.Contains(names, region):
-		v.fail(section+".region", "no server is in %q; the closest match is %s", region, nearestName(region, names))
+		v.fail(section+".region", "no server is in %q; the closest match is %s", region, spelling.Nearest(region, names))
 	}
 }

@@ -36,7 +36,7 @@ func (d *decoder) decodeParams(tree *node, system string) json.RawMessage {
 	if s == nil || s.Params == nil {
 		return nil
 	}
-	n := tree.value.(*table).get(system)
+	n := tree.Value.(*table).Get(system)
 	if n == nil || !d.isValid(system) {
 		return s.DefaultParams
 	}

@@ -6,6 +6,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/bench/run"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
 )
 
@@ -60,8 +61,8 @@ func CellSets(sets []string) []string {
 // changesCells reports whether a flag --set can change the cells, and not only what is drawn or concluded from them.
 func changesCells(set string) bool {
 	key, _, _ := strings.Cut(set, "=")
-	path, err := parsePath(key)
-	return err != nil || !slices.Contains([]string{"claims", "verdict", "figure", "style"}, path[0].name)
+	path, err := tomltree.ParsePath(key)
+	return err != nil || !slices.Contains([]string{"claims", "verdict", "figure", "style"}, path[0].Name)
 }
 
 // compile compiles the rules and checks the figures against the cells of f. The argument has the user's flags.

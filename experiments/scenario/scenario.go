@@ -3,8 +3,7 @@
 //
 // A file is processed in these steps:
 //
-//	scan       find the line of each key
-//	buildTree  build a tree of values with their lines
+//	read       build a tree of values with their lines; see package tomltree
 //	decode     decode the tree into the types document and settings.Settings
 //	expand     build one tree per cell: the base, then case, sweep value and flags, then overrides for one product
 //	assume     choose what the file leaves open; see defaults.go

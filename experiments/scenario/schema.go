@@ -178,23 +178,23 @@ func isFileLevel(t reflect.Type) bool {
 func fieldAt(t reflect.Type, path []step) (field, error) {
 	section, sectionPath := "", ""
 	for i, st := range path {
-		f, ok := lookup(t, st.name)
+		f, ok := lookup(t, st.Name)
 		if !ok {
-			return f, fmt.Errorf("unknown key; %s", suggestKey(section, sectionPath, st.name))
+			return f, fmt.Errorf("unknown key; %s", suggestKey(section, sectionPath, st.Name))
 		}
 		last := i == len(path)-1
-		section, sectionPath = join(section, st.name), join(sectionPath, st.name)
+		section, sectionPath = join(section, st.Name), join(sectionPath, st.Name)
 		switch {
-		case isList(f.typ) && len(st.indexes) != 1:
+		case isList(f.typ) && len(st.Indexes) != 1:
 			key := firstKey(f.typ.Elem())
 			if !last {
-				key = "." + path[i+1].name
+				key = "." + path[i+1].Name
 			}
-			return f, fmt.Errorf("%s is a list of sections; try %s[0]%s", st.name, st.name, key)
-		case !isList(f.typ) && st.indexes != nil:
-			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.name, st.indexes[0])
+			return f, fmt.Errorf("%s is a list of sections; try %s[0]%s", st.Name, st.Name, key)
+		case !isList(f.typ) && st.Indexes != nil:
+			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.Name, st.Indexes[0])
 		case isList(f.typ) && !last:
-			t, sectionPath = f.typ.Elem(), element(sectionPath, st.indexes[0])
+			t, sectionPath = f.typ.Elem(), element(sectionPath, st.Indexes[0])
 		case isSection(f.typ) && !last:
 			t = f.typ
 		case isList(f.typ) || isSection(f.typ):
@@ -206,7 +206,7 @@ func fieldAt(t reflect.Type, path []step) (field, error) {
 		case f.typ == nodeType:
 			return f, fmt.Errorf("cannot be set here; change the scenario file")
 		case !last:
-			return f, fmt.Errorf("%s is not a section; end the key there", st.name)
+			return f, fmt.Errorf("%s is not a section; end the key there", st.Name)
 		default:
 			return f, nil
 		}

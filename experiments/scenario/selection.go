@@ -5,6 +5,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/results"
+	"raftzab/internal/text/spelling"
 )
 
 // A selection maps each swept key to its selected values, as text. If a key is not in the map, all values of
@@ -49,28 +50,28 @@ func (x *expansion) readSelection(n *node, kind selector) selection {
 		unknown = "is neither cases, systems nor a swept key"
 		example = `cases = ["crash"] or ` + example
 	}
-	t, ok := n.value.(*table)
+	t, ok := n.Value.(*table)
 	switch {
 	case len(keys) == 0:
-		x.f.r.add(n.at, "selects swept values, but nothing is swept; add a [sweep], or remove it")
+		x.f.r.add(n.At, "selects swept values, but nothing is swept; add a [sweep], or remove it")
 		return nil
-	case !ok || len(t.names) == 0:
-		x.f.r.add(n.at, "is empty; try %s, or remove it", example)
+	case !ok || len(t.Names) == 0:
+		x.f.r.add(n.At, "is empty; try %s, or remove it", example)
 		return nil
 	}
 	s := selection{}
 	for _, a := range x.f.assignmentsOf(t) {
-		list, ok := a.value.value.([]*node)
+		list, ok := a.Value.Value.([]*node)
 		switch {
-		case !slices.Contains(keys, a.path):
-			x.f.r.add(a.value.at, "%s; the closest match is %s", unknown, nearestName(a.path, keys))
+		case !slices.Contains(keys, a.Path):
+			x.f.r.add(a.Value.At, "%s; the closest match is %s", unknown, spelling.Nearest(a.Path, keys))
 		case ok && len(list) == 0 && kind == runSweep:
-			s[a.path] = nil
-		case x.isSetByFlag(a.path): // a flag has replaced all values
+			s[a.Path] = nil
+		case x.isSetByFlag(a.Path): // a flag has replaced all values
 		case !ok || len(list) == 0:
-			x.f.r.add(a.value.at, "has no values; use a list")
+			x.f.r.add(a.Value.At, "has no values; use a list")
 		default:
-			s[a.path] = x.selectValues(list, x.selectableValues(a.path))
+			s[a.Path] = x.selectValues(list, x.selectableValues(a.Path))
 		}
 	}
 	return s
@@ -80,13 +81,13 @@ func (x *expansion) readSelection(n *node, kind selector) selection {
 // reports an error for each value without a match.
 func (x *expansion) selectValues(list []*node, choices []string) (selected []string) {
 	for _, v := range list {
-		switch text := v.text(); {
+		switch text := v.Text(); {
 		case slices.Contains(choices, text):
 			selected = append(selected, text)
 		case slices.Contains(choices, normalizeTime(text)):
 			selected = append(selected, normalizeTime(text))
 		default:
-			x.f.r.add(v.at, "%s is not a value in this file; the closest match is %s", text, nearestName(text, choices))
+			x.f.r.add(v.At, "%s is not a value in this file; the closest match is %s", text, spelling.Nearest(text, choices))
 		}
 	}
 	return selected
@@ -107,7 +108,7 @@ func (x *expansion) selectableValues(path string) (texts []string) {
 	for _, s := range x.sweep {
 		if s.path == path {
 			for _, v := range s.values {
-				texts = append(texts, v.text())
+				texts = append(texts, v.Text())
 			}
 		}
 	}
@@ -116,14 +117,14 @@ func (x *expansion) selectableValues(path string) (texts []string) {
 
 // isSetByFlag reports whether --set assigns a value to a key.
 func (x *expansion) isSetByFlag(path string) bool {
-	return slices.ContainsFunc(x.flagSets, func(a assignment) bool { return a.path == path })
+	return slices.ContainsFunc(x.flagSets, func(a assignment) bool { return a.Path == path })
 }
 
 // readRunTables reads the tables "sweep", "quick_sweep" and "set" of a [[run]].
 func (x *expansion) readRunTables(e *runSpec) {
 	for _, n := range []*node{e.Sweep, e.QuickSweep, e.Set} {
 		if n != nil && run.Mode(e.Mode) == run.Conversation {
-			x.f.r.add(n.at, "has no effect on conversations; remove it")
+			x.f.r.add(n.At, "has no effect on conversations; remove it")
 			return
 		}
 	}
@@ -131,28 +132,28 @@ func (x *expansion) readRunTables(e *runSpec) {
 	for key, values := range e.quickSweep {
 		for _, v := range values {
 			if !e.sweep.containsCell([]results.Setting{{Key: key, Value: v}}) {
-				x.f.r.add(e.QuickSweep.at, "%s is not in the sweep of this run; use one of its values", v)
+				x.f.r.add(e.QuickSweep.At, "%s is not in the sweep of this run; use one of its values", v)
 			}
 		}
 	}
 	if e.Set == nil {
 		return
 	}
-	t, ok := e.Set.value.(*table)
-	if !ok || len(t.names) == 0 {
-		x.f.r.add(e.Set.at, `is empty; try set = { warmup = "5s" }, or remove it`)
+	t, ok := e.Set.Value.(*table)
+	if !ok || len(t.Names) == 0 {
+		x.f.r.add(e.Set.At, `is empty; try set = { warmup = "5s" }, or remove it`)
 		return
 	}
 	for _, a := range x.f.assignmentsOf(t) {
-		isSame := func(path string) bool { return isSameKey(path, a.path) }
+		isSame := func(path string) bool { return isSameKey(path, a.Path) }
 		inCase := func(c caseSpec) bool {
-			return slices.ContainsFunc(c.sets, func(b assignment) bool { return isSame(b.path) })
+			return slices.ContainsFunc(c.sets, func(b assignment) bool { return isSame(b.Path) })
 		}
 		switch {
 		case slices.ContainsFunc(x.f.scenario.SweptKeys, isSame) || slices.ContainsFunc(x.cases, inCase):
-			x.f.r.add(a.value.at, "is also set by a case or by [sweep]; remove it from one of them")
+			x.f.r.add(a.Value.At, "is also set by a case or by [sweep]; remove it from one of them")
 		case x.checkAssignment(a):
-			e.sets = append(e.sets, assignment{a.path, a.value.withOrigin(a.value.at)})
+			e.sets = append(e.sets, assignment{Path: a.Path, Value: a.Value.WithOrigin(a.Value.At)})
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"raftzab/analysis/verdict"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
 )
 
@@ -139,7 +140,7 @@ func TestSetIsLikeTheFileForEveryKey(t *testing.T) {
 	}
 	tried, valid := 0, 0
 	for _, key := range Keys() {
-		steps, _ := parsePath(key)
+		steps, _ := tomltree.ParsePath(key)
 		f, _ := fieldAt(documentType, steps)
 		for _, value := range valuesFor(f) {
 			tried++

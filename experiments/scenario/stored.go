@@ -155,7 +155,7 @@ func (f *source) rulesIn(m *results.Manifest, o Options, path string, text []byt
 			whole.compileVerdicts(scope)
 		}
 		if len(whole.r.errors) > 0 {
-			return nil, whole.r.errors.sorted()
+			return nil, whole.r.errors.Sorted()
 		}
 		return whole.scenario.Rules, nil
 	}

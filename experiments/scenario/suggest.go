@@ -170,7 +170,8 @@ func explainName(key, name string, valid []string, err error) string {
 	if m := numberedServer.FindStringSubmatch(folded); m != nil && key == "target" && !strings.Contains(name, ":") {
 		return fmt.Sprintf(`%s; use "node:%s"`, problem, m[1])
 	}
-	if nearest := nearestName(folded, valid); spelling.Distance(folded, nearest) <= (len(folded)+2)/3 || strings.Contains(folded, nearest) {
+	if nearest := spelling.Nearest(folded, valid); spelling.Distance(folded, nearest) <= (len(folded)+2)/3 ||
+		strings.Contains(folded, nearest) {
 		return fmt.Sprintf("%v; the closest match is %s", err, nearest)
 	}
 	return err.Error()

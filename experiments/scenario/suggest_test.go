@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/fault"
+	"raftzab/internal/text/tomltree"
 )
 
 func TestNamesOfOtherToolsGetAdvice(t *testing.T) {
@@ -65,7 +66,7 @@ func TestForeignNamesLeadToOurs(t *testing.T) {
 	}
 	values := map[string][]string{"kind": validValues(reflect.TypeFor[fault.Kind]()), "target": validValues(reflect.TypeFor[fault.Target]()), "systems": systemNames()}
 	for _, key := range Keys() {
-		steps, _ := parsePath(key)
+		steps, _ := tomltree.ParsePath(key)
 		f, _ := fieldAt(documentType, steps)
 		values[f.name] = append(values[f.name], f.oneof...)
 	}

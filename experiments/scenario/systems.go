@@ -11,6 +11,7 @@ import (
 	"raftzab/internal/catalog/registry"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/tomltree"
 )
 
 // lookupSystem returns the system with the given name, or nil.
@@ -108,21 +109,22 @@ func isEmptyNode(n settings.Node) bool { return reflect.DeepEqual(n, settings.No
 // checkIgnoredKeys warns about keys in the protocol's section that have no effect on a system. If an ignored
 // key is swept, or is set for this system alone, the function returns the key as unsupported instead.
 func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting) (unsupported []run.Unsupported) {
-	n := v.tree.value.(*table).get(s.Protocol)
+	n := v.tree.Value.(*table).Get(s.Protocol)
 	if n == nil {
 		return nil
 	}
-	section, ok := n.value.(*table)
+	section, ok := n.Value.(*table)
 	if !ok {
 		return nil
 	}
-	for _, name := range section.names {
-		key, n := join(s.Protocol, name), section.nodes[name]
+	for _, name := range section.Names {
+		key, n := join(s.Protocol, name), section.Nodes[name]
 		why := s.Ignores(key)
-		varies := slices.ContainsFunc(swept, func(w results.Setting) bool { return w.Key == key && w.Value != "" && n.at.file != "--set" })
+		varies := slices.ContainsFunc(swept,
+			func(w results.Setting) bool { return w.Key == key && w.Value != "" && n.At.File != "--set" })
 		switch {
 		case why == "":
-		case n.product || varies:
+		case n.Product || varies:
 			unsupported = append(unsupported, run.Unsupported{Key: key, Reason: why + "; remove it, or remove " + s.Name + " from systems"})
 		case v.s.Declared != nil && !varies && slices.Contains([]string{"raft.election_timeout", "zab.tick", "zab.sync_limit"}, key):
 			// These keys tell the harness how long to wait for a program with fixed timeouts.
@@ -141,7 +143,7 @@ func (v *validator) warnIgnored(key, why string) {
 
 // allAssignments returns all settings from the file and the flags, including those of cases, runs and sweeps.
 func (x *expansion) allAssignments() []assignment {
-	all := slices.Concat(flatten(x.base.value.(*table), ""), x.flagSets)
+	all := slices.Concat(tomltree.Flatten(x.base.Value.(*table), ""), x.flagSets)
 	for _, c := range x.cases {
 		all = append(all, c.sets...)
 	}
@@ -149,7 +151,7 @@ func (x *expansion) allAssignments() []assignment {
 		all = append(all, e.sets...)
 	}
 	for _, w := range x.sweep {
-		all = append(all, assignment{w.path, w.values[0]})
+		all = append(all, assignment{Path: w.path, Value: w.values[0]})
 	}
 	return all
 }
@@ -158,7 +160,7 @@ func (x *expansion) allAssignments() []assignment {
 func (x *expansion) markUsed(s *run.System, e *runSpec, cases []caseSpec) {
 	for _, a := range x.allAssignments() {
 		for _, c := range cases {
-			x.used[a.path] = x.used[a.path] || x.affects(a.path, c, s, e)
+			x.used[a.Path] = x.used[a.Path] || x.affects(a.Path, c, s, e)
 		}
 	}
 }
@@ -166,12 +168,12 @@ func (x *expansion) markUsed(s *run.System, e *runSpec, cases []caseSpec) {
 // warnUnused warns about settings and cases that no system uses.
 func (x *expansion) warnUnused() {
 	for _, a := range x.allAssignments() {
-		if !x.used[a.path] {
-			x.f.r.warn(a.value.at, fmt.Sprintf("has no effect: no system uses %s in any mode that %s runs", a.path, x.f.name))
+		if !x.used[a.Path] {
+			x.f.r.warn(a.Value.At, fmt.Sprintf("has no effect: no system uses %s in any mode that %s runs", a.Path, x.f.name))
 		}
 	}
 	for _, c := range x.cases {
-		if c.name != "" && !x.used[c.at.key] {
+		if c.name != "" && !x.used[c.at.Key] {
 			x.f.r.warn(c.at, fmt.Sprintf("%q does not run: no system uses its keys in any mode that this scenario runs", c.name))
 		}
 	}

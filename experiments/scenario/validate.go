@@ -10,6 +10,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/fault"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/tomltree"
 	"raftzab/protocols"
 )
 
@@ -33,12 +34,12 @@ type validator struct {
 // originOf returns the position of a key of the cell. For a missing key, it returns the line of the enclosing
 // section.
 func (v *validator) originOf(path string) origin {
-	st, _ := parsePath(path)
-	n, ok := v.tree.find(st)
+	st, _ := tomltree.ParsePath(path)
+	n, ok := v.tree.Find(st)
 	if ok {
-		return n.at
+		return n.At
 	}
-	return origin{v.file, n.at.line, path}
+	return origin{File: v.file, Line: n.At.Line, Key: path}
 }
 
 func (v *validator) fail(path, format string, args ...any) {
@@ -54,7 +55,7 @@ const millisecond = settings.Duration(1_000_000)
 // sweep or a flag sets the value, because cells would then differ only in their names.
 func (v *validator) checkOverridden(all []overridden) {
 	for _, o := range all {
-		if o.node.varied {
+		if o.node.Varied {
 			v.fail(o.key, "has no effect, because timeouts = %q sets it to %v; remove timeouts", v.s.Timeouts, o.value)
 		} else if strings.HasPrefix(o.key, v.protocol+".") {
 			v.warnIgnored(o.key, fmt.Sprintf("has no effect: timeouts = %q sets it to %v", v.s.Timeouts, o.value))

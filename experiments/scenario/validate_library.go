@@ -19,8 +19,8 @@ func isLibraryKey(path string) bool {
 
 // usesStockClients reports whether any setting of the scenario chooses the products' libraries.
 func (x *expansion) usesStockClients() bool {
-	isStock := func(n *node) bool { return n.value == "stock" }
-	assigns := func(a assignment) bool { return a.path == "clients.library" && isStock(a.value) }
+	isStock := func(n *node) bool { return n.Value == "stock" }
+	assigns := func(a assignment) bool { return a.Path == "clients.library" && isStock(a.Value) }
 	sweeps := func(w sweepSpec) bool { return w.path == "clients.library" && slices.ContainsFunc(w.values, isStock) }
 	return slices.ContainsFunc(x.allAssignments(), assigns) || slices.ContainsFunc(x.sweep, sweeps)
 }

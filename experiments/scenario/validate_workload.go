@@ -67,13 +67,13 @@ func (v *validator) checkRates() {
 // hasReads reports whether the file, a flag, a case, a run or a swept value makes clients read.
 func (x *expansion) hasReads() bool {
 	const key = "workload.reads"
-	isNonzero := func(n *node) bool { return n.value != int64(0) && n.value != 0.0 }
+	isNonzero := func(n *node) bool { return n.Value != int64(0) && n.Value != 0.0 }
 	for _, w := range x.sweep {
 		if w.path == key {
 			return slices.ContainsFunc(w.values, isNonzero)
 		}
 	}
-	return slices.ContainsFunc(x.allAssignments(), func(a assignment) bool { return a.path == key && isNonzero(a.value) })
+	return slices.ContainsFunc(x.allAssignments(), func(a assignment) bool { return a.Path == key && isNonzero(a.Value) })
 }
 
 func addsObserver(f settings.FaultSpec) bool { return f.Role == "observer" }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/analysis/warning"
+	"raftzab/internal/text/tomltree"
 )
 
 // Advice returns remarks on the values that a run will lack, and the warnings that follow from the settings. Each remark has a
@@ -42,15 +43,15 @@ func (s *Scenario) lineOf(key string) int {
 	if s.keys == nil {
 		return 0
 	}
-	if sweep := s.keys.value.(*table).get("sweep"); sweep != nil {
-		if t, ok := sweep.value.(*table); ok && t.get(key) != nil {
-			return t.get(key).at.line
+	if sweep := s.keys.Value.(*table).Get("sweep"); sweep != nil {
+		if t, ok := sweep.Value.(*table); ok && t.Get(key) != nil {
+			return t.Get(key).At.Line
 		}
 	}
-	steps, _ := parsePath(key)
-	n, isFound := s.keys.find(steps)
-	if i := slices.IndexFunc(s.caseSets, func(a assignment) bool { return a.path == key }); !isFound && i >= 0 {
-		n = s.caseSets[i].value
+	steps, _ := tomltree.ParsePath(key)
+	n, isFound := s.keys.Find(steps)
+	if i := slices.IndexFunc(s.caseSets, func(a assignment) bool { return a.Path == key }); !isFound && i >= 0 {
+		n = s.caseSets[i].Value
 	}
-	return n.at.line
+	return n.At.Line
 }

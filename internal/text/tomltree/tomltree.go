@@ -1,4 +1,5 @@
-// Package tomltree reads a scenario as a plain tree of TOML values, without knowing its keys.
+// Package tomltree reads a scenario as a tree of TOML values, without knowing its keys. Parse returns plain maps. Read
+// returns nodes that keep the order and the line of each value, so that a Problem can say where it is.
 package tomltree
 
 import (

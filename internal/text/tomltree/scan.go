@@ -1,4 +1,4 @@
-package scenario
+package tomltree
 
 import (
 	"fmt"
@@ -13,21 +13,21 @@ import (
 // every key. The scanner reads keys and skips values. It must find the same keys in the same order as the
 // library. The function buildTree compares the keys for every file, and a fuzz test compares them too.
 
-// maxNesting is the maximum depth of nested arrays and inline tables. No key needs more than three levels.
+// MaxNesting is the maximum depth of nested arrays and inline tables. No key needs more than three levels.
 // Without a limit, the TOML library would take seconds to parse a megabyte of brackets.
-const maxNesting = 32
+const MaxNesting = 32
 
 // The maximum number of parts and of bytes in the full name of a key, which includes the enclosing tables. The
 // scanner and the TOML library copy that name for each part and for each value below it. Without limits, a
 // small file could fill the memory.
 const (
-	maxKeyParts  = 16
-	maxKeyLength = 200
+	MaxKeyParts  = 16
+	MaxKeyLength = 200
 )
 
-// maxValueLength is the maximum length of one text or number, in bytes. The parser of expressions needs more
+// MaxValueLength is the maximum length of one text or number, in bytes. The parser of expressions needs more
 // than a kilobyte of stack for each opening parenthesis.
-const maxValueLength = 100_000
+const MaxValueLength = 100_000
 
 // A keyPosition is a key and its position in the text.
 type keyPosition struct {
@@ -54,7 +54,8 @@ type scanner struct {
 
 // scan finds the keys of text.
 func scan(text string) *scanner {
-	s := &scanner{text: strings.TrimPrefix(text, "\xef\xbb\xbf"), line: 1, lines: map[string]int{}, order: map[string]int{}, tables: map[string]int{}}
+	s := &scanner{text: strings.TrimPrefix(text, "\xef\xbb\xbf"), line: 1,
+		lines: map[string]int{}, order: map[string]int{}, tables: map[string]int{}}
 	var header []string
 	for s.skipSpace(true); s.pos < len(s.text); s.skipSpace(true) {
 		line := s.line
@@ -66,12 +67,12 @@ func scan(text string) *scanner {
 			}
 			path := s.resolve(header[:max(0, len(header)-1)], "")
 			if len(header) > 0 {
-				path = join(path, header[len(header)-1])
+				path = Join(path, header[len(header)-1])
 			}
 			if array {
 				s.recordLine(path, line)
 				s.tables[path]++
-				path = element(path, s.tables[path]-1)
+				path = Element(path, s.tables[path]-1)
 			}
 			s.addKey(header, path, line)
 			s.skipLine()
@@ -95,7 +96,7 @@ func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 	if !s.checkKey(key) {
 		return false
 	}
-	path = join(s.resolve(name[:len(name)-1], path), name[len(name)-1])
+	path = Join(s.resolve(name[:len(name)-1], path), name[len(name)-1])
 	s.addKey(key, path, line)
 	s.skipSpace(false)
 	s.skipValue(key, path, depth)
@@ -105,10 +106,10 @@ func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 // checkKey reports whether the full name of a key is within the limits. If not, it stops the scanner.
 func (s *scanner) checkKey(key []string) bool {
 	switch name := strings.Join(key, "."); {
-	case len(key) > maxKeyParts:
-		s.stop("the key %q has more than %d parts; use a key such as network.delay", truncate(name, 40), maxKeyParts)
-	case len(name) > maxKeyLength:
-		s.stop("the key %q is longer than %d bytes; use a key such as network.delay", truncate(name, 40), maxKeyLength)
+	case len(key) > MaxKeyParts:
+		s.stop("the key %q has more than %d parts; use a key such as network.delay", Truncate(name, 40), MaxKeyParts)
+	case len(name) > MaxKeyLength:
+		s.stop("the key %q is longer than %d bytes; use a key such as network.delay", Truncate(name, 40), MaxKeyLength)
 	}
 	return s.excess == ""
 }
@@ -120,8 +121,8 @@ func (s *scanner) stop(format string, args ...any) {
 
 // skipValue skips a value, but records the keys of inline tables in it.
 func (s *scanner) skipValue(key []string, path string, depth int) {
-	if depth > maxNesting {
-		s.stop("has more than %d nested brackets; remove some", maxNesting)
+	if depth > MaxNesting {
+		s.stop("has more than %d nested brackets; remove some", MaxNesting)
 		return
 	}
 	valueStart := s.pos
@@ -134,8 +135,8 @@ func (s *scanner) skipValue(key []string, path string, depth int) {
 				return
 			}
 			start := s.pos
-			s.recordLine(element(path, i), s.line)
-			s.skipValue(key, element(path, i), depth+1)
+			s.recordLine(Element(path, i), s.line)
+			s.skipValue(key, Element(path, i), depth+1)
 			if s.pos == start {
 				s.pos++ // invalid TOML
 			}
@@ -160,20 +161,20 @@ func (s *scanner) skipValue(key []string, path string, depth int) {
 			s.pos++
 		}
 	}
-	if s.pos-valueStart > maxValueLength {
-		s.stop("the value of %s is longer than %d bytes; use a shorter one", path, maxValueLength)
+	if s.pos-valueStart > MaxValueLength {
+		s.stop("the value of %s is longer than %d bytes; use a shorter one", path, MaxValueLength)
 	}
 }
 
 // originOfLine returns the origin of the first key on a line. If the line has no key, the origin has only the
 // file and the line.
-func (s *scanner) originOfLine(file string, line int) origin {
+func (s *scanner) originOfLine(file string, line int) Origin {
 	for _, k := range s.keys {
 		if k.line == line {
-			return origin{file, line, k.path}
+			return Origin{file, line, k.path}
 		}
 	}
-	return origin{file, line, ""}
+	return Origin{file, line, ""}
 }
 
 // scanKey scans a dotted key and returns its parts.
@@ -287,17 +288,17 @@ func (s *scanner) recordLine(path string, line int) {
 // resolve appends names to a path. The name of an array of tables refers to the array's last element.
 func (s *scanner) resolve(names []string, path string) string {
 	for _, name := range names {
-		path = join(path, name)
+		path = Join(path, name)
 		if n := s.tables[path]; n > 0 {
-			path = element(path, n-1)
+			path = Element(path, n-1)
 		}
 		s.recordLine(path, s.line)
 	}
 	return path
 }
 
-// join appends a name to a path. It quotes the name if TOML requires that.
-func join(path, name string) string {
+// Join appends a name to a path. It quotes the name if TOML requires that.
+func Join(path, name string) string {
 	for i := range len(name) {
 		if !isBareKeyChar(name[i]) {
 			name = strconv.Quote(name)
@@ -313,7 +314,8 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-func element(path string, i int) string { return path + "[" + strconv.Itoa(i) + "]" }
+// Element appends a list index to a path.
+func Element(path string, i int) string { return path + "[" + strconv.Itoa(i) + "]" }
 
 func isBareKeyChar(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-'

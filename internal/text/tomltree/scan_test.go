@@ -1,11 +1,10 @@
-package scenario
+package tomltree
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
-
-	"raftzab/internal/text/tomltree"
 
 	"github.com/BurntSushi/toml"
 )
@@ -40,7 +39,11 @@ p = 9
 }
 
 func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
-	for _, file := range projectFiles(f) {
+	files, err := filepath.Glob("../../../experiments/*.toml")
+	if err != nil || len(files) == 0 {
+		f.Fatalf("no scenario files: %v", err)
+	}
+	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			f.Fatal(err)
@@ -58,7 +61,7 @@ func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
 		if s.excess != "" {
 			return
 		}
-		_, keys, err := tomltree.Parse(text)
+		_, keys, err := Parse(text)
 		if err != nil {
 			return
 		}
