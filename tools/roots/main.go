@@ -15,7 +15,7 @@ import (
 	"raftzab/experiments/scenario"
 	internal "raftzab/internal/results"
 	"raftzab/plots"
-	"raftzab/raft"
+	"raftzab/protocols"
 	"raftzab/results"
 )
 
@@ -31,7 +31,7 @@ func main() {
 		warning.Page, warning.CorrectionsList, scenario.Reference, scenario.IndexByTopic, internal.Dictionary,
 
 		// Tests check the contract of a replica with this, which needs parts of the swarm.
-		protocoltest.Check[raft.Message],
+		protocoltest.Check[protocols.Message],
 
 		// The tests of several packages read reports.
 		report.Unpacked,
