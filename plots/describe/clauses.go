@@ -198,7 +198,8 @@ func (h *heading) workload(distance string) string {
 		mode = readers.bySystem(readMode, readers.cells, func(c *cell) string { return cmp.Or(c.text(readMode), "local") })
 		h.mark(readMode)
 	}
-	if share, ok := strings.CutSuffix(mix, " reads"); ok && mode != "" && !strings.Contains(share, " ") && !strings.Contains(mode, "(") {
+	share, hasReads := strings.CutSuffix(mix, " reads")
+	if hasReads && mode != "" && !strings.Contains(share, " ") && !strings.Contains(mode, "(") { // as in "90% local reads"
 		mix, mode = share+" "+mode, ""
 	}
 	if len(loaded.cells) < len(h.cells) {
@@ -223,7 +224,8 @@ func (c *cell) mix() string {
 
 func (c *cell) clientDistance() string {
 	s := c.settings
-	if s.Clients.Delay == nil || c.OnLoopback() || cmp.Or(s.Readers.Delay, s.Writers.Delay) != nil || s.Readers.Region+s.Writers.Region != "" {
+	sidesDiffer := cmp.Or(s.Readers.Delay, s.Writers.Delay) != nil || s.Readers.Region+s.Writers.Region != ""
+	if s.Clients.Delay == nil || c.OnLoopback() || sidesDiffer {
 		return ""
 	}
 	return settings.TimeInWords(s.Clients.Delay.String()) + " away"
@@ -232,7 +234,7 @@ func (c *cell) clientDistance() string {
 // costsOf says if several systems have the same CPU costs, because a tie in their throughput is then no finding.
 func costsOf(cells []*cell) string {
 	differs := func(c *cell) bool { return !reflect.DeepEqual(c.settings.CPU, cells[0].settings.CPU) }
-	if common(cells, (*cell).Title) != "" || len(cells) == 0 || !settings.HasCosts(&cells[0].settings.CPU) || slices.ContainsFunc(cells, differs) {
+	if common(cells, (*cell).Title) != "" || !settings.HasCosts(&cells[0].settings.CPU) || slices.ContainsFunc(cells, differs) {
 		return ""
 	}
 	return "equal CPU costs"

@@ -27,7 +27,8 @@ var valuesByType = map[string][]string{
 	"bool": {"true", "false"}, "int": {"2", "7"}, "float64": {"0.25", "0.2501"},
 	"settings.Duration": {`"70ms"`, `"17s"`}, "settings.Range": {`"700ms-1400ms"`, `"1.1s-1.2s"`},
 	"random.Distribution": {`"0s"`, `"7ms"`, `"lognormal(7ms, 0.3)"`, `"lognormal(7ms, 0.4)"`, `"uniform(3s, 4s)"`},
-	"fault.Target":        {`"follower"`, `"node:2"`}, "fault.Kind": {`"pause"`, `"power-off"`}, "[]protocols.NodeID": {"[2]", "[2, 3]"},
+	"fault.Target":        {`"follower"`, `"node:2"`}, "fault.Kind": {`"pause"`, `"power-off"`},
+	"[]protocols.NodeID": {"[2]", "[2, 3]"},
 }
 
 // choicesOf returns some values for each key of a section, also for a key that is added later. Not all of them are valid.

@@ -126,8 +126,8 @@ func (s section) request() string {
 // Exceptions describes the [[node]] sections for a caption, if all cells share them and they are few.
 func (s *Setup) Exceptions() string {
 	texts := lists.Distinct(s.cells, func(c *cell) string {
-		nodes := c.sections("node")
-		if len(nodes) == 1 && len(nodes[0]) == 2 && nodes[0]["election_timeout"] == settings.TimeInWords(settings.UsualTimeout(c.settings).String()) {
+		nodes, usual := c.sections("node"), settings.TimeInWords(settings.UsualTimeout(c.settings).String())
+		if len(nodes) == 1 && len(nodes[0]) == 2 && nodes[0]["election_timeout"] == usual {
 			return "" // the caption already has the timeout of most servers
 		}
 		if len(nodes) > mostClauses {

@@ -91,8 +91,11 @@ func TestSizesAndWordsOfTimes(t *testing.T) {
 		size  float64
 		text  string
 	}{
-		{"150ms-300ms", 150, "150-300 ms"}, {"2s", 2000, "2 s"}, {"500ms-1s", 500, "0.5-1 s"}, {"1s-2s", 1000, "1-2 s"}, {"0.05", 0.05, "0.05"}, {"5", 5, "5"}, {"true", math.NaN(), "true"},
-		{"constant(30us)", 0.03, "0.03 ms"}, {"uniform(4ms, 6ms)", 5, "4-6 ms"}, {"normal(5ms, 1ms)", 5, "5 ms ± 1 ms (never below 0)"}, {"normal(5ms, 50ms)", 22.5468, "5 ms ± 50 ms (never below 0)"},
+		{"150ms-300ms", 150, "150-300 ms"}, {"2s", 2000, "2 s"}, {"500ms-1s", 500, "0.5-1 s"}, {"1s-2s", 1000, "1-2 s"},
+		{"0.05", 0.05, "0.05"}, {"5", 5, "5"}, {"true", math.NaN(), "true"},
+		{"constant(30us)", 0.03, "0.03 ms"}, {"uniform(4ms, 6ms)", 5, "4-6 ms"},
+		{"normal(5ms, 1ms)", 5, "5 ms ± 1 ms (never below 0)"},
+		{"normal(5ms, 50ms)", 22.5468, "5 ms ± 50 ms (never below 0)"},
 		{"lognormal(1ms, 0.3)", 1, "1 ms in the median (lognormal, shape 0.3)"},
 		{"exponential(1ms)", 1, "1 ms on average (exponential)"},
 		{"pareto(4ms, 2)", 8, "at least 4 ms (Pareto, shape 2)"}, {"200ms-200ms", 200, "200 ms"},

@@ -28,7 +28,8 @@ func TestTheHeadingStatesTheConditions(t *testing.T) {
 		{raftAndZab, "observe = '100ms'; workload.clients = 2", "equal CPU costs", "operations/s"},
 		{"'zab'", "observe = '100ms'; workload.clients = 2", "closed loop", "CPU"},
 		{"'zab'", crash + "workload.rate = 10", "writers at the leader", "CPU"},
-		{"'zab'", "observe = '100ms'; workload = {reads = 0.9}", "10 clients 0.2 ms away, 1,000 operations/s, 90% local reads", "PreVote"},
+		{"'zab'", "observe = '100ms'; workload = {reads = 0.9}",
+			"10 clients 0.2 ms away, 1,000 operations/s, 90% local reads", "PreVote"},
 	} {
 		text := printCells("", simulate(t, 1, 1, c.systems, c.keys)...)
 		heading, _, _ := strings.Cut(text, "simulated")
