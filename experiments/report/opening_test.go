@@ -151,7 +151,7 @@ func TestObserversAreQuotedOnlyWithIntervals(t *testing.T) {
 func TestScenariosNameTheirTimeouts(t *testing.T) {
 	r, _ := committedReport(t)
 	wantInOrder(t, byName(r, "election-rounds").timeouts, "Timeout 300-600 ms (Raft, hashicorp/raft) and 450 ms (Zab, ZooKeeper).")
-	wantInOrder(t, byName(r, "failover").timeouts, "varies from 100-200 ms to 1-2 s (Raft")
+	wantInOrder(t, byName(r, "failover").timeouts, "Timeout 100-200 ms to 1-2 s (Raft")
 	for _, s := range r.Ran() {
 		if s.timeouts == "" && s.Name != "conversations" {
 			t.Errorf("the tables of %s name no timeout", s.Name)

@@ -155,7 +155,7 @@ func TestPageShowsTheResults(t *testing.T) {
 		"<p>Theory says:</p>", "  Raft:  soon\n  Zab:   later</pre>",
 		"zab &gt; raft &amp;&amp; 1 &lt; 2", "Limit: at night.", `["median(zab.elect_ms)","20","10","no bound","4"]`,
 		"What it shows.", "data:image/svg&#43;xml;base64,", "Numbers of this figure: fig",
-		"<dt>voters</dt><dd>3</dd>", "<dt>one-way delay</dt><dd>1 ms</dd>", "<dt>faults</dt><dd>at 1 s, the leader crashes</dd>",
+		"<dt>number of voting servers</dt><dd>3</dd>", "<dt>one-way delay</dt><dd>1 ms</dd>", "<dt>faults</dt><dd>at 1 s, the leader crashes</dd>",
 		"2026-01-02 03:04 UTC", "No scenario tests it.", "Not run: other.",
 		`<li id="other">`,
 	} {

@@ -22,7 +22,7 @@ const (
 )
 
 // nearby is the delay within a region, and between a client and its server.
-var nearby = random.Always(settings.Duration(200 * time.Microsecond).Time())
+var nearby = settings.NearbyClients
 
 // assumeWorkload gives a workload its clients. It prefers an open loop, because clients that wait would hide an outage.
 func (dr *draft) assumeWorkload() {
@@ -138,11 +138,11 @@ var batchCosts = []struct {
 	fitted time.Duration
 	field  func(*settings.CPU) *settings.Duration
 }{
-	{"cpu.request", 2300 * time.Nanosecond, func(c *settings.CPU) *settings.Duration { return &c.Request }},
-	{"cpu.entry", 200 * time.Nanosecond, func(c *settings.CPU) *settings.Duration { return &c.Entry }},
-	{"cpu.io", 45 * time.Microsecond, func(c *settings.CPU) *settings.Duration { return &c.IO }},
-	{"cpu.syscall", 17 * time.Microsecond, func(c *settings.CPU) *settings.Duration { return &c.Syscall }},
-	{"cpu.kilobyte", 800 * time.Nanosecond, func(c *settings.CPU) *settings.Duration { return &c.Kilobyte }},
+	{"cpu.request", settings.FittedCosts["cpu.request"], func(c *settings.CPU) *settings.Duration { return &c.Request }},
+	{"cpu.entry", settings.FittedCosts["cpu.entry"], func(c *settings.CPU) *settings.Duration { return &c.Entry }},
+	{"cpu.io", settings.FittedCosts["cpu.io"], func(c *settings.CPU) *settings.Duration { return &c.IO }},
+	{"cpu.syscall", settings.FittedCosts["cpu.syscall"], func(c *settings.CPU) *settings.Duration { return &c.Syscall }},
+	{"cpu.kilobyte", settings.FittedCosts["cpu.kilobyte"], func(c *settings.CPU) *settings.Duration { return &c.Kilobyte }},
 }
 
 const fittedFsync = 500 * time.Microsecond

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"encoding/json"
+	"time"
 
 	"raftzab/internal/catalog/declared"
 	"raftzab/internal/fault"
@@ -122,6 +123,9 @@ type Clients struct {
 	KeepaliveTimeout Duration `toml:"keepalive_timeout" json:",omitzero" least:"1ms" example:"\"2s\"" doc:"for stock etcd-server clients: time after which gRPC closes a connection whose ping or data are not acknowledged; default: 10s, as in Kubernetes"`
 }
 
+// NearbyClients is the delay of the clients that the key clients.near places.
+var NearbyClients = random.Always(Duration(200 * time.Microsecond).Time())
+
 // Disk describes the simulated disks.
 type Disk struct {
 	Fsync random.Distribution `toml:"fsync" default:"constant(0s)" doc:"duration of one fsync; writes that arrive in the meantime share the next one; default: 500us with fitted cpu.costs, and so with a workload; otherwise no time"`
@@ -138,6 +142,15 @@ type CPU struct {
 	Message  Duration            `toml:"message" json:",omitzero" words:"CPU time per message" example:"\"20us\"" doc:"CPU time for each message that a simulated server sends or receives, and for each read and write. It ignores batching, so it cannot predict peak throughput. Not for hashicorp. Default: no time."`
 	Quota    float64             `toml:"quota" json:",omitzero" example:"0.2" words:"CPU quota (cores)" doc:"CPU limit of a server, in cores, enforced every 10 ms. For live runs, and for simulated ones that work in batches. A machine without support skips the live cells. Default: no limit."`
 	Timer    random.Distribution `toml:"timer" default:"constant(0s)" words:"timer latency" doc:"delay between a timer's expiry and a simulated server's reaction; not for hashicorp"`
+}
+
+// FittedCosts has the defaults that cpu.costs = "fitted" gives, by key.
+var FittedCosts = map[string]time.Duration{
+	"cpu.request":  2300 * time.Nanosecond,
+	"cpu.entry":    200 * time.Nanosecond,
+	"cpu.io":       45 * time.Microsecond,
+	"cpu.syscall":  17 * time.Microsecond,
+	"cpu.kilobyte": 800 * time.Nanosecond,
 }
 
 // WorksInBatches reports whether a simulated server pays for its work in batches. The key cpu.message alone charges each

@@ -75,6 +75,7 @@ func (h *heading) placement() string {
 	leader, fixed := h.take((*cell).firstLeader, "cluster.leader"), ""
 	if slices.Contains(distinct(cells, (*cell).firstLeader), drawn) && leader == "" {
 		leader = drawn + " (not in " + namesOf(cells, func(c *cell) bool { return c.firstLeader() != drawn }) + ")"
+		h.taken["cluster.leader"] = len(distinct(cells, (*cell).firstLeader)) == 1
 	}
 	keepsOrder := func(c *cell) bool { return c.Protocol() == "zab" && !c.settings.Cluster.Shuffle }
 	if slices.ContainsFunc(cells, keepsOrder) && leader != "" && settings.PlacesDiffer(cells[0].settings) {

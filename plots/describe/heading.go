@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftzab/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/lists"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
 	"raftzab/internal/text/prose"
 )
 
@@ -109,53 +112,85 @@ func (h *heading) rest() (clauses []string) {
 	return append(clauses, varying...)
 }
 
-// notable returns the value of a key if it is not the default, or if the default decides what clients see of a fault.
+// notable returns the value of a key if it is not the default, or if the default decides what clients see of a fault. Writing
+// what raftzab check lists as assumed must change no output, so only other keys count as chosen just because they are written.
 func (c *cell) notable(key string) string {
-	s, w := c.settings, &c.settings.Workload
+	s, w, text := c.settings, &c.settings.Workload, c.text(key)
 	meetsFaults := w.Clients > 0 && len(s.Faults) > 0
-	switch {
+	usual, isDerived := c.derived(key)
+	switch field, _ := settings.FieldOf(key); {
 	case key == "workload.monotonic" && meetsFaults && w.Reads > 0 && settings.IsTrue(w.Monotonic),
 		key == "workload.timeout" && meetsFaults && !s.Clients.IsStock(),
-		key == "await_recovery" && c.written[key] != nil,
 		strings.HasPrefix(key, "params."):
+		return text
 	case key == "writers.attach" && meetsFaults && w.Reads < 1 && !s.Clients.IsStock() && settings.WritersAttach(s) == "leader":
 		return format(key, "leader")
 	case key == "raft.leader_lease_timeout" && c.written[key] != nil && c.values[key] == nil:
 		return "half the election timeout" // that is what its zero stands for
-	case key == "probe.interval" && s.Probe.Interval == 0,
-		key == "limit" && c.written[key] == nil, // it grows with the faults, so that it censors nothing
-		key == "conditions" && c.written[key] == "equal":
+	case key == "probe.interval" && s.Probe.Interval == 0, key == "conditions" && c.written[key] == "equal":
+		return ""
+	case isDerived && text != format(key, usual):
+		return text
+	case isDerived:
 		return ""
 	case key == "raft.heartbeat", c.usual(key) != "" && c.values[key] != nil:
-		if !c.isUnusual(key) {
-			return ""
+		if c.isUnusual(key) {
+			return text
 		}
+		return ""
 	case c.written[key] == nil, format(key, c.written[key]) == format(key, c.usual(key)):
 		return ""
-	}
-	if field, _ := settings.FieldOf(key); field.Tag.Get("json") == "-" {
+	case field.Tag.Get("json") == "-":
 		return format(key, c.written[key])
 	}
-	return c.text(key)
+	return text
+}
+
+// derived returns the usual value of a key whose default follows from the cell. It is nil if every value is worth stating.
+func (c *cell) derived(key string) (usual any, isDerived bool) {
+	s := c.settings
+	isEqual := c.written["conditions"] != "given"
+	switch key {
+	case "cluster.leader", "probe.from", "raft.clock_drift", "zab.jvm_warmup":
+		return nil, true
+	case "cluster.shuffle":
+		return isEqual && settings.PlacesDiffer(s), true
+	case "clients.delay":
+		return settings.NearbyClients.String(), true
+	case "readers.attach":
+		return cmp.Or(s.Workload.Attach, "any"), true
+	case "writers.attach":
+		if isEqual && c.written["workload.attach"] == nil {
+			return "leader", true
+		}
+		return nil, true
+	case "workload.monotonic":
+		return catalog.RunsZooKeeper(c.System) || c.Protocol() == "zab" && !isEqual, true
+	}
+	cost, isFitted := settings.FittedCosts[key]
+	return cost.String(), isFitted
 }
 
 // faults returns a clause for each fault. If the cases or a sweep change more than amounts, it summarizes the alternatives.
 func (h *heading) faults() []string {
-	isTimed := func(c *cell) bool {
-		isWritten := func(e event) bool { return c.isWritten(fmt.Sprintf("fault[%d].at", e.index)) }
-		return slices.ContainsFunc(scheduleOf(c, c.sections("fault")), isWritten)
-	}
-	clausesOf := func(c *cell) []string { return h.faultClauses(c, isTimed(c)) }
+	clausesOf := func(c *cell) []string { return h.faultClauses(c, c.isTimed()) }
 	if len(lists.Distinct(h.cells, func(c *cell) string { return fmt.Sprint(clausesOf(c)) })) == 1 {
 		return clausesOf(h.cells[0])
 	}
 	clauses := []string{h.Faults().Text}
 	for _, key := range []string{"fault[0].at", "fault[0].phase", "fault[0].ready"} { // the summary omits them
-		if len(h.cells[0].settings.Faults) == 1 && (key != "fault[0].at" || isTimed(h.cells[0])) {
+		if len(h.cells[0].settings.Faults) == 1 && (key != "fault[0].at" || h.cells[0].isTimed()) {
 			clauses = append(clauses, settings.WordsOf(key).With(common(h.cells, func(c *cell) string { return c.text(key) })))
 		}
 	}
 	return clauses
+}
+
+// isTimed reports whether the times of the faults matter. A single one at its default time just follows the warm-up.
+func (c *cell) isTimed() bool {
+	warmup := time.Duration(c.settings.Warmup)
+	usual := number.Span(number.Duration(warmup+time.Second), number.Duration(warmup+2*time.Second))
+	return len(c.settings.Faults) > 1 || c.text("fault[0].at") != usual
 }
 
 // sections returns a clause for each [[link]], [[node]] and [[request]].

@@ -87,17 +87,15 @@ func (s *Setup) exactFaults(c *cell) string {
 }
 
 // faultClauses words each fault of a cell. It adds their positions in the file where these are not obvious, because sweeps and
-// columns refer to them. Only default times can be left out, since each of these follows the previous fault.
+// columns refer to them.
 func (s *Setup) faultClauses(c *cell, withTimes bool) (clauses []string) {
 	all := scheduleOf(c, s.withSweeps(c, "fault", c.sections("fault")))
 	isSwept := slices.ContainsFunc(c.Swept, func(x results.Setting) bool { return strings.HasPrefix(x.Key, "fault[") })
 	isNumbered := len(all) > 1 && isSwept || !slices.IsSortedFunc(all, func(a, b event) int { return a.index - b.index })
-	for i, e := range all {
+	for _, e := range all {
 		text := e.clause().String()
 		if withTimes {
 			text = join(" ", e.words.take("at", "at $,"), text)
-		} else if i > 0 {
-			text = connectives[afterEnd] + text
 		}
 		if isNumbered {
 			text += fmt.Sprintf(" [fault %d]", e.index)

@@ -80,7 +80,7 @@ figure = [{name = "f", mark = "line", x = "mean(elect_ms)", y = "mean(votes)"}]
 	if !b.chart.hasLines() {
 		t.Errorf("the figure has no line, and the text %q", textOf(b))
 	}
-	if n := strings.Count(b.caption.Text, "the number of servers"); n != 1 {
+	if n := strings.Count(b.caption.Text, "the number of voting servers"); n != 1 {
 		t.Errorf("the caption names the key of the line %d times, want once: %s", n, b.caption.Text)
 	}
 }

@@ -84,7 +84,7 @@ func TestManifestGivesTitleLookAndProtocol(t *testing.T) {
 	if err := series["damaged"].Look.Validate(); err != nil {
 		t.Error(err)
 	}
-	if !strings.Contains(caption, "(Zab: 1.5 s)") {
+	if !strings.Contains(caption, "1.5 s (Zab, Zab II)") {
 		t.Errorf("the caption lacks the timeout of the Zab systems: %s", caption)
 	}
 }

@@ -96,7 +96,7 @@ func TestFiguresOfRequests(t *testing.T) {
 		if look(0, 0) != look(1, 0) || look(0, 1) != look(1, 1) || look(0, 0) == look(0, 1) {
 			t.Errorf("the marks are %v %v and %v %v, want one for each rate", look(0, 0), look(0, 1), look(1, 0), look(1, 1))
 		}
-		if want := "writes only, 128-byte values"; !strings.Contains(b.caption.Text, want) {
+		if want := "writes only, values of 128 bytes"; !strings.Contains(b.caption.Text, want) {
 			t.Errorf("the caption lacks %q: %s", want, b.caption.Text)
 		}
 	})
