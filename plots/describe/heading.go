@@ -121,6 +121,7 @@ func (c *cell) notable(key string) string {
 	switch field, _ := settings.FieldOf(key); {
 	case key == "workload.monotonic" && meetsFaults && w.Reads > 0 && settings.IsTrue(w.Monotonic),
 		key == "workload.timeout" && meetsFaults && !s.Clients.IsStock(),
+		key == "await_recovery" && s.AwaitRecovery && (len(s.Faults) == 0 || settings.OnlyKillsLeader(s)),
 		strings.HasPrefix(key, "params."):
 		return text
 	case key == "writers.attach" && meetsFaults && w.Reads < 1 && !s.Clients.IsStock() && settings.WritersAttach(s) == "leader":

@@ -154,7 +154,9 @@ func randomScenario(random *rand.Rand) string {
 // effectOf returns the settings that can affect the cells.
 func effectOf(m *results.Manifest) (text string) {
 	for _, c := range m.Cells {
-		own, _ := json.Marshal(settings.InEffect(settings.Of(c.Settings), c.Protocol()))
+		s := settings.InEffect(settings.Of(c.Settings), c.Protocol())
+		s.Readers.Attach = settings.ReadersAttach(s) // two keys can store it
+		own, _ := json.Marshal(s)
 		text += c.System + string(own)
 	}
 	return text
