@@ -20,7 +20,8 @@ const (
 )
 
 var backoff = &kind{
-	columns: named("elect_ms", "vote_ms", "paper_ms", "down_ms", "up", "follow_ms", "recover_ms", "level_ms").and(outage, resume, staleness),
+	columns: named("elect_ms", "vote_ms", "paper_ms", "down_ms", "up", "follow_ms", "recover_ms", "level_ms", "survival_ms").
+		and(outage, resume, staleness),
 	class: where(func(c *cell) bool {
 		backsOffLong := c.Network.Channel != settings.Datagram && c.rtoMax() > boundedRTO
 		return backsOffLong && (!c.sweeps("rto_max") || c.missedCap()) && c.longestCut() > boundedRTO
@@ -46,6 +47,9 @@ func (c *cell) afterRepairMS(t *results.Trial, column string, cut time.Duration)
 	ms := analysis.RangeOf(t, column).Low
 	if column == analysis.LongestWait { // it has no cause, but only a wait that includes a cut can go on after its repair
 		return ms - float64(cut.Milliseconds())
+	}
+	if isOfElection := !recovery.has(column) && column != "survival_ms" && column != "down_ms"; isOfElection && t.SurvivalMS > notableWaitMS {
+		return 0 // the old leader has served during the wait, and these times begin after that
 	}
 	// An election can count from the repair. But the old leader then serves during the back-off, so down_ms does not include it.
 	if recovery.has(column) || c.countsFromRepair(t) && column != "down_ms" {

@@ -33,7 +33,7 @@ func compareCommand() *cobra.Command {
 that both have in common (same mode, case, system and swept values), and shows for each metric:
 
   n            number of trials in A and in B
-  A, B         the column's statistic, as in the table of run, with 95% intervals
+  A, B         the column's statistic, as run shows it, with 95% intervals
   B / A        their ratio with its interval
   trials pair  yes if trials with the same seed are compared in pairs, which
                narrows the ratio's interval; this requires simulated trials

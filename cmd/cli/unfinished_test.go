@@ -93,7 +93,7 @@ figure = [{name = "bar", mark = "bar", y = "mean(elect_ms)"}, {name = "table", m
 	all := filepath.Dir(dir)
 	mustRun(t, "report", all)
 	wantText(t, "the report", unpackReport(t, all),
-		f(`≥ %d[.\d]* \(%s`, bound, counts), f(`"elect_ms","%d",[^\]]*"%d","%d","no-leader late-servers"\]`, n, open, leftOut))
+		f(`≥ %d[.\d]* \(%s`, bound, counts), f(`"mean\(elect_ms\)","%d",[^\]]*"%d","%d","no-leader late-servers"\]`, n, open, leftOut))
 	paper := t.TempDir()
 	raftzab("paper", all, "--out", paper) // without LaTeX, it writes only the sources
 	wantInFile(t, paper, "numbers/x.tex", f(`elect_ms/mean}{.ensuremath{.geq}.,%d`, bound), f("elect_ms/left_out}.%d}", leftOut))

@@ -209,7 +209,7 @@ type Trial struct {
 
 	Replies string `csv:"replies" asked:"columns" is:"observed,window" needs:"requests" label:"replies" doc:"reply to each [[request]], in the order of the file and separated by spaces: acknowledged, value=N for a read (0 if the key has none), refused, unknown (it may still take effect), unanswered, or unsent if there was no leader. Automatic with requests."`
 
-	SurvivalMS Number `csv:"survival_ms" unit:"ms" asked:"columns" is:"lasting,observed" family:"election" needs:"fault,writers" summary:"70" rank:"13" label:"survival of the old leader (ms)" doc:"time from the fault until the old leader acknowledges its last write that was sent after the fault, or 0. elect_ms and outage_ms begin when it ends."`
+	SurvivalMS Number `csv:"survival_ms" unit:"ms" asked:"columns" is:"lasting,observed" family:"election" needs:"fault,writers" summary:"70" rank:"13" label:"survival of the old leader (ms)" doc:"time from the fault or repair that ended the leadership until the old leader acknowledges its last write that was sent after it, or 0. elect_ms and outage_ms begin when it ends."`
 
 	StaleReads Number `csv:"stale_reads" asked:"columns" is:"observed,window,bursts,outside" family:"staleness" needs:"fault,reads,writes" rank:"5" label:"stale reads" doc:"number of stale reads [from the first fault until the recovery](../measurement.md#what-clients-see-of-a-fault). Automatic in your own scenarios, unless their load is steady."`
 	OldestRead Number `csv:"oldest_read_ms" unit:"ms" asked:"columns" is:"observed,window,bursts,outside" family:"staleness" needs:"fault,reads,writes" rank:"4" label:"oldest value read (ms)" doc:"maximum staleness of these reads, or 0"`

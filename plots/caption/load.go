@@ -160,6 +160,9 @@ func (c *draft) reads() string {
 	if slices.ContainsFunc(cells, isElsewhere) {
 		return "clients use " + mode
 	}
+	if attachOf(&cells[0], false) == "any" && c.anyCell(func(s *settings.Settings) bool { return s.Workload.Clients < s.Cluster.Servers() }) {
+		return mode + " go to one server for each client, so some servers can get none"
+	}
 	return mode + " go to " + settings.AttachInWords(attachOf(&cells[0], false))
 }
 

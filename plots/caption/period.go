@@ -43,10 +43,12 @@ func (c *draft) addPeriod() {
 	switch columns := c.columns(); {
 	case !slices.ContainsFunc(columns, isOfRequests):
 		c.addIf(observe != "" && slices.ContainsFunc(columns, isOfService), "Trials end "+observe+" after the first fault")
+	case !slices.ContainsFunc(columns, func(name string) bool { return name != column.StaleReads && name != column.OldestRead }):
+		c.add("Reads count from the first fault until the recovery")
 	case lead == "0s":
 		c.addf("Requests are measured from the first fault until %s", end)
 	case lead != "":
-		c.addf("Requests are measured from %s before the first fault until %s", settings.TimeInWords(lead), end)
+		c.addf("Requests are measured from about %s before the first fault until %s", settings.TimeInWords(lead), end)
 	default:
 		c.add("The measurement can include requests from before the first fault")
 	}

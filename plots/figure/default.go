@@ -22,15 +22,16 @@ type Facts struct {
 	Regions bool // The servers are placed in named regions.
 
 	// Each of these fields is true if at least one cell has the feature.
-	observed   bool // The key observe is set.
-	faults     bool // Faults occur while workload clients work.
-	waits      bool // The trials have the column longest_wait_ms, also those that a run has kept.
-	writes     bool // Workload clients write.
-	staleReads bool // Workload clients write, and read in a mode that can return an old value.
-	windows    bool // The key workload.window is set.
-	timeline   bool // The key probe.timeline is set.
-	preVotes   bool // A pre-vote has failed.
-	firstVote  bool // The first election is measured, and then the running cluster.
+	observed    bool // The key observe is set.
+	faults      bool // Faults occur while workload clients work.
+	waits       bool // The trials have the column longest_wait_ms, also those that a run has kept.
+	writes      bool // Workload clients write.
+	staleReads  bool // Workload clients write, and read in a mode that can return an old value.
+	windows     bool // The key workload.window is set.
+	timeline    bool // The key probe.timeline is set.
+	keepsLeader bool // The leader has stayed in all trials, so that outage_ms is no failover time.
+	preVotes    bool // A pre-vote has failed.
+	firstVote   bool // The first election is measured, and then the running cluster.
 
 	failover    bool   // The write stall is the failover time, because each cell only kills a leader that had no probes.
 	elections   cases  // Elections are measured, with their rounds.
@@ -77,7 +78,9 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.staleReads = f.staleReads || w.Reads > 0 && w.Reads < 1 && w.ReadMode != "readindex"
 		for _, name := range slices.Concat(s.Columns, c.DefaultColumns) {
 			x := results.ColumnOf(name)
-			if x.Group == "columns" && x.Numeric && (slices.Contains(s.Columns, name) || x.Rank > 0 && x.Bursts) {
+			// Each membership change implies change_ms, which can consist mostly of the scenario's own pauses.
+			isNamed := slices.Contains(s.Columns, name) && name != "change_ms" || name == column.Changing
+			if x.Group == "columns" && x.Numeric && (isNamed || x.Rank > 0 && x.Bursts) {
 				f.asked = lists.AppendNew(f.asked, name)
 			}
 		}
@@ -86,6 +89,9 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.timeline = f.timeline || s.Probe.Timeline > 0
 		f.waits = f.waits || settings.HasWriters(s) && len(s.Faults) > 0
 	}
+	f.keepsLeader = slices.ContainsFunc(analysis.Cells(d), func(c *analysis.Cell) bool {
+		return c.Trials() > 0 && c.Count(func(t *results.Trial) bool { return t.LeaderStayed == 1 }) == c.Trials()
+	})
 	elected := map[string]bool{} // by case; the leader can survive every fault, and a declared program shows no elections
 	for i := range d.Trials {
 		t := &d.Trials[i]
@@ -169,7 +175,7 @@ func (facts Facts) figuresOfColumns(s verdict.Scope) (all []defaultFigure) {
 	endsWithElection := !s.Watched || facts.firstVote
 	addIf(facts.failover || facts.Probed && !facts.waits && endsWithElection, "outage", "Failover time", column.Outage, "")
 	addIf(facts.waits && !facts.failover, "outage", "Longest write stall", analysis.LongestWait, "")
-	addIf(facts.waits && facts.elections.some, "failover", "Failover time", column.Outage, facts.elections.where)
+	addIf(facts.waits && facts.elections.some && !facts.keepsLeader, "failover", "Failover time", column.Outage, facts.elections.where)
 	addIf(!s.Watched, "election-latency", "Election latency", "elect_ms", "")
 	addIf(facts.elections.some, "election-latency", "Election latency", "elect_ms", facts.elections.where)
 	addIf(facts.elections.some, "election-rounds", "Elections needing more than one round", "rounds", facts.elections.where)

@@ -263,7 +263,8 @@ func (m *measurer) distribution(p placement, series *Series, name string) (err e
 // trialQuantiles are those that the CSV file of a cdf of trials has.
 var trialQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 
-// describeTrials adds the quantiles and the lower bounds to a series that has its sample, and the mean if tables show that.
+// describeTrials adds the quantiles and the lower bounds to a series that has its sample. A default figure also
+// gets the mean, which the table shows.
 func (m *measurer) describeTrials(p placement, series *Series) error {
 	count, err := m.s.compile("min(" + m.numbers[0].text + ")") // unlike n, it says whether trials had not recovered
 	if err != nil {
@@ -283,7 +284,7 @@ func (m *measurer) describeTrials(p placement, series *Series) error {
 		v.X, v.Bounds = quantileOf(lower, series.Sample, q)
 		series.Quantiles[q] = v
 	}
-	if text := m.numbers[0].text; results.ColumnOf(text).Statistic == "mean("+text+")" {
+	if text := m.numbers[0].text; m.s.file.Figures == nil && results.ColumnOf(text).Statistic == "mean("+text+")" {
 		mean, err := m.s.compile("mean(" + text + ")")
 		if err != nil {
 			return err

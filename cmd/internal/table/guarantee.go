@@ -22,7 +22,7 @@ func guaranteeOf(c runner.Cell) string {
 	case mode == "local" || x.Declared != nil:
 		return "may be stale"
 	}
-	return "stale only in a failover"
+	return "may be stale if leaders change"
 }
 
 // addGuarantees names the guarantee in each row if the rows differ in it. Otherwise it gets a row of its own.

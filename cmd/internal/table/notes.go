@@ -147,6 +147,8 @@ func (s *summary) quantityNotes() (texts []string) {
 	add(howToMatch, s.timeoutsDiffer())
 	add("staleness window: how long followers return the old value after a write is acknowledged",
 		s.shows(column.StalenessWindow) && !s.Verbose)
+	add("stale reads and the oldest value read count from the first fault until the recovery", s.shows(column.StaleReads))
+	add("each further round followed a split vote", s.shows("rounds") && !s.shows("split_votes") && onlySplitVotes(s.Cells))
 	for _, c := range s.Cells {
 		x := &c.Spec.Settings
 		add(`percentiles depend on the healthy time around a fault; to see one, use columns = ["commit_p99_ms"]`,
@@ -160,6 +162,13 @@ func (s *summary) quantityNotes() (texts []string) {
 		add("the staleness window "+why, why != "" && hasStaleRead && !hasFault(c) && !slices.Contains(x.Columns, column.StalenessWindow))
 	}
 	return texts
+}
+
+// onlySplitVotes reports whether some election needed further rounds, and split votes caused all of these.
+func onlySplitVotes(cells []runner.Cell) bool {
+	has := func(match func(*results.Trial) bool) bool { return slices.ContainsFunc(cells, hasTrial(match)) }
+	return has(func(t *results.Trial) bool { return t.Rounds > 1 }) &&
+		!has(func(t *results.Trial) bool { return t.Rounds > 1 && t.SplitVotes != t.Rounds-1 })
 }
 
 // staysUntested reports whether a leader has outlasted a fault during which no client tried to write.
@@ -188,7 +197,7 @@ func printSkipped(out io.Writer, skipped []results.Skipped) {
 		if n < len(names) {
 			list += fmt.Sprintf(" and %d more", len(names)-n)
 		}
-		if line := "skipped where a system lacks a setting (see raftzab check): " + list; len(line) <= terminal.Width || n == 1 {
+		if line := "some cells skipped for lack of a setting (see raftzab check): " + list; len(line) <= terminal.Width || n == 1 {
 			terminal.PrintWrapped(out, line)
 			return
 		}

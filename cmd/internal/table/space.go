@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/analysis"
+	"raftzab/bench/run"
 	"raftzab/experiments/runner"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
@@ -139,6 +140,12 @@ func (s *summary) leftOutLines(kept []*quantity) (lines []string) {
 		if !s.shows(measureOf(c).column()) {
 			more = append(more, strconv.Quote(c.Name))
 		}
+	}
+	// Live trials have their own line on safety.
+	mayBeUnsafe := func(c runner.Cell) bool { return c.Mode != string(run.Sim) || c.ViolatedTrials() > 0 }
+	clientsMeetFault := func(c runner.Cell) bool { return hasFault(c) && c.Spec.Settings.Workload.Clients > 0 }
+	if slices.ContainsFunc(s.Cells, clientsMeetFault) && !slices.ContainsFunc(s.Cells, mayBeUnsafe) {
+		events = append(events, "a safety violation, such as a lost write")
 	}
 	if events != nil {
 		lines = wrap("no trial had " + prose.Join(events, "or"))

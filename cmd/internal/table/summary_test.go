@@ -212,7 +212,7 @@ func TestSkippedCellsGetOneLine(t *testing.T) {
 	}
 	var out strings.Builder
 	printSkipped(&out, skipped)
-	if want := "skipped where a system lacks a setting (see raftzab check): raft in a, raft in b and 6 more\n"; out.String() != want {
+	if want := "some cells skipped for lack of a setting (see raftzab check): raft in a, raft in b and 6 more\n"; out.String() != want {
 		t.Errorf("got %q, want %q", &out, want)
 	}
 }
