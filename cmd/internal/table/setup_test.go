@@ -10,12 +10,12 @@ import (
 
 func TestTheHeadingStatesTheConditions(t *testing.T) {
 	for _, c := range []struct{ systems, keys, want, unwanted string }{
-		{raftAndZab, crash, "3 servers, 4-6 ms apart; the leader crashes; timeout 1-2 s (Raft) and 1.5 s (Zab)",
+		{raftAndZab, crash, "3 servers, 4-6 ms apart; at 2-2.5 s, the leader crashes; timeout 1-2 s (Raft) and 1.5 s (Zab)",
 			"heartbeat"},
-		{"'etcd-server'", crash, "timeout 1-2 s; etcd model with PreVote and CheckQuorum", "heartbeat"},
+		{"'etcd-server'", crash, "timeout 1-2 s etcd model with PreVote and CheckQuorum", "heartbeat"},
 		{raftAndZab, crash + "raft.heartbeats = 2", "heartbeat every 500 ms (Raft)", "Zab 150"},
 		{raftAndZab, "", "first election, then observed for 30 s", "operations/s"},
-		{raftAndZab, crash + "sweep = {'network.delay' = ['1ms', '2ms']}", "3 servers; the leader", "apart"},
+		{raftAndZab, crash + "sweep = {'network.delay' = ['1ms', '2ms']}", "3 servers; at", "apart"},
 		{"'raft'", crash + "sweep = {'raft.prevote' = [false, true]}", "Raft without CheckQuorum", "PreVote"},
 		{raftAndZab, crash + "sweep = {'raft.election_timeout' = ['1s-2s', '2s-4s', '3s-6s']}",
 			"timeout 1-2, 2-4 or 3-6 s (Raft) and 1.5, 3 or 4.5 s (Zab)", "heartbeat"},
