@@ -53,7 +53,8 @@ func inspect[M protocols.Message](p Protocol[M], seed uint64) *swarm.Report {
 	var s setting
 	if n := uint64(len(p.Variants)); n > 0 {
 		var err error
-		if s, err = parseSetting(strings.Fields(p.Variants[seed%n])); err != nil {
+		s, err = parseSetting(strings.Fields(p.Variants[seed%n]))
+		if err != nil {
 			return &swarm.Report{Violation: err.Error()}
 		}
 	}

@@ -108,7 +108,8 @@ func TestAQuantityIsTheSameInAllOutputs(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("compared %d values with %d warnings", compared, warned); compared == 0 || warned == 0 {
+	t.Logf("compared %d values with %d warnings", compared, warned)
+	if compared == 0 || warned == 0 {
 		t.Error("no value, or no warning, was compared")
 	}
 }

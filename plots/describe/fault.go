@@ -54,7 +54,8 @@ func (e event) clause() clause {
 func (e event) action(s section) (subject, predicate string) {
 	switch e.Kind {
 	case fault.Partition:
-		if subject, predicate = e.cutOff(s); subject != "" {
+		subject, predicate = e.cutOff(s)
+		if subject != "" {
 			return subject, predicate
 		}
 		if s["groups"] != varyingGroups && settings.IsPartial(&settings.FaultSpec{Groups: e.Groups}) {

@@ -30,7 +30,8 @@ func TestAStaleReadCountsIfItMissesAWriteFromBeforeTheRecovery(t *testing.T) {
 		{"a later failure", func() { write(900, bench.Refused) }, staleReads{4, 300}},
 		{"a read older than a timeout", func() { read(3000, 1500) }, staleReads{5, 1500}},
 	} {
-		if step.do(); m.counted != step.want {
+		step.do()
+		if m.counted != step.want {
 			t.Fatalf("after %s, the meter has %+v, want %+v", step.what, m.counted, step.want)
 		}
 	}
