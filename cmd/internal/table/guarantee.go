@@ -9,6 +9,8 @@ import (
 
 // A read that guarantees less is cheaper, so the table says what each read guarantees.
 
+const guarantee = "read guarantee"
+
 // guaranteeOf returns "" if a cell has no reads.
 func guaranteeOf(c runner.Cell) string {
 	x := &c.Spec.Settings
@@ -27,14 +29,13 @@ func guaranteeOf(c runner.Cell) string {
 
 // addGuarantees names the guarantee in each row if the rows differ in it. Otherwise it gets a row of its own.
 func (s *summary) addGuarantees() {
-	const heading = "read guarantee"
-	d := &dimension{key: heading, header: heading}
+	d := &dimension{key: guarantee, header: guarantee}
 	for _, c := range s.Cells {
 		d.names = append(d.names, guaranteeOf(c))
 	}
 	d.labels = d.names
 	distinct := func(cells []int) int { return len(lists.Distinct(cells, func(i int) string { return d.names[i] })) }
-	q := &quantity{measure: measure{expression: heading, heading: heading}, readings: make([]reading, len(s.Cells))}
+	q := &quantity{measure: measure{expression: guarantee, heading: guarantee}, readings: make([]reading, len(s.Cells))}
 	for _, g := range s.grids {
 		if distinct(g.cells) > 1 && !slices.ContainsFunc(g.rows, func(r row) bool { return distinct(r.cells()) > 1 }) {
 			g.down = append(g.down, d)

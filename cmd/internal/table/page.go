@@ -98,6 +98,9 @@ func (p *page) oneLine(q *quantity, g *grid) string {
 		}
 		return value + " (slowest " + slowest + ")"
 	}
+	if p.isSame(q, g.cells) && q.expression == guarantee { // a word after its condition would read as part of that
+		return entryOf(g.cells)
+	}
 	if p.isSame(q, g.cells) {
 		return entryOf(g.cells) + " " + p.extentOf(q, g)
 	}
