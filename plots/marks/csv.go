@@ -53,7 +53,7 @@ func (p *chart) longTable() []byte {
 					at = panel.Rows[int(x.X)]
 				}
 				if measuredX {
-					more = append(endsOf(*cmp.Or(x.MeasuredX, new(verdict.Value))), x.Along)
+					more = append(endsOf(*cmp.Or(x.MeasuredX, new(verdict.Value))), strings.TrimPrefix(x.Along, panel.Along+"="))
 				}
 				if x.Bin != nil {
 					const digits = 7 // Narrow bins must keep distinct keys.
