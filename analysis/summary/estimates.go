@@ -47,17 +47,33 @@ func Estimates(d *results.Data, stored []results.Summary, columns []string) (all
 		return all
 	}
 	e := newEstimator(d)
-	for _, cell := range analysis.Cells(d) {
+	for i := range d.Manifest.Cells {
+		cell := &d.Manifest.Cells[i]
 		for _, name := range columns {
-			if !analysis.Measures(cell.Rows, name) && !results.ColumnOf(name).Steady { // too few for a trial can be enough in all
+			if !mayMeasure(cell, results.ColumnOf(name)) {
 				continue
 			}
-			if x, ok := e.estimate(cell.ID, name, d.StatisticOf(name)); ok {
+			if x, ok := e.estimate(warning.IDOf(cell), name, d.StatisticOf(name)); ok {
 				all = append(all, x)
 			}
 		}
 	}
 	return all
+}
+
+// mayMeasure rules out optional columns by a cell's settings, because finding that no trial has a value takes as long as a mean.
+func mayMeasure(cell *results.Cell, c results.Column) bool {
+	switch s := settings.Of(cell.Settings); c.Group {
+	case "columns":
+		return slices.Contains(s.Columns, c.Name) || slices.Contains(cell.DefaultColumns, c.Name)
+	case "workload":
+		return s.Workload.Clients > 0
+	case "observe":
+		return s.Observe > 0
+	case "probes":
+		return settings.HasWriters(s)
+	}
+	return true
 }
 
 // StoredMedian returns the median of a summary as an estimate.

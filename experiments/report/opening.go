@@ -32,14 +32,16 @@ type Difference struct {
 	Raft, Zab                  string // values with their intervals
 }
 
+var differences = []struct{ scenario, of, measure, unit, measured, reason string }{
+	{"election-latency", "crash", "detect_ms", " ms", "Time to detect a crashed leader", "Our Raft waits for its election " +
+		"timeout, whereas our Zab reacts to the closed connection."},
+	{"election-latency", "crash", "vote_ms", " ms", "Time to win the vote after that", "A Raft candidate wins as soon as it has a majority, whereas Zab servers wait another 0.2 s for a better candidate."},
+	{"election-latency", "crash", "messages", "", "Messages per election", "In Raft only candidates request votes, whereas every Zab server broadcasts its vote."},
+}
+
 // Differences returns the differences for which the results have values with intervals.
 func (r *Report) Differences() (all []Difference) {
-	for _, d := range []struct{ scenario, of, measure, unit, measured, reason string }{
-		{"election-latency", "crash", "detect_ms", " ms", "Time to detect a crashed leader", "Our Raft waits for its election " +
-			"timeout, whereas our Zab reacts to the closed connection."},
-		{"election-latency", "crash", "vote_ms", " ms", "Time to win the vote after that", "A Raft candidate wins as soon as it has a majority, whereas Zab servers wait another 0.2 s for a better candidate."},
-		{"election-latency", "crash", "messages", "", "Messages per election", "In Raft only candidates request votes, whereas every Zab server broadcasts its vote."},
-	} {
+	for _, d := range differences {
 		var statistic string // the median, if the trials are missing
 		valueOf := func(system string) string {
 			for _, s := range r.Scenarios {

@@ -208,7 +208,12 @@ func readScenario(dir string) (*Scenario, error) {
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	columns := lists.AppendNew(summary.MainColumns(&d.Manifest), lists.Distinct(stored, func(x results.Summary) string { return x.Measure })...)
+	columns := summary.MainColumns(&d.Manifest)
+	for _, x := range differences {
+		if x.scenario == s.Name {
+			columns = lists.AppendNew(columns, x.measure)
+		}
+	}
 	s.estimates = summary.Estimates(cmp.Or(whole, d), stored, columns)
 	if errRows == nil {
 		s.sample = s.judgeSample(whole)
