@@ -65,7 +65,9 @@ func SafetyIn(d *results.Data) Safety {
 // Add adds the trials of another verdict.
 func (s *Safety) Add(o Safety) {
 	s.Operations += o.Operations
-	s.violated, s.simulated, s.unchecked = s.violated+o.violated, s.simulated+o.simulated, s.unchecked+o.unchecked
+	s.violated += o.violated
+	s.simulated += o.simulated
+	s.unchecked += o.unchecked
 	for verdict, trials := range o.Trials {
 		s.Trials[verdict] += trials
 	}

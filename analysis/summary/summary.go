@@ -1,7 +1,7 @@
 // Package summary reduces the trials of each cell to a few numbers.
 //
-// [Estimates] gives each column its own statistic, for the report and the paper, and [Compare] does so for two results. [Of] gives
-// the medians of the summary file, which outlive the trials.
+// [Estimates] gives each column its own statistic, for the report and the paper, and [Compare] does so for two results.
+// [Of] gives the medians of the summary file, which outlive the trials.
 package summary
 
 import (

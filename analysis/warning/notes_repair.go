@@ -48,7 +48,8 @@ func (c *cell) afterRepairMS(t *results.Trial, column string, cut time.Duration)
 	if column == analysis.LongestWait { // it has no cause, but only a wait that includes a cut can go on after its repair
 		return ms - float64(cut.Milliseconds())
 	}
-	if isOfElection := !recovery.has(column) && column != "survival_ms" && column != "down_ms"; isOfElection && t.SurvivalMS > notableWaitMS {
+	isOfElection := !recovery.has(column) && column != "survival_ms" && column != "down_ms"
+	if isOfElection && t.SurvivalMS > notableWaitMS {
 		return 0 // the old leader has served during the wait, and these times begin after that
 	}
 	// An election can count from the repair. But the old leader then serves during the back-off, so down_ms does not include it.

@@ -102,7 +102,8 @@ If these cells have different settings, for example because a default has change
 	asJSON = jsonFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&format, "format", "text", "output `format`: text, csv or md")
-	f.StringSliceVar(&measures, "measures", nil, "`columns` or statistics to compare (default: the main columns, and those that the scenario names)")
+	f.StringSliceVar(&measures, "measures", nil,
+		"`columns` or statistics to compare (default: the main columns, and those that the scenario names)")
 	return cmd
 }
 

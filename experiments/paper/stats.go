@@ -127,7 +127,8 @@ func allTables(all []*scenario) string {
 		var rows strings.Builder
 		var found warning.Findings
 		for i, x := range s.estimates {
-			if i == 0 || x.Cell.Key() != s.estimates[i-1].Cell.Key() { // Write a heading row for the cell, and forbid a page break after it.
+			// Write a heading row for the cell, and forbid a page break after it.
+			if i == 0 || x.Cell.Key() != s.estimates[i-1].Cell.Key() {
 				fmt.Fprintf(&rows, "\\multicolumn{4}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n",
 					asTeX(systemName(x.Cell)), asTeX(cellName(x.Cell)))
 			}
