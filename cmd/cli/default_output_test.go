@@ -31,10 +31,11 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 	need.Slow(t)
 	const workload = "[workload]\nclients = 2\nrate = 50\n"
 	for _, c := range []struct{ add, figures, shown, absent string }{
-		{workload + "reads = 0.9\nread_mode = \"readindex\"\n", "latency read-latency throughput", "read_p50_ms commit_p50_ms", ""},
-		{workload + "reads = 1\n", "read-latency throughput", "read_p50_ms", "commit_p50_ms writes_failed"},
+		{workload + "reads = 0.9\nread_mode = \"readindex\"\n", "latency read-latency throughput", "read_latency_ms write_latency_ms", ""},
+		{workload + "reads = 1\n", "read-latency throughput", "read_latency_ms", "write_latency_ms writes_failed"},
 		{workload + "reads = 0.5\n" + leaderCrash,
-			"election-latency election-rounds failed-reads failed-writes latency leader-changes read-latency staleness stalest-read throughput",
+			"election-latency election-rounds failed-reads failed-writes latency leader-changes oldest-read outage read-latency " +
+				"stale-reads staleness stalest-read throughput",
 			"elect_ms", "settled"},
 		{leaderCrash, "availability election-latency election-rounds leader-changes outage", "outage_ms elect_ms", ""},
 		{noProbes + leaderCrash, "election-latency election-rounds leader-changes", "elect_ms", "settled"},

@@ -67,8 +67,8 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 	mustRun(t, "run", "small.toml", "--out", "a", "--trials", "120")
 	mustRun(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")
 	a, b := filepath.Join("a", "small"), filepath.Join("b", "small")
-	lines := strings.Split(mustRun(t, "compare", a, b, "--format", "csv", "--measures", "elect_ms"), "\n")
-	if len(lines) != 6 || !strings.HasPrefix(lines[0], "cell,measure,n A,median A") {
+	lines := strings.Split(mustRun(t, "compare", a, b, "--format", "csv", "--measures", "median(elect_ms)"), "\n")
+	if len(lines) != 6 || !strings.HasPrefix(lines[0], "cell,measure,n A,value A") {
 		t.Fatalf("it says\n%q", lines)
 	}
 	for _, line := range lines[1:5] {

@@ -75,7 +75,7 @@ func testCounterOfRecipe(t *testing.T, program string) {
 	if !maps.Equal(figures, filesIn(t, dir+"/figures")) {
 		t.Error("raftzab draws other figures than the program")
 	}
-	if _, out, errs := raftzab("compare", dir, "both/flex", "--format", "csv"); strings.Count(out, "count_campaigns") != 3 {
+	if _, out, errs := raftzab("compare", dir, "both/flex", "--format", "csv"); strings.Count(out, ",count_campaigns,") != 3 {
 		t.Errorf("compare lacks the counter of the three cells:\n%s%s", out, errs)
 	}
 }

@@ -31,7 +31,7 @@ name = "f"
 func TestACaptionHasTheDecisiveSettingsAndTheReasonsForGaps(t *testing.T) {
 	d := measured(t, twoRegions+"mark = 'rate'")
 	for keys, parts := range map[string][]string{ // A part that begins with ! must be absent.
-		"mark = 'rate'": {"initial leader is in Rome", "Local reads go to all servers", "fsync 0 ms", "windows of 50 ms"},
+		"mark = 'rate'": {"initial leader is in Rome", "Local reads go to one server for each client", "fsync 0 ms", "windows of 50 ms"},
 		"mark = 'bar'\ny = 'median(read_latency_ms)'":          {"Local reads", "!fsync", "!missing", "!no bound"},
 		"mark = 'bar'\ny = 'mean(leader_changes)'":             {"!reads", "!fsync"},
 		"mark = 'rate'\ny = 'quantile(write_latency_ms, 0.5)'": {"windows of 10 ms"},
