@@ -300,7 +300,7 @@ func TestTheSafetyOfAProgramIsChecked(t *testing.T) {
 	dir := writeOneNode(t, "rm -f [0-9]*\n"+shellStore)
 	writeFile(t, filepath.Join(dir, "one.toml"), oneNode+"[probe]\ninterval = \"20ms\"\n[[fault]]\nkind = \"crash\"\ntarget = \"node:1\"\nat = \"400ms\"\nfor = \"50ms\"\n")
 	wantRun(t, dir, exit.Violated, "a write is lost", append(args, "--set", "observe=1s")...)
-	wantRun(t, dir, exit.OK, "a lost write was detected", append(args, "--set", "observe=1s", "--set", `columns=["writes_lost"]`)...)
+	wantRun(t, dir, exit.OK, "Acknowledged writes were lost in", append(args, "--set", "observe=1s", "--set", `columns=["writes_lost"]`)...)
 
 	const staleRead = `*) value=null; if [ -e "$key.read" ]; then read -r value <"$key"; rm "$key.read"; else : >"$key.read"; fi;`
 	dir = writeOneNode(t, strings.Replace(shellStore, `*) value=null; read -r value <"$key";`, staleRead, 1))
