@@ -96,7 +96,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	browser.Evaluate[bool](b, `for (let d = document.querySelector("template"); d = d.parentNode.closest("details");) d.open = true;
 		return true`)
 	awaitToggles(b)
-	if !browser.Evaluate[bool](b, `return [...document.querySelectorAll("dt")].some(dt => dt.textContent === "voters")`) {
+	if !browser.Evaluate[bool](b, `return [...document.querySelectorAll("dt")].some(dt => dt.textContent.endsWith("voting servers"))`) {
 		t.Error("an opened method section lacks its settings")
 	}
 	caption := browser.Evaluate[string](b, `return document.querySelector(".questions .scroll caption").textContent`)

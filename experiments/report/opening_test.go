@@ -36,7 +36,7 @@ func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and three", len(r.Answers()), r.Headline() != nil, r.Differences())
 	}
 	wantInOrder(t, page, "We compared <strong>real servers of our Raft, hashicorp/raft", "ZooKeeper 3.",
-		`id="answer.failover"`, "after a crash", "our Zab recovers ", " ms faster", "<img ", "Timeout 400-800 ms for Raft and 600 ms for Zab", "sat out the final wait",
+		`id="answer.failover"`, "after a crash", "our Zab recovers ", " ms faster", "<img ", "Timeout 400-800 ms (Raft) and 600 ms (Zab)", "sat out the final wait",
 		`id="answer.election-rounds"`, "our Raft splits votes ", "% [", " of elections", "<img ", "Timeout 300-600 ms", "split vote in term",
 		`id="answer.stale-reads"`, "our Zab serves fresh follower reads ", " ms sooner", "<img ", "Timeout 300-600 ms", "began a read",
 		"Epochs and myid", "<img ", "Observers", "In the simulator, going from 0 to 16 observers", "<img ", `id="lab"`,
