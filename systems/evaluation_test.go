@@ -84,7 +84,7 @@ func TestEachSystemTracesItsOwnKey(t *testing.T) {
 	for more, warns := range map[string]bool{`, where = 'system == "raft" || raft.election_timeout == "1s-2s"'`: false, "": true} {
 		dir, out, caption := evaluate(t, sweep, line+more)
 		wantTexts(t, caption, "or the election timeout for Raft")
-		wantTexts(t, figureFile(t, dir, "f.csv"), "raft.election_timeout=500ms-1s", "raft.election_timeout=1s-2s", ",20,0,")
+		wantTexts(t, figureFile(t, dir, "f.csv"), "raft.election_timeout=500ms-1s", "raft.election_timeout=1s-2s", ",200ms")
 		if strings.Contains(out, "pools different") != warns || strings.Contains(caption, "pooled") != warns {
 			t.Errorf("%s: want a warning about pooling: %t\n%s\n%s", more, warns, out, caption)
 		}

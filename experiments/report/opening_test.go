@@ -40,7 +40,7 @@ func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 		`id="answer.election-rounds"`, "our Raft splits votes ", "% [", " of elections", "<img ", "Timeout 300-600 ms", "split vote in term",
 		`id="answer.stale-reads"`, "our Zab serves fresh follower reads ", " ms sooner", "<img ", "Timeout 300-600 ms", "began a read",
 		"Epochs and myid", "<img ", "Observers", "In the simulator, going from 0 to 16 observers", "<img ", `id="lab"`,
-		`id="elections"`, "simulated trials, with 95% intervals. Timeout ", `class="spacetime"`, `id="claims"`, `id="scenarios"`)
+		`id="elections"`, "Simulated trials, with 95% intervals. Timeout ", `class="spacetime"`, `id="claims"`, `id="scenarios"`)
 	if strings.Contains(page, "This run</small>") {
 		t.Error("the reference results are compared with themselves")
 	}
