@@ -112,8 +112,10 @@ func (c *cell) fingerprint(ctx context.Context) (string, error) {
 	s.Added = slices.DeleteFunc(slices.Clone(s.Added), func(name string) bool {
 		return name == analysis.LongestWait || name == "failed_prevotes"
 	})
-	for i := range s.Cells { // the faults alone decide this one
-		s.Cells[i].DefaultColumns = slices.DeleteFunc(s.Cells[i].DefaultColumns, func(name string) bool { return name == column.NoMajority })
+	for i := range s.Cells { // these only observe, and no prediction uses them
+		s.Cells[i].DefaultColumns = slices.DeleteFunc(s.Cells[i].DefaultColumns, func(name string) bool {
+			return name == column.NoMajority || name == column.StaleReads || name == column.OldestRead
+		})
 	}
 	trials, err := runner.Fingerprint(ctx, s)
 	revision := warning.Revision("sim", c.system, c.fault != "")
