@@ -34,7 +34,7 @@ func Conform[M protocols.Message](t interface {
 //  2. After healing, every proposal and read has a reply, unless its node has crashed since.
 //  3. A delivered entry is on the disks of a majority, and no leader is active before a majority has written something.
 //
-// For Protocol.System, the swarm's own invariants replace the third rule, because they follow changes of the members.
+// For Protocol.System, the swarm's own invariants replace the third rule, because they track membership changes.
 func Check[M protocols.Message](p Protocol[M], seeds int) error {
 	for seed := uint64(1); seed <= uint64(seeds); seed++ {
 		if r := inspect(p, seed); r.Violation != "" {

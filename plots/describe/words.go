@@ -80,7 +80,7 @@ func span(values []string) string {
 
 var firstAmount = regexp.MustCompile(`^(?:at least )?([-+]?[\d.,]+)(?:-([\d.]+))?( s\b| h\b)?`)
 
-// sizeOf orders the formatted values of one key by the ends of their range. It returns nil for a value that is no amount.
+// sizeOf orders the formatted values of one key by the ends of their range. It returns nil for a non-numeric value.
 func sizeOf(text string) []float64 {
 	m := firstAmount.FindStringSubmatch(text)
 	if m == nil {
