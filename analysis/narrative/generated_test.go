@@ -18,6 +18,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/episode"
+	"raftzab/internal/metric"
 	"raftzab/internal/trace"
 )
 
@@ -213,21 +214,27 @@ func TestNoStretchOutlastsItsCause(t *testing.T) {
 	unexplained.wantBelow(t, 0.05)
 }
 
-// These scenarios have no packet loss, because only a replay can show it.
 func TestNoStretchOfHashicorpOutlastsItsCause(t *testing.T) {
-	unexplained := shares{}
+	unexplained, lossless := shares{}, shares{}
 	for seed := *firstSeed; seed < *firstSeed+*scenarios/2; seed++ {
 		w := generate(seed)
-		w.system, w.options, w.loss = "hashicorp", w.options[:1], 0
+		w.system = "hashicorp"
+		w.options = w.options[:1]
 		for i, f := range w.faults {
 			w.faults[i] = strings.Replace(f, "'pause'", "'isolate'", 1) // a goroutine cannot be paused
 		}
 		_, stories := w.tell(t)
 		for _, x := range stories {
 			w.checkStretches(t, x, unexplained)
+			if w.loss == 0 {
+				lossless.add(string(x.Quantity)+" without loss", x.Story)
+			}
 		}
 	}
-	unexplained.wantBelow(t, 0.15)
+	lossless.wantBelow(t, 0.15)
+	if *scenarios >= 100 { // these trials differ in each run, and only a replay shows a lost packet
+		unexplained.wantBelow(t, 0.15)
+	}
 }
 
 func TestAHarmlessFaultChangesNoMainCause(t *testing.T) {
@@ -272,12 +279,11 @@ var remedies = map[narrative.Cause]remedy{
 	narrative.Detection: {0.5, func(w *world) { w.timeout /= 2 }},
 }
 
-// A remedy also changes what happens by chance, so this test compares sums over all trials with the same main cause.
+// A remedy also changes what happens by chance: another packet is lost, or a second fault meets another phase. One such trial can
+// outweigh all others, so the median trial decides.
 func TestRemovingTheMainCauseSavesHalfOfItsTime(t *testing.T) {
-	if *scenarios < 100 {
-		t.Skip("a few lossy trials would decide the sums; run with -scenarios 200")
-	}
-	blamed, saved, n := map[narrative.Cause]float64{}, map[narrative.Cause]float64{}, map[narrative.Cause]int{}
+	blamed, saved := map[narrative.Cause]float64{}, map[narrative.Cause]float64{}
+	ratios := map[narrative.Cause][]float64{}
 	for seed := *firstSeed; seed < *firstSeed+*scenarios; seed++ {
 		w := generate(seed)
 		_, stories := w.tell(t)
@@ -299,15 +305,17 @@ func TestRemovingTheMainCauseSavesHalfOfItsTime(t *testing.T) {
 			}
 			blamed[main.Cause] += r.share * main.MS
 			saved[main.Cause] += gain
-			n[main.Cause]++
+			ratios[main.Cause] = append(ratios[main.Cause], gain/(r.share*main.MS))
 			if gain < r.share*main.MS/4 && *showsStories {
 				t.Logf("the remedy saves only %.0f ms\n%s\n%s", gain, w, x)
 			}
 		}
 	}
 	for cause, ms := range blamed {
-		t.Logf("%s: %d stories blame %.0f ms on what the remedy removes, and it saves %.0f ms", cause, n[cause], ms, saved[cause])
-		if n[cause] >= 5 && saved[cause] < ms/2 {
+		all := metric.NewSample(ratios[cause])
+		t.Logf("%s: the remedy saves %.0f%% of the blamed time in the median of %d stories, and %.0f%% in their sum; %.0f%% of them miss half",
+			cause, 100*all.Median(), len(all), 100*saved[cause]/ms, 100*all.Fraction(0.5))
+		if len(all) >= 5 && all.Median() < 0.5 {
 			t.Errorf("%s is not the cause", cause)
 		}
 	}

@@ -121,7 +121,8 @@ type teller struct {
 
 // Tell returns the story of an episode.
 func Tell(e *episode.Episode, trial Trial) *Story {
-	t := &teller{Episode: e, Trial: trial, timeline: newTimeline(e.Interval), states: statesOf(e, trial), followed: map[*episode.Wait]bool{}}
+	t := &teller{Episode: e, Trial: trial, timeline: newTimeline(e.Interval), followed: map[*episode.Wait]bool{}}
+	t.states = statesOf(e, trial)
 	t.protocol = declared.FactsOf(t.System, t.Settings.Declared).Protocol
 	t.limits = t.findLimits()
 	t.isAboutOneServer = e.Quantity == episode.StaleRead && !t.readerLostLeader()

@@ -99,7 +99,8 @@ func (t *teller) obstaclesToQuorum(period interval, id NodeID, useless ...NodeID
 // other times its obstacles come first, and the rest needs a timer as evidence.
 func (t *teller) claimSilence(s span, hasTimer bool) {
 	leader := t.leaderAt(max(s.From, t.From) + 1)
-	if down := t.downtimeOf(leader, between(0, s.To)); down != nil && down[len(down)-1].To > t.From { // after a restart it leads no more
+	down := t.downtimeOf(leader, between(0, s.To))
+	if down != nil && down[len(down)-1].To > t.From { // after a restart it leads no more
 		t.claim(s.within(between(down[len(down)-1].From, s.To)))
 	}
 	t.claim(t.while(func(f *episode.Fault) bool { return leader == protocols.None || t.isLost(leader, f) }, s)...)

@@ -83,7 +83,8 @@ func (t *teller) claimTimer(w *episode.Wait) {
 	period := between(w.From, w.Due)
 	if w.Drift < 0 {
 		period.To -= Time(-w.Drift * float64(period.Length()))
-		t.claim(span{between(period.To, w.Due), SlowClock, fmt.Sprintf("the clock of server %d ran slow, so its timer was late", w.Node)})
+		text := fmt.Sprintf("the clock of server %d ran slow, so its timer was late", w.Node)
+		t.claim(span{between(period.To, w.Due), SlowClock, text})
 	}
 	switch {
 	case t.protocol == "zab":

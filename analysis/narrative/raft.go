@@ -90,7 +90,8 @@ type attempt struct {
 // raftAttempts divides the episode into attempts.
 func (t *teller) raftAttempts() []attempt {
 	detection := func(from Time) attempt {
-		return attempt{span: span{between(from, t.To), Detection, "the servers waited for an election timeout (" + t.timeouts(true) + ")"}}
+		text := "the servers waited for an election timeout (" + t.timeouts(true) + ")"
+		return attempt{span: span{between(from, t.To), Detection, text}}
 	}
 	all := []attempt{detection(t.From)}
 	for _, e := range t.Events {
@@ -103,7 +104,8 @@ func (t *teller) raftAttempts() []attempt {
 			text := fmt.Sprintf("server %d had stepped down; all waited for the next timeout", e.Node)
 			next = attempt{span: span{between(e.At, t.To), Deposed, text}}
 		case e.Kind == protocols.VoteCast && e.At >= t.From && t.isStray(e.Peer, e.At):
-			text := fmt.Sprintf("server %d had voted for %d, which could reach no majority, and waited for its next timeout", e.Node, e.Peer)
+			text := fmt.Sprintf("server %d had voted for %d, which could reach no majority, and waited for its next timeout",
+				e.Node, e.Peer)
 			next = attempt{span: span{between(e.At, t.To), Cut, text}}
 		case e.Kind == protocols.LogPreferred && e.At >= t.From && t.campaigns(between(t.From, e.At)) == nil: // it began earlier
 			text := fmt.Sprintf("server %d had turned down %d, whose log was behind; all waited for the next timeout", e.Node, e.Peer)

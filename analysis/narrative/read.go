@@ -46,11 +46,13 @@ func (t *teller) claimAbsence() {
 
 	// A server that lacks a majority only because the others have stopped is not cut off.
 	isStray := func(f *episode.Fault) bool {
-		return slices.Contains(f.Strays, id) && slices.ContainsFunc(f.Apart, func(pair [2]NodeID) bool { return slices.Contains(pair[:], id) })
+		hasServer := func(pair [2]NodeID) bool { return slices.Contains(pair[:], id) }
+		return slices.Contains(f.Strays, id) && slices.ContainsFunc(f.Apart, hasServer)
 	}
 	isApart := func(f *episode.Fault) bool { return f.Separates(id, leader) && takesPart(leader, f) }
 	absences := slices.Concat(
-		t.while(isOutside, span{t.Interval, NoMember, server + " was not a member"}), t.pausesOf(id, t.Interval), t.downtimeOf(id, t.Interval),
+		t.while(isOutside, span{t.Interval, NoMember, server + " was not a member"}),
+		t.pausesOf(id, t.Interval), t.downtimeOf(id, t.Interval),
 		t.while(isStray, span{t.Interval, Cut, server + " was cut off from the majority, and could not learn of the write"}),
 		t.while(isApart, span{t.Interval, Cut, fmt.Sprint(server, " was cut off from the leader, server ", leader)}))
 	if t.hasForgotten() {
@@ -100,7 +102,8 @@ func (t *teller) readerLostLeader() bool {
 // leader had sent the commit after all, or if a fault was slowing the server down.
 func (t *teller) hidingFault() *episode.Fault {
 	f, id, leader := t.lossOfLeader(), t.Read.Server, t.leaderAt(t.From)
-	if before := t.stateAt(t.From); f == nil || f.At > t.From+t.notice() || !takesPart(id, before) || before.Slowed[id] > t.limits.unusual {
+	before := t.stateAt(t.From)
+	if f == nil || f.At > t.From+t.notice() || !takesPart(id, before) || before.Slowed[id] > t.limits.unusual {
 		return nil
 	}
 	if w := t.nextApplied(); w != nil && w.Kind == episode.Message && w.Peer == leader && w.From <= f.At {

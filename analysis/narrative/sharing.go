@@ -52,6 +52,9 @@ func (s *Story) Excess(typical []Part) Cause {
 // Sharing says how many trials of a cell share a cause with one of them. It takes the first of the causes that the columns show.
 // The rows are ranked, the longest first.
 func Sharing(q episode.Quantity, row *results.Trial, ranked []*results.Trial, causes ...Cause) string {
+	if len(ranked) == 1 {
+		return "It is the only trial"
+	}
 	length := func(t *results.Trial) float64 { return t.State(q.Column()).Low }
 	s := sign{"were at least half as bad; the results do not store their causes",
 		func(t *results.Trial) bool { return 2*length(t) >= length(row) }}
@@ -66,7 +69,7 @@ func Sharing(q episode.Quantity, row *results.Trial, ranked []*results.Trial, ca
 		}
 	}
 	text := fmt.Sprintf("%s of the %s trials %s", number.Count(n), number.Count(len(ranked)), s.deed)
-	if n == len(ranked) && n > 1 {
+	if n == len(ranked) {
 		return fmt.Sprintf("All %s trials %s", number.Count(n), s.deed)
 	}
 	if i >= 0 && n == last && n > 1 {

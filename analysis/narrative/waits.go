@@ -95,7 +95,7 @@ func (t *teller) transitOf(w *episode.Wait, way interval, lags map[lag]int) []sp
 	}
 	queue := span{held, Window, what + " waited behind earlier data, for TCP's window"}
 	if isLimited {
-		queue.cause, queue.text = Bandwidth, what+" waited for the link, whose bandwidth is limited"
+		queue = span{held, Bandwidth, what + " waited for the link, whose bandwidth is limited"}
 	}
 	flight := span{between(max(held.From, held.To), way.To), Delay, what + " was on its way"}
 	if w.Due == 0 { // it was never read, and nothing shows whether it arrived
@@ -109,10 +109,12 @@ func (t *teller) transitOf(w *episode.Wait, way interval, lags map[lag]int) []sp
 		if isLimited {
 			text += ", over a link with limited bandwidth"
 		}
-		if w.IsSnapshot || lags[lagOf(w)] > 2 {
-			queue.cause, queue.text, flight.cause, flight.text = CatchUp, text, CatchUp, text
-		} else if t.Quantity == episode.Election {
-			queue.cause, queue.text = CatchUp, text
+		isFarBehind := w.IsSnapshot || lags[lagOf(w)] > 2
+		if isFarBehind {
+			flight = span{flight.interval, CatchUp, text}
+		}
+		if isFarBehind || t.Quantity == episode.Election {
+			queue = span{held, CatchUp, text}
 		}
 	}
 	return append(parts, queue, flight)

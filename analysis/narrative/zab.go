@@ -33,7 +33,8 @@ func (t *teller) claimZabTimer(w *episode.Wait, period interval) {
 	case w.Has(protocols.RoleChanged) && looks && w.After.Serves:
 		text := fmt.Sprintf("server %d waited for its leader until its timeout (%v)", w.Node, settings.ZabTimeout(&t.Settings.Zab))
 		if leads {
-			period, text = lastOf(period, t.limits.silence), fmt.Sprintf("server %d led, but heard from no majority until its timeout", w.Node)
+			period = lastOf(period, t.limits.silence)
+			text = fmt.Sprintf("server %d led, but heard from no majority until its timeout", w.Node)
 		}
 		t.claimSilence(span{period, Detection, text}, true)
 	case w.Has(protocols.RoleChanged) && looks:

@@ -90,7 +90,8 @@ func (h *host[M]) followTicks(w *episode.Wait) {
 		return x.Has(protocols.RoleChanged, protocols.PreVoteBegan, protocols.RoundBegan, protocols.VoteCast, protocols.Activated)
 	}
 	if w.Kind == episode.Timer && restarts(w) && w.After.Kind == episode.Timer && !restarts(w.After) {
-		w.After, w.From, w.IsCounted = h.restarted, h.restarted.To, true
+		w.After, w.From = h.restarted, h.restarted.To
+		w.IsCounted = true
 	}
 	if h.restarted == nil || restarts(w) || w.Kind == episode.Message && w.After.Role == protocols.Leader {
 		h.restarted = w

@@ -15,7 +15,8 @@ func (s *Set) Episode(q episode.Quantity) episode.Episode {
 	e := episode.Episode{Quantity: q, Quorum: m.electionQuorum()}
 	switch q {
 	case episode.Election:
-		e.From, e.To, e.Survival = m.t0, m.activeAt, m.t0-m.faultAt
+		e.Interval = episode.Interval{From: m.t0, To: m.activeAt}
+		e.Survival = m.t0 - m.faultAt
 		e.IsOpen = m.winner == 0
 	case episode.Stall:
 		e.Interval, e.Write = s.wait.longest, s.wait.endedBy
