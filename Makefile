@@ -168,7 +168,7 @@ BENCH   := $(OPTIMIZED) $(GO) test -run '^$$' -cpu 1
 
 bench: ## benchmark the commands, the simulator, and the write throughput of the live systems
 	@PGO=$(PROFILE) $(OPTIMIZED) packaging/build.sh $(BIN)
-	@$(OPTIMIZED) $(GO) run ./tools/timing
+	@$(OPTIMIZED) $(GO) run -pgo $(PROFILE) ./tools/timing
 	@$(OPTIMIZED) $(GO) run ./tools/instructions
 	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare

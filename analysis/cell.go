@@ -7,6 +7,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/machine/disturbance"
+	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -52,22 +53,40 @@ func (id ID) Has(values map[string]string) bool {
 // A Cell collects the rows of one cell.
 type Cell struct {
 	ID
-	Rows      []*results.Trial // rows of all trials that did not fail
-	Failed    int              // number of failed trials
-	Disturbed int              // number of live trials that other work on the machine disturbed
+	Rows      results.Rows // rows of all trials that did not fail
+	Failed    int          // number of failed trials
+	Disturbed int          // number of live trials that other work on the machine disturbed
 
 	recorded  string        // the verdict that the recorded violations demand; see AddViolations
 	starts    map[int]int   // for each live trial, the number of the start of its servers
 	described *results.Cell // as in the manifest; only Cells sets it
 }
 
-// Add adds a row. The cell keeps the pointer.
+// Add adds a copy of a row.
 func (c *Cell) Add(row *results.Trial) {
 	if row.Outcome == results.Failed {
 		c.Failed++
 		return
 	}
-	c.Rows = append(c.Rows, row)
+	c.Rows.Add(row)
+	c.noteStart(row)
+}
+
+// AddGroup adds what Rows.Groups yields.
+func (c *Cell) AddGroup(first *results.Trial, group results.Rows) {
+	if first.Outcome == results.Failed {
+		c.Failed += group.Len()
+		return
+	}
+	c.Rows.Append(group)
+	if first.Mode == "live" {
+		for row := range group.All() {
+			c.noteStart(row)
+		}
+	}
+}
+
+func (c *Cell) noteStart(row *results.Trial) {
 	if Finite(row.Boot) && row.Mode == "live" {
 		if c.starts == nil {
 			c.starts = map[int]int{}
@@ -77,25 +96,27 @@ func (c *Cell) Add(row *results.Trial) {
 }
 
 // Begun returns the trials in which the fault began.
-func (c *Cell) Begun() []*results.Trial {
-	return slices.DeleteFunc(slices.Clone(c.Rows), func(t *results.Trial) bool { return t.LeftOut() != "" })
+func (c *Cell) Begun() results.Rows {
+	return c.Rows.InGroups(func(t *results.Trial) bool { return t.LeftOut() == "" })
 }
 
 // Sample returns the values of a numeric column, one for each trial that measures it.
 func (c *Cell) Sample(column string) Sample {
-	var values, prolonged []Range
-	var trials []int
 	rows := c.Begun()
-	if Measures(rows, column) && !IsChance(c.described, rows, column) {
-		for _, row := range rows {
-			if x := RangeOf(row, column); !x.IsAbsent() {
-				values = append(values, x)
-				trials = append(trials, row.Trial)
-				if c.described != nil && slices.Contains(RunningTotals, column) && NotRecovered(row, settings.Of(c.described.Settings)) {
-					x = RangeOf(Prolonged{row}, column)
-				}
-				prolonged = append(prolonged, x)
-			}
+	if !Measures(rows, column) || IsChance(c.described, rows, column) {
+		return NewSample(nil, nil)
+	}
+	values, trials := make([]Range, 0, rows.Len()), make([]int, 0, rows.Len())
+	var prolonged []Range
+	isTotal := c.described != nil && slices.Contains(RunningTotals, column)
+	for x := range rows.Known(column) {
+		values, trials = append(values, Range{x.Low, x.High}), append(trials, x.Trial)
+		if !isTotal {
+			continue
+		}
+		prolonged = append(prolonged, Range{x.Low, x.High})
+		if row := rows.At(x.Position); NotRecovered(row, settings.Of(c.described.Settings)) {
+			prolonged[len(prolonged)-1] = RangeOf(Prolonged{row}, column)
 		}
 	}
 	s := NewSample(values, c.UnitsOf(trials))
@@ -105,6 +126,9 @@ func (c *Cell) Sample(column string) Sample {
 
 // UnitsOf returns the independent unit of each trial: the start of its live servers, or else the trial itself.
 func (c *Cell) UnitsOf(trials []int) []int {
+	if c.starts == nil {
+		return trials
+	}
 	units := slices.Clone(trials)
 	for i, trial := range trials {
 		if start, known := c.starts[trial]; known {
@@ -115,21 +139,14 @@ func (c *Cell) UnitsOf(trials []int) []int {
 }
 
 // Trials returns the number of trials that ran, apart from the failed ones.
-func (c *Cell) Trials() int { return len(c.Rows) }
+func (c *Cell) Trials() int { return c.Rows.Len() }
 
 // Count returns the number of trials that satisfy the function match.
-func (c *Cell) Count(match func(*results.Trial) bool) (n int) {
-	for _, row := range c.Rows {
-		if match(row) {
-			n++
-		}
-	}
-	return n
-}
+func (c *Cell) Count(match func(*results.Trial) bool) int { return c.Rows.Count(match) }
 
 // Distinct returns the number of different values. It reorders them.
 func Distinct(trials []int) int {
-	slices.Sort(trials)
+	metric.SortBy(trials, metric.IntKey)
 	return len(slices.Compact(trials))
 }
 
@@ -148,13 +165,12 @@ func Cells(d *results.Data) []*Cell {
 	}
 	known := ByKey(cells)
 	var cell *Cell
-	for i := range d.Trials {
-		row := &d.Trials[i]
+	for row, group := range d.Trials.Groups() {
 		if id := (ID{row.Mode, row.Case, row.System, row.Swept}); cell == nil || !cell.is(id) { // the rows of a cell are adjacent
 			cell = known[id.Key()]
 		}
 		if cell != nil {
-			cell.Add(row)
+			cell.AddGroup(row, group)
 		}
 	}
 	violations := map[*Cell][]results.Breach{}
@@ -179,9 +195,9 @@ func Cells(d *results.Data) []*Cell {
 // CellOf returns the rows of one cell of the manifest.
 func CellOf(d *results.Data, c *results.Cell) *Cell {
 	cell := &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}}
-	for i := range d.Trials {
-		if row := &d.Trials[i]; cell.is(ID{row.Mode, row.Case, row.System, row.Swept}) {
-			cell.Add(row)
+	for row, group := range d.Trials.Groups() {
+		if cell.is(ID{row.Mode, row.Case, row.System, row.Swept}) {
+			cell.AddGroup(row, group)
 		}
 	}
 	return cell

@@ -51,7 +51,7 @@ func (c *Cell) CompareOddWithEven(column string) (finding string) {
 
 // splitByPosition divides the values of a column by the number of earlier trials since the start of the servers.
 func (c *Cell) splitByPosition(column string, matches func(earlier int) bool) (matching, others metric.Sample) {
-	for _, row := range c.Begun() {
+	for row := range c.Begun().All() {
 		switch x := RangeOf(row, column).Value(); {
 		case math.IsNaN(x) || math.IsInf(x, 0):
 		case matches(row.Trial - int(row.Boot)):
@@ -80,7 +80,7 @@ func (c *Cell) CompareWithReplaced(column string, replaced []results.Trial) (fin
 	}
 	var reported, first metric.Sample
 	atLeast := ""
-	for _, row := range c.Begun() {
+	for row := range c.Begun().All() {
 		x, y := RangeOf(row, column), RangeOf(cmp.Or(firstAttempts[row.Trial], row), column)
 		if x.IsOpen() || math.IsNaN(x.Low+y.Low) || math.IsInf(x.Low+y.Low, 0) {
 			continue

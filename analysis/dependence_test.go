@@ -42,10 +42,11 @@ func TestTrialsThatAlternateAreFound(t *testing.T) {
 	for seed := range uint64(100) {
 		for _, factor := range []results.Number{1, 2.5} {
 			c := liveTrials(seed, 1)
-			c.Rows = c.Rows[:8]
-			for i := 1; i < len(c.Rows); i += 2 {
-				c.Rows[i].OutageMS *= factor
+			rows := c.Rows.List()[:8]
+			for i := 1; i < len(rows); i += 2 {
+				rows[i].OutageMS *= factor
 			}
+			c.Rows = results.RowsOf(rows...)
 			if c.CompareOddWithEven("outage_ms") != "" {
 				warned[factor]++
 			}
@@ -69,7 +70,7 @@ func TestReplacedAttemptsThatChangeTheMeanGetAWarning(t *testing.T) {
 
 func TestAReplacedAttemptIsNotComparedWithAFewTrials(t *testing.T) {
 	c, attempt := liveTrials(1, 1), results.NewTrial()
-	c.Rows = c.Rows[:2]
+	c.Rows = results.RowsOf(c.Rows.List()[:2]...)
 	attempt.Outcome, attempt.OutageMS = results.OK, 3000
 	if warnings := c.CompareWithReplaced("outage_ms", []results.Trial{attempt}); warnings != "" {
 		t.Errorf("two trials get the warnings %q", warnings)

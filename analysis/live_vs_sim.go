@@ -55,7 +55,7 @@ func LiveVsSimulated(cells []*Cell) (all []results.Comparison) {
 func compareWithSimulated(column string, live, sim *Cell) (results.Compared, bool) {
 	side := func(c *Cell) (Sample, results.Side) {
 		x := c.Sample(column)
-		s := results.Side{N: x.N(), Censored: x.Censored, Kept: c.Disturbed, Probed: len(c.Rows) > 0 && c.Rows[0].Probed,
+		s := results.Side{N: x.N(), Censored: x.Censored, Kept: c.Disturbed, Probed: c.Trials() > 0 && c.Rows.At(0).Probed,
 			Median: results.Number(x.Median().Value()), Warning: x.MedianWarning(), LeftOut: max(0, c.Trials()+c.Failed-x.N())}
 		if r := x.Median(); r.IsOpen() {
 			s.Bounds = &[2]results.Number{results.Number(r.Low), results.Number(r.High)}

@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"math"
-	"slices"
 
 	"raftzab/internal/column/states"
 	"raftzab/internal/results"
@@ -37,12 +36,17 @@ func RangeOf(row Row, column string) Range {
 
 // Measures reports whether some rows give a sample of a column. They give none if all have too few requests for it. If only
 // some have too few, these are the slow trials, and they stay in the sample.
-func Measures[R Row](rows []R, column string) bool {
-	return slices.ContainsFunc(rows, func(row R) bool {
-		s := row.State(column)
-		return s.Reason != states.FewRequests && !math.IsNaN(s.Low)
-	})
+func Measures(rows results.Rows, column string) bool {
+	for x := range rows.Known(column) {
+		if IsMeasured(x.State) {
+			return true
+		}
+	}
+	return false
 }
+
+// IsMeasured reports whether one value suffices for Measures.
+func IsMeasured(s results.State) bool { return s.Reason != states.FewRequests && !math.IsNaN(s.Low) }
 
 // IsAbsent reports whether there is no number.
 func (r Range) IsAbsent() bool { return math.IsNaN(r.Low) }

@@ -36,7 +36,7 @@ func SafetyOf(cells ...*Cell) Safety {
 			continue
 		}
 		n := map[string]int{}
-		for _, row := range c.Rows {
+		for row := range c.Rows.All() {
 			n[verdictOf(row)]++
 			if row.Safety != "" && row.CheckedOps > 0 {
 				s.Operations += int(row.CheckedOps)
@@ -144,7 +144,12 @@ func (c *Cell) IsViolated() bool { return c.ViolatedTrials() > 0 }
 
 // ViolatedTrials returns the number of unsafe trials. A recorded violation that no row shows counts as one.
 func (c *Cell) ViolatedTrials() int {
-	n := c.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
+	n := 0
+	for t := range c.Rows.With("outcome") {
+		if t.Outcome == results.Violated {
+			n++
+		}
+	}
 	if c.recorded == Violated {
 		return max(1, n)
 	}

@@ -2,33 +2,28 @@ package analysis
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
+	"raftzab/internal/metric"
 	"raftzab/internal/results"
 )
 
 // A Stall is the longest write stall of one trial, in ms. If the trial is censored, Low is a lower bound and High is +Inf.
-type Stall struct {
-	Trial int
-	results.State
-}
+type Stall results.Known
 
 // IsCensored reports whether the trial has measured only a lower bound.
 func (s Stall) IsCensored() bool { return s.High > s.Low }
 
-// Ranked returns the rows that have a column, the highest value first. A censored trial ranks by its lower bound, because that is
+// Ranked returns the trials that have a column, the highest value first. A censored trial ranks by its lower bound, because that is
 // what its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
-func (c *Cell) Ranked(column string) []*results.Trial {
-	rows, states := c.Begun(), map[*results.Trial]results.State{}
-	for _, row := range rows {
-		states[row] = row.State(column)
-	}
-	rows = slices.DeleteFunc(rows, func(t *results.Trial) bool { return math.IsNaN(states[t].Low) })
-	slices.SortFunc(rows, func(a, b *results.Trial) int {
-		return cmp.Or(cmp.Compare(states[b].Low, states[a].Low), cmp.Compare(states[b].High, states[a].High), cmp.Compare(a.Trial, b.Trial))
-	})
-	return rows
+// The positions are those in Cell.Begun.
+func (c *Cell) Ranked(column string) []results.Known {
+	rows := c.Begun()
+	all := slices.AppendSeq(make([]results.Known, 0, rows.Len()), rows.Known(column))
+	metric.SortBy(all, func(x results.Known) uint64 { return metric.IntKey(x.Trial) })
+	metric.SortBy(all, func(x results.Known) uint64 { return ^metric.FloatKey(x.High) })
+	metric.SortBy(all, func(x results.Known) uint64 { return ^metric.FloatKey(x.Low) })
+	return all
 }
 
 // Stalls has the stalls of a cell in the order of [Cell.Ranked].
@@ -36,8 +31,8 @@ type Stalls []Stall
 
 // Stalls ranks the trials that have measured a write stall. That excludes failed trials, and those that statistics leave out.
 func (c *Cell) Stalls() (all Stalls) {
-	for _, row := range c.Ranked(LongestWait) {
-		all = append(all, Stall{row.Trial, row.State(LongestWait)})
+	for _, x := range c.Ranked(LongestWait) {
+		all = append(all, Stall(x))
 	}
 	return all
 }

@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"slices"
 	"strings"
 
 	"raftzab/internal/results"
@@ -16,4 +15,4 @@ func HasWait(t *results.Trial) bool {
 }
 
 // HasWaits reports whether the trials of the cell have the column LongestWait.
-func (c *Cell) HasWaits() bool { return slices.ContainsFunc(c.Rows, HasWait) }
+func (c *Cell) HasWaits() bool { return c.Rows.Has(HasWait) }

@@ -7,10 +7,13 @@ package results
 
 import "raftzab/internal/results"
 
-type (
-	// Data holds the contents of a results directory. Its field Trials has the rows of all cells.
-	Data = results.Data
+// Data holds the contents of a results directory.
+type Data struct {
+	*results.Data
+	Trials []Trial // the rows of all cells
+}
 
+type (
 	// A Trial is one row of a trials file. The command raftzab columns describes its fields.
 	Trial = results.Trial
 
@@ -23,7 +26,13 @@ type (
 
 // Load reads a results directory. If data files are missing, it returns the remaining data and an error that wraps
 // fs.ErrNotExist.
-func Load(dir string) (*Data, error) { return results.Load(dir) }
+func Load(dir string) (*Data, error) {
+	d, err := results.Load(dir)
+	if d == nil {
+		return nil, err
+	}
+	return &Data{d, d.Trials.List()}, err
+}
 
 // ColumnOf returns the column with a name, such as "elect_ms". For an unknown name, the column's Name is empty.
 func ColumnOf(name string) Column { return results.ColumnOf(name) }

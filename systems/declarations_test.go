@@ -43,7 +43,7 @@ func TestCounterOfUnfinishedTrialIsALowerBound(t *testing.T) {
 	dir := newFolder(t, `limit = "2110ms"`, failover)
 	command(t, dir, 0, "run s.toml --systems declaring --set fault[0].at=2.1s")
 	d, _ := load(t, dir)
-	row := d.Trials[0]
+	row := d.Trials.At(0)
 	if s := row.State("count_starts"); row.Outcome != results.Censored || s.Low != 3 || !math.IsInf(s.High, 1) {
 		t.Errorf("the outcome is %s, and the counter %v", row.Outcome, s)
 	}

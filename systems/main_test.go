@@ -149,7 +149,7 @@ func load(t *testing.T, dir string) (*results.Data, map[string][]results.Trial) 
 		t.Fatal(err)
 	}
 	trials := map[string][]results.Trial{}
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		trials[row.System] = append(trials[row.System], row)
 	}
 	return d, trials

@@ -156,10 +156,10 @@ func TestOwnProtocolServesClientsAndLiveTrialsStayWithTheirBuild(t *testing.T) {
 	wantTrials := func(n int) {
 		t.Helper()
 		d, _ := load(t, dir)
-		if len(d.Trials) != n {
-			t.Errorf("there are %d trials, want %d", len(d.Trials), n)
+		if d.Trials.Len() != n {
+			t.Errorf("there are %d trials, want %d", d.Trials.Len(), n)
 		}
-		for _, row := range d.Trials {
+		for _, row := range d.Trials.List() {
 			if row.Outcome != results.OK || !(row.Value("commit_p50_ms").(results.Number) > 0) {
 				t.Errorf("no write has succeeded: %v", row)
 			}

@@ -98,7 +98,7 @@ func compareModel(t *testing.T, trials int) (fitted, tested modelTable) {
 				}
 			}
 			label := strings.Join(slices.DeleteFunc(name, func(part string) bool { return part == "" }), ", ")
-			table.add(t, fmt.Sprintf("%s | %d | %d", label, s.Cluster.Voters, len(live.Rows)),
+			table.add(t, fmt.Sprintf("%s | %d | %d", label, s.Cluster.Voters, live.Trials()),
 				live, simulateLike(t, "zookeeper", c, s, trials), simulateLike(t, "zab", c, s, trials), trials/10)
 		}
 	}
@@ -148,8 +148,8 @@ func (m *modelTable) add(t *testing.T, label string, live, model, zab *analysis.
 	random := rand.New(rand.NewPCG(1, 1))
 	for range resamples { // A perfect model predicts the live trials, and is judged by another sample of them.
 		other := &analysis.Cell{ID: live.ID}
-		for i := range live.Rows {
-			drawn := *live.Rows[random.IntN(len(live.Rows))]
+		for i := range live.Trials() {
+			drawn := *live.Rows.At(random.IntN(live.Trials()))
 			drawn.Trial, drawn.Boot = i, results.Number(i)
 			other.Add(&drawn)
 		}
@@ -182,8 +182,8 @@ func compareCell(t *testing.T, live, model, zab *analysis.Cell) modelRow {
 // meanOf returns the mean of the trials that have a value, and their number.
 func meanOf(c *analysis.Cell, value func(*results.Trial) results.Number) (mean float64, n int) {
 	sum := 0.0
-	for _, r := range c.Begun() {
-		if x := float64(value(r)); !math.IsNaN(x) {
+	for _, r := range c.Begun().List() {
+		if x := float64(value(&r)); !math.IsNaN(x) {
 			sum, n = sum+x, n+1
 		}
 	}
@@ -218,12 +218,11 @@ func (m modelTable) score() (model, baseline int) {
 // meanInterval returns the interval that figures show for the mean of a live cell. All reference results have seed 1.
 func meanInterval(t *testing.T, live *analysis.Cell, expression string, value func(*results.Trial) results.Number) metric.Interval {
 	var rows verdict.Data
-	for _, row := range live.Rows {
-		if math.IsNaN(float64(value(row))) { // the share of the trials with a leader is compared separately
-			row = new(*row)
+	for _, row := range live.Rows.List() {
+		if math.IsNaN(float64(value(&row))) { // the share of the trials with a leader is compared separately
 			row.States = states.Complete
 		}
-		rows.Add(*row)
+		rows.Add(row)
 	}
 	m, err := verdict.CompileMeasure("mean("+expression+")", verdict.Scope{Cells: []verdict.Cell{verdict.Cell(live.ID)}})
 	if err != nil {

@@ -21,9 +21,7 @@
 package confidence
 
 import (
-	"cmp"
 	"math"
-	"slices"
 	"sync"
 
 	"gonum.org/v1/gonum/mathext"
@@ -51,7 +49,7 @@ type Clusters []Cluster
 
 // Merge sorts some parts in place, and adds up those with the same ID.
 func Merge(parts []Cluster) Clusters {
-	slices.SortFunc(parts, func(a, b Cluster) int { return cmp.Compare(a.ID, b.ID) })
+	metric.SortBy(parts, func(c Cluster) uint64 { return metric.IntKey(c.ID) })
 	merged := parts[:0]
 	for _, part := range parts {
 		last := len(merged) - 1

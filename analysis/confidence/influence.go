@@ -3,6 +3,7 @@ package confidence
 import (
 	"iter"
 	"math"
+	"slices"
 )
 
 // An Influence says how far each cluster moves a statistic. Two statistics are correlated as their influences are. The IDs rise.
@@ -41,6 +42,7 @@ func (a Influence) Correlation(b Influence) float64 {
 
 // Mix returns the influence on a sum, of whose error the two statistics cause the given parts. A part can be negative.
 func (a Influence) Mix(ofA float64, b Influence, ofB float64) (sum Influence) {
+	sum = slices.Grow(sum, max(len(a), len(b)))
 	weights := [2]float64{ofA / a.norm(), ofB / b.norm()}
 	for id, shifts := range a.join(b) {
 		e := effect{id: id}

@@ -111,7 +111,7 @@ func TestEachCircumstanceAloneRaisesItsDoubt(t *testing.T) {
 		row := results.NewTrial()
 		row.Reads, row.ReadsFailed = 98, 0
 		row.Writes, row.WritesFailed = 98, 0
-		doubts := func() []Doubt { return side.Doubts(expression.Parse(c.measure), []*results.Trial{&row}) }
+		doubts := func() []Doubt { return side.Doubts(expression.Parse(c.measure), results.RowsOf(row)) }
 		if got := doubts(); got != nil {
 			t.Errorf("%s: the control has the doubts %v", c.measure, got)
 		}

@@ -19,7 +19,7 @@ type Doubt struct {
 }
 
 // Doubts returns the doubts about a side's value. The rows are those of its cell.
-func (s Side) Doubts(measure *expression.Tree, rows []*results.Trial) (all []Doubt) {
+func (s Side) Doubts(measure *expression.Tree, rows results.Rows) (all []Doubt) {
 	add := func(applies bool, reason, detail string) {
 		if applies {
 			all = append(all, Doubt{reason, detail})
@@ -76,10 +76,10 @@ const (
 )
 
 // undoneWork describes the requests that a cell did not serve in time.
-func (s Side) undoneWork(rows []*results.Trial, c results.Column) (parts []string) {
+func (s Side) undoneWork(rows results.Rows, c results.Column) (parts []string) {
 	failed := func(requests string) {
 		var part, all float64
-		for _, t := range rows {
+		for t := range rows.All() {
 			if lost, served := t.State(requests+"_failed").Low, t.State(requests).Low; lost+served > 0 {
 				part, all = part+lost, all+lost+served
 			}
@@ -105,10 +105,10 @@ func (s Side) undoneWork(rows []*results.Trial, c results.Column) (parts []strin
 }
 
 // meanOf returns the mean of a column's values or lower bounds. A row without a finite one counts as 0.
-func meanOf(rows []*results.Trial, name string) (mean float64) {
-	for _, t := range rows {
+func meanOf(rows results.Rows, name string) (mean float64) {
+	for t := range rows.All() {
 		if least := t.State(name).Low; least < math.Inf(1) {
-			mean += least / float64(len(rows))
+			mean += least / float64(rows.Len())
 		}
 	}
 	return mean

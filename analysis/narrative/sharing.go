@@ -3,6 +3,7 @@ package narrative
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"raftzab/internal/episode"
@@ -50,11 +51,7 @@ func (s *Story) Excess(typical []Part) Cause {
 }
 
 // Sharing says how many trials of a cell share a cause with one of them. It takes the first of the causes that the columns show.
-// The rows are ranked, the longest first.
-func Sharing(q episode.Quantity, row *results.Trial, ranked []*results.Trial, causes ...Cause) string {
-	if len(ranked) == 1 {
-		return "It is the only trial"
-	}
+func Sharing(q episode.Quantity, row *results.Trial, all results.Rows, causes ...Cause) string {
 	length := func(t *results.Trial) float64 { return t.State(q.Column()).Low }
 	s := sign{"were at least half as bad; the results do not store their causes",
 		func(t *results.Trial) bool { return 2*length(t) >= length(row) }}
@@ -62,17 +59,26 @@ func Sharing(q episode.Quantity, row *results.Trial, ranked []*results.Trial, ca
 	if i >= 0 {
 		s = signs[causes[i]]
 	}
-	n, last := 0, 0
-	for i, t := range ranked {
-		if s.has(t) {
-			n, last = n+1, i+1
+	n, total := 0, 0
+	leastWith, mostWithout := math.Inf(1), math.Inf(-1)
+	for t := range all.All() {
+		switch ms := length(t); {
+		case math.IsNaN(ms):
+			continue
+		case s.has(t):
+			n, leastWith = n+1, min(leastWith, ms)
+		default:
+			mostWithout = max(mostWithout, ms)
 		}
+		total++
 	}
-	text := fmt.Sprintf("%s of the %s trials %s", number.Count(n), number.Count(len(ranked)), s.deed)
-	if n == len(ranked) {
+	text := fmt.Sprintf("%s of the %s trials %s", number.Count(n), number.Count(total), s.deed)
+	switch {
+	case total == 1:
+		return "It is the only trial"
+	case n == total:
 		return fmt.Sprintf("All %s trials %s", number.Count(n), s.deed)
-	}
-	if i >= 0 && n == last && n > 1 {
+	case i >= 0 && n > 1 && leastWith > mostWithout:
 		text += fmt.Sprintf(", and they are the %s slowest", number.Count(n))
 	}
 	return text

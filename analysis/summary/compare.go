@@ -61,7 +61,7 @@ func Compare(a, b *results.Data, measures []string) (ratios []Ratio, only [2][]a
 	var byKey [2]map[string]*analysis.Cell
 	var sides [2]*estimator
 	for i, d := range []*results.Data{a, b} {
-		cells[i] = slices.DeleteFunc(analysis.Cells(d), func(c *analysis.Cell) bool { return len(c.Rows)+c.Failed == 0 })
+		cells[i] = slices.DeleteFunc(analysis.Cells(d), func(c *analysis.Cell) bool { return c.Rows.Len()+c.Failed == 0 })
 		byKey[i], sides[i] = analysis.ByKey(cells[i]), newEstimator(d)
 		sides[i].rows.Warnings = warning.In(d).Among(nil).Sheet() // a cell is compared only with itself, so it has no peers
 	}

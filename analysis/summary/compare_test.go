@@ -20,7 +20,7 @@ func resultsOf(mode string, seed uint64, n int, factor float64, systems ...strin
 			row := results.NewTrial()
 			row.Outcome, row.ElectMS, row.Rounds = results.OK, results.Number(factor*float64(100+i)), 1
 			row.Mode, row.System, row.Trial = mode, system, i
-			d.Trials = append(d.Trials, row)
+			d.Trials.Add(&row)
 		}
 	}
 	return d

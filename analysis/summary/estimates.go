@@ -37,7 +37,7 @@ func MainColumns(m *results.Manifest) (names []string) {
 // Estimates returns the statistics of some columns, by cell. It omits the values that a cell lacks. If files of trials are
 // missing, it returns the medians among the stored summaries instead.
 func Estimates(d *results.Data, stored []results.Summary, columns []string) (all []Estimate) {
-	if d.Trials == nil || d.Missing != nil {
+	if d.Trials.Len() == 0 || d.Missing != nil {
 		finder := warning.In(d).ForStored()
 		for _, s := range stored {
 			if slices.Contains(columns, s.Measure) {

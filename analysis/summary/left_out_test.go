@@ -9,7 +9,7 @@ import (
 )
 
 func TestACellWithOnlyLeftOutTrialsHasARow(t *testing.T) {
-	d := &results.Data{Trials: []results.Trial{{Mode: "sim", System: "zab", States: "trial:no_leader"}}}
+	d := &results.Data{Trials: results.RowsOf(results.Trial{Mode: "sim", System: "zab", States: "trial:no_leader"})}
 	d.Manifest.Cells = []results.Cell{{Mode: "sim", System: "zab"}, {Mode: "live", System: "zab"}}
 	all := Of(d)
 	if len(all) != 1 || all[0].N != 0 || all[0].LeftOut != 1 || analysis.Finite(all[0].Median) {

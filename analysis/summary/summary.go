@@ -57,7 +57,7 @@ func Of(d *results.Data) (all []results.Summary) {
 // version can lack values or be wrong. They are computed again if d has all rows, and otherwise their findings say what is wrong.
 func Current(stored []results.Summary, d *results.Data, finder *warning.Finder) ([]results.Summary, []warning.Findings) {
 	all := stored
-	if len(d.Trials) > 0 && d.Missing == nil && (results.AreOutdated(stored) || finder.HasWrongStatistics()) {
+	if d.Trials.Len() > 0 && d.Missing == nil && (results.AreOutdated(stored) || finder.HasWrongStatistics()) {
 		all = Of(d)
 	} else {
 		finder = finder.ForStored()

@@ -12,7 +12,7 @@ func TestMeasuresHaveTheOrderOfSummaries(t *testing.T) {
 	row := results.NewTrial()
 	row.Mode, row.System, row.Outcome = "sim", "raft", results.OK
 	row.DetectMS, row.VoteMS, row.ElectMS, row.Rounds, row.Messages, row.SplitVotes = 1, 2, 3, 4, 5, 6
-	d := &results.Data{Trials: []results.Trial{row}}
+	d := &results.Data{Trials: results.RowsOf(row)}
 	d.Manifest.Cells = []results.Cell{{Mode: "sim", System: "raft"}}
 	var got []string
 	for _, s := range Of(d) {

@@ -49,12 +49,12 @@ func (d *Data) whyAbsent(r *rowSelector, cells ...*Cell) string {
 		}
 	}
 	for _, c := range cells {
-		for _, t := range d.trialsOf(c).Rows {
+		for t := range d.trialsOf(c).Rows.Groups() {
 			add(t.LeftOut())
 		}
 		rows := d.rowsOf(c, r)
 		measured := r.isMeasuredIn(rows)
-		for _, t := range rows {
+		for t := range rows {
 			for _, column := range r.columns {
 				if !measured || analysis.RangeOf(t, column).IsAbsent() {
 					add(t.State(column).Reason)

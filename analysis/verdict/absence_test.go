@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"raftzab/analysis"
+	"raftzab/internal/testenv/rowtest"
 )
 
 func TestVerdictsAccountForTrialsWithoutAValue(t *testing.T) {
@@ -18,7 +19,7 @@ func TestVerdictsAccountForTrialsWithoutAValue(t *testing.T) {
 		{"elect_ms:leader_stayed", 30, "10 of 40 trials, and the rule needs 20: the leader stayed"},
 	} {
 		d := newTestData(40, nil)
-		for _, row := range d.cells["zab sim crash cluster.voters=5"].Rows {
+		for _, row := range rowtest.Edit(&d.cells["zab sim crash cluster.voters=5"].Rows) {
 			if row.Trial < c.trials {
 				row.States = c.states
 			}

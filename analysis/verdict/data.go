@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"raftzab/analysis"
@@ -43,18 +44,26 @@ type Data struct {
 	latencies  map[trialID][]results.Latencies
 	roundCosts map[string]float64       // see analysis.RoundCost
 	described  map[string]*results.Cell // as in the manifest
+
+	memory *memory // of what was computed from the present rows; nil remembers nothing
 }
 
 // DataOf returns the rows of a results folder.
 func DataOf(stored *results.Data) *Data {
 	d := &Data{LeftOut: stored.Run.LeftOut, Warnings: warning.In(stored).Sheet()}
 	d.AddCells(stored.Manifest.Cells...)
-	d.Add(stored.Trials...)
+	for first, group := range stored.Trials.Groups() {
+		d.cellOf(first).AddGroup(first, group)
+	}
 	d.AddReads(stored.Reads...)
 	d.AddRegions(stored.Regions...)
 	d.AddLatencies(stored.Latencies...)
+	d.Complete()
 	return d
 }
+
+// Complete promises that no further row is added. Large samples are then evaluated only once.
+func (d *Data) Complete() { d.memory = &memory{statistics: map[string]Statistic{}} }
 
 // AddCells adds the settings of cells. With them, the interval of a mean allows for a second round that no trial has needed.
 func (d *Data) AddCells(cells ...results.Cell) {
@@ -68,19 +77,27 @@ func (d *Data) AddCells(cells ...results.Cell) {
 	}
 }
 
-// Add adds rows in any order, without copying them. Rows of failed trials have no measurements.
+// Add adds rows in any order. Rows of failed trials have no measurements.
 func (d *Data) Add(rows ...results.Trial) {
+	for i := range rows {
+		d.cellOf(&rows[i]).Add(&rows[i])
+	}
+}
+
+// Share makes a cell the source of its rows, also of those that it gets later.
+func (d *Data) Share(c *analysis.Cell) {
 	if d.cells == nil {
 		d.cells = map[string]*analysis.Cell{}
 	}
-	for i := range rows {
-		t := &rows[i]
-		id := (&Cell{t.Mode, t.Case, t.System, t.Swept}).String()
-		if d.cells[id] == nil {
-			d.cells[id] = &analysis.Cell{}
-		}
-		d.cells[id].Add(t)
+	d.cells[c.String()] = c
+}
+
+func (d *Data) cellOf(t *results.Trial) *analysis.Cell {
+	id := analysis.ID{Mode: t.Mode, Case: t.Case, System: t.System, Swept: t.Swept}
+	if d.cells[id.String()] == nil {
+		d.Share(&analysis.Cell{ID: id})
 	}
+	return d.cells[id.String()]
 }
 
 // AddReads adds rows of reads files in any order.
@@ -105,27 +122,43 @@ func (d *Data) AddRegions(rows ...results.Region) {
 	}
 }
 
-// rowsOf returns the rows of cell c that r reads.
-func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
+// rowsOf yields the rows of cell c that r reads. Each is valid only until the next.
+func (d *Data) rowsOf(c *Cell, r *rowSelector) iter.Seq[row] {
 	if r.byRegion() || r.byRole() {
-		return d.partsOf(c, r)
+		return slices.Values(d.partsOf(c, r))
 	}
 	namesRun := slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed })
-	trials := d.trialsOf(c).Begun()
-	rows = make([]row, 0, len(trials))
-	for _, t := range trials {
-		switch {
-		case namesRun:
-			for _, stored := range t.AsStored() {
-				rows = append(rows, stored)
+	return func(yield func(row) bool) {
+		for t := range r.trialsIn(d.trialsOf(c).Begun()) {
+			rows := []*results.Trial{t}
+			if namesRun {
+				rows = t.AsStored()
+			} else if !r.bare {
+				rows[0] = t.AsLoaded()
 			}
-		case r.bare:
-			rows = append(rows, t)
-		default:
-			rows = append(rows, t.AsLoaded())
+			for _, t := range rows {
+				if !yield(t) {
+					return
+				}
+			}
 		}
 	}
-	return rows
+}
+
+// trialsIn reads only the columns that r needs, if it can name them.
+func (r *rowSelector) trialsIn(rows results.Rows) iter.Seq[*results.Trial] {
+	if r.operation != "" || r.hasTotals() {
+		return rows.All()
+	}
+	columns := append([]string{"rounds"}, r.columns...) // see Sample.UnseenRound
+	for _, w := range r.where {
+		columns = append(columns, w.columns...)
+	}
+	return rows.With(columns...)
+}
+
+func (r *rowSelector) hasTotals() bool {
+	return slices.ContainsFunc(r.columns, func(name string) bool { return slices.Contains(analysis.RunningTotals, name) })
 }
 
 // trialsOf returns the trials of a cell.
@@ -178,7 +211,7 @@ func (s *Scope) valueCombinations(keys []string) (all [][]results.Setting) {
 // Distinct returns the distinct values of a column in a cell, sorted as text. If the argument reads is true,
 // the values come from the reads file instead of the trials file.
 func (d *Data) Distinct(c *Cell, column string, reads bool) (values []string) {
-	for _, t := range d.rowsOf(c, &rowSelector{reads: reads, where: []Condition{{columns: []string{column}}}}) {
+	for t := range d.rowsOf(c, &rowSelector{reads: reads, where: []Condition{{columns: []string{column}}}}) {
 		v := t.Value(column)
 		if x, ok := v.(results.Number); ok && x != x {
 			continue

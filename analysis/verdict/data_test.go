@@ -11,14 +11,7 @@ func TestTrialThatRanTwiceCountsOnce(t *testing.T) {
 	calm := newTestData(40, nil)
 	busy := newTestData(40, func(t *results.Trial) { t.Probed, t.ElectMS, t.OutageMS = true, 900, 950 })
 	for id, cell := range calm.cells {
-		var rows []results.Trial
-		for _, row := range slices.Concat(cell.Rows, busy.cells[id].Rows) {
-			rows = append(rows, *row)
-		}
-		cell.Rows = nil
-		for _, row := range results.JoinRuns(rows) {
-			cell.Add(&row)
-		}
+		cell.Rows = results.RowsOf(results.JoinRuns(slices.Concat(cell.Rows.List(), busy.cells[id].Rows.List()))...)
 	}
 	for _, holds := range []string{
 		`max(raft.elect_ms) < 200 && n(raft.elect_ms) == 160`,

@@ -15,7 +15,7 @@ func (v Value) Inference() (analysis.Inference, bool) {
 	case v.Interval == nil:
 		return analysis.Inference{}, false
 	case v.inference != nil:
-		return *v.inference, true
+		return v.inference(), true
 	}
 	return analysis.Inference{Value: analysis.Exact(v.X), Interval: *v.Interval}, true
 }

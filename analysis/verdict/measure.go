@@ -83,7 +83,7 @@ type Value struct {
 	Requests int     `json:",omitempty"`
 	Failed   float64 `json:",omitempty"`
 
-	inference *analysis.Inference
+	inference func() analysis.Inference
 }
 
 // LeftOut returns the number of trials that ran, but are not in N.
@@ -188,7 +188,7 @@ func absentIfMissing(err error) error {
 
 // Value returns the number that the expression gives for a series. The seed has no effect.
 func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
-	got, err := m.runProgram(d, s)
+	got, err := m.statistic(d, s)
 	if err != nil {
 		return Value{}, err
 	}
@@ -217,6 +217,7 @@ func (m *Measure) Shares(d *Data, s *Series, edges []float64) (shares []Value, e
 		}
 		isIn := c
 		isIn.e = new(*c.e) // each share has its own sources
+		isIn.text += " in a bin"
 		isIn.value = func(t row) analysis.Range {
 			x := c.value(t)
 			return analysis.Exact(edges[i]).Compare(x, atMost).Combine(x.Compare(analysis.Exact(upper), below), math.Min)
@@ -262,7 +263,10 @@ func (s Statistic) asValue() (Value, error) {
 	}
 	if s.hasInterval() {
 		inferred := s.infer()
-		v.Interval, v.inference = &inferred.Interval, &inferred
+		v.Interval, v.inference = &inferred.Interval, s.inferAgain
+		if v.inference == nil {
+			v.inference = func() analysis.Inference { return inferred }
+		}
 		v.Needs = inferred.Needs
 	}
 	return v, nil

@@ -61,8 +61,8 @@ func (r roleRow) State(column string) results.State {
 // partsOf returns the rows of a cell's roles or regions, for the trials that statistics include.
 func (d *Data) partsOf(c *Cell, r *rowSelector) (rows []row) {
 	trials := map[int]*results.Trial{}
-	for _, t := range d.trialsOf(c).Rows {
-		trials[t.Trial] = t
+	for t := range d.trialsOf(c).Rows.All() {
+		trials[t.Trial] = new(*t)
 	}
 	usualAge := usualAgeOf(d.described[c.String()])
 	add := func(part row, trial int, age results.Number) {

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"strconv"
@@ -39,8 +40,8 @@ func (c Condition) test(t row) bool { return c.truth(t) == analysis.True }
 // selects returns whether a row meets all conditions on trials: true, false or open.
 func (r *rowSelector) selects(t row) analysis.Range {
 	all := analysis.True
-	for _, w := range r.where {
-		if w.perTrial {
+	for i := range r.where {
+		if w := &r.where[i]; w.perTrial {
 			all = all.Combine(w.truth(t), math.Min)
 		}
 	}
@@ -89,26 +90,45 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 	case e.dry:
 		return analysis.NewSample([]analysis.Range{analysis.Exact(1)}, []int{0}), nil
 	}
+	g, err := e.gatherOnce(&r, cells, of)
+	if g.left.total() > e.leftOut.total() {
+		e.leftOut = g.left
+	}
+	if err == nil {
+		e.recordSource(&r, cells)
+	}
+	return g.Sample, err
+}
+
+// A gathered is a sample, and what it lacks.
+type gathered struct {
+	analysis.Sample
+	left leftOut
+}
+
+// gather reads the sample of some cells.
+func (e *evaluation) gather(r *rowSelector, cells []*Cell, of func(t row) analysis.Range) (gathered, error) {
 	var values, prolonged []analysis.Range
 	var units []int
 	var left leftOut
 	withValue, repeats := 0, 0
+	isTotal := r.hasTotals()
 	mostRounds, roundCost := results.Number(0), 0.0
 	for _, c := range cells {
 		cell := e.data.trialsOf(c)
 		begun := cell.Begun()
-		left.withoutFault += cell.Trials() - len(begun)
+		left.withoutFault += cell.Trials() - begun.Len()
 		left.absent += cell.Failed
 		if analysis.IsChance(e.data.described[c.String()], begun, r.columns...) {
-			return analysis.Sample{}, &analysis.MissingError{Reason: "too few reads: " + analysis.FewReadsReason, Cause: analysis.FewReads}
+			return gathered{}, &analysis.MissingError{Reason: "too few reads: " + analysis.FewReadsReason, Cause: analysis.FewReads}
 		}
-		rows := e.data.rowsOf(c, &r)
+		rows := e.data.rowsOf(c, r)
 		measured := r.isMeasuredIn(rows)
-		prolong := e.data.prolonger(c, &r, of)
-		counted, trials := make([]int, 0, len(rows)), make([]int, 0, len(rows))
-		values, prolonged = slices.Grow(values, len(rows)), slices.Grow(prolonged, len(rows))
-		for _, t := range rows {
-			x, trial := of(t), int(t.Value("trial").(results.Number))
+		prolong := e.data.prolonger(c, of)
+		counted, trials := make([]int, 0, begun.Len()), make([]int, 0, begun.Len())
+		values = slices.Grow(values, begun.Len())
+		for t := range rows {
+			x, trial := of(t), trialOf(t)
 			hasValue := measured && !x.IsAbsent()
 			if hasValue {
 				counted = append(counted, trial)
@@ -121,7 +141,9 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 				left.unfinished++
 			default:
 				values = append(values, x)
-				prolonged = append(prolonged, prolong(t, x))
+				if isTotal {
+					prolonged = append(prolonged, prolong(t, x))
+				}
 				trials = append(trials, trial)
 				if t, ok := t.(*results.Trial); ok && t.Rounds > mostRounds {
 					mostRounds = t.Rounds
@@ -130,7 +152,7 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		}
 		n := analysis.Distinct(counted)
 		if n < e.minTrials {
-			return analysis.Sample{}, e.data.tooFewTrials(c, &r, n, e.minTrials)
+			return gathered{}, e.data.tooFewTrials(c, r, n, e.minTrials)
 		}
 		withValue += n
 		if r.byRole() || r.byRegion() {
@@ -139,27 +161,29 @@ func (e *evaluation) collectSample(r rowSelector, of func(t row) analysis.Range)
 		roundCost = max(roundCost, e.data.roundCosts[c.String()])
 		units = appendUnits(units, cell.UnitsOf(trials), c.Mode)
 	}
-	if left.total() > e.leftOut.total() {
-		e.leftOut = left
-	}
 	if len(values) == 0 {
-		return analysis.Sample{}, e.emptySample(&r, cells, withValue)
+		return gathered{left: left}, e.emptySample(r, cells, withValue)
 	}
-	e.recordSource(&r, cells)
 	sample := analysis.NewSample(values, units)
 	sample.Prolong(prolonged)
 	sample.LeftOut, sample.Repeats = left.withoutFault+left.unfinished, repeats
 	if mostRounds == 1 && !r.selectsByRounds() {
 		sample.UnseenRound = roundCost
 	}
-	return sample, nil
+	return gathered{sample, left}, nil
+}
+
+func trialOf(r row) int {
+	if t, ok := r.(*results.Trial); ok {
+		return t.Trial
+	}
+	return int(r.Value("trial").(results.Number))
 }
 
 // prolonger returns a function that gives the value x of a row after a longer observation; see analysis.Prolonged.
-func (d *Data) prolonger(c *Cell, r *rowSelector, of func(row) analysis.Range) func(t row, x analysis.Range) analysis.Range {
+func (d *Data) prolonger(c *Cell, of func(row) analysis.Range) func(t row, x analysis.Range) analysis.Range {
 	described := d.described[c.String()]
-	isTotal := func(name string) bool { return slices.Contains(analysis.RunningTotals, name) }
-	if described == nil || !slices.ContainsFunc(r.columns, isTotal) {
+	if described == nil {
 		return func(_ row, x analysis.Range) analysis.Range { return x }
 	}
 	s := settings.Of(described.Settings)
@@ -192,14 +216,23 @@ func (r *rowSelector) selectsByRounds() bool {
 }
 
 // isMeasuredIn applies analysis.Measures to the numeric columns that r reads, in the rows that it selects.
-func (r *rowSelector) isMeasuredIn(rows []row) bool {
-	if r.byRole() || r.byRegion() { // one role or region can have enough requests, while another has too few
-		rows = slices.DeleteFunc(slices.Clone(rows), func(t row) bool { return r.selects(t) == analysis.False })
+func (r *rowSelector) isMeasuredIn(rows iter.Seq[row]) bool {
+	isPart := r.byRole() || r.byRegion() // one role or region can have enough requests, while another has too few
+	lacking, hasRows := slices.Clone(r.columns), false
+	for t := range rows {
+		if isPart && r.selects(t) == analysis.False {
+			continue
+		}
+		lacking = slices.DeleteFunc(lacking, func(column string) bool {
+			_, isNumeric := t.Value(column).(results.Number)
+			return !isNumeric || analysis.IsMeasured(t.State(column))
+		})
+		hasRows = true
+		if len(lacking) == 0 {
+			return true
+		}
 	}
-	return len(rows) == 0 || !slices.ContainsFunc(r.columns, func(column string) bool {
-		_, isNumeric := rows[0].Value(column).(results.Number)
-		return isNumeric && !analysis.Measures(rows, column)
-	})
+	return !hasRows
 }
 
 // appendUnits gives simulated trials even numbers, and all other trials odd numbers. So an interval never pairs a

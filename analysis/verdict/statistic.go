@@ -59,6 +59,7 @@ type Statistic struct {
 	e          *evaluation
 	text       string
 	infer      func() analysis.Inference // computes the interval; it is not called if noInterval is set
+	inferAgain func() analysis.Inference // if not nil, infer gives only the interval, and this all that comparisons need
 	value      analysis.Range
 	censored   int    // as in Value
 	n          int    // size of the smallest sample

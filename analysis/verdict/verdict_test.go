@@ -336,7 +336,9 @@ func TestRowOrderAndFailedTrialsDoNotChangeVerdict(t *testing.T) {
 	noisy := func(t *results.Trial) { t.ElectMS += results.Number(float64(t.Trial*t.Trial%13) / 3) }
 	d, mixed := newTestData(40, noisy), newTestData(40, noisy)
 	for _, cell := range mixed.cells {
-		slices.Reverse(cell.Rows)
+		rows := cell.Rows.List()
+		slices.Reverse(rows)
+		cell.Rows = results.RowsOf(rows...)
 	}
 	mixed.Add(results.Trial{Mode: "sim", Case: "crash", System: "zab", Swept: testScope().Cells[0].Swept, Outcome: results.Failed, ElectMS: 1e9})
 	const rule = `low(mean(zab.elect_ms) / mean(raft.elect_ms)) > 1 && n(zab.elect_ms) == 160`

@@ -83,7 +83,7 @@ func (c *cell) mayHave(name string) bool {
 func (c *cell) isSimulated() bool { return c.Mode == "sim" }
 func (c *cell) isZab() bool       { return c.Protocol() == "zab" }
 func (c *cell) writes() bool      { return c.Workload.Clients > 0 && c.Workload.Reads < 1 }
-func (c *cell) hasRows() bool     { return len(c.trials.Rows) > 0 }
+func (c *cell) hasRows() bool     { return c.trials.Rows.Len() > 0 }
 
 func (c *cell) hasCosts() bool       { return settings.HasCosts(&c.CPU) }
 func (c *cell) hasBatchCosts() bool  { return settings.WorksInBatches(&c.CPU) }
@@ -93,7 +93,7 @@ func (c *cell) placesLeader() bool   { return c.Cluster.Leader.Who != fault.Nobo
 
 // hasRow reports whether a trial meets a condition.
 func (c *cell) hasRow(match func(*results.Trial) bool) bool {
-	return slices.ContainsFunc(c.trials.Rows, match)
+	return c.trials.Rows.Has(match)
 }
 
 // sweeps reports whether the cell has a swept key with this last part. A user who sweeps a key already knows that it matters.

@@ -24,7 +24,7 @@ func TestOldTrialsAreOutdatedOnlyIfTheyCanShowTheError(t *testing.T) {
 			row.Mode = c.Mode
 			row.System = c.System
 			row.Leader = 1
-			d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{c}}, Run: results.Run{Corrections: known}, Trials: []trial{row}}
+			d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{c}}, Run: results.Run{Corrections: known}, Trials: results.RowsOf(row)}
 			return slices.Contains(In(d).Outdated(IDOf(&c)), x.name)
 		}
 		if !isOutdated(x.affected, results.Format13) || isOutdated(x.sound, results.Format13) || isOutdated(x.affected, results.Format) {

@@ -23,7 +23,7 @@ func TestMeterCorrectionsMarkOnlyRowsThatCanChange(t *testing.T) {
 		row.Mode, row.System, row.States, row.Settled, row.Probed = "sim", "raft", "complete", results.Stable, true
 		row.Votes, row.LeaderChanges, row.LongestWait = 2, 1, 1000
 		row.Rounds, row.SplitRounds, row.DownMS = c.rounds, c.failed, c.down
-		d := &results.Data{Run: results.Run{Corrections: results.Format15}, Trials: []results.Trial{row}}
+		d := &results.Data{Run: results.Run{Corrections: results.Format15}, Trials: results.RowsOf(row)}
 		d.Manifest.Cells = []results.Cell{{Mode: "sim", System: "raft", Settings: []byte(`{"Observe": "5s",
 			"Probe": {"Interval": "10ms"},
 			"Faults": [{"Kind": "crash", "At": "2s"}, {"Kind": "crash", "At": "` + c.secondCrash + `"}]}`)}}
@@ -45,7 +45,7 @@ func TestCorrectionsOfOverlappingFaults(t *testing.T) {
 		row.System = c.system
 		row.ElectMS = 200
 		row.Rounds = 1
-		d := &results.Data{Run: results.Run{Corrections: results.Format15}, Trials: []results.Trial{row}}
+		d := &results.Data{Run: results.Run{Corrections: results.Format15}, Trials: results.RowsOf(row)}
 		d.Manifest.Cells = []results.Cell{{Mode: "sim", System: c.system,
 			Settings: []byte(`{"Raft": {"ElectionTimeout": "150ms-300ms"},
 				"Faults": [{` + c.first + `, "At": "2s"}, {"Kind": "clock", "At": "3s"}, {"Kind": "crash", "At": "4s"}]}`)}}
@@ -69,7 +69,7 @@ func TestVotesOfRealProductsAreCorrected(t *testing.T) {
 	} {
 		row := results.NewTrial()
 		row.Mode, row.System, row.States, row.Rounds = c.mode, c.system, "complete", c.rounds
-		d := &results.Data{Run: results.Run{Corrections: results.Format18}, Trials: []results.Trial{row}}
+		d := &results.Data{Run: results.Run{Corrections: results.Format18}, Trials: results.RowsOf(row)}
 		d.Manifest.Cells = []results.Cell{{Mode: c.mode, System: c.system, Settings: []byte("{}")}}
 		if got := strings.Join(In(d).WrongColumns(IDOf(&d.Manifest.Cells[0])), " "); got != c.want {
 			t.Errorf("%+v has the wrong columns %q", c, got)
@@ -81,7 +81,7 @@ func TestOldResultsOfHostsAreDoubtedIfTheyLostPackets(t *testing.T) {
 	for loss, want := range map[results.Number]string{0: "host-clocks", 0.007: "host-clocks host-outages"} {
 		row := results.NewTrial()
 		row.Mode, row.System, row.States, row.ClockError, row.RealLoss = "live", "raft", "complete", 0.1, loss
-		d := &results.Data{Run: results.Run{Corrections: results.Format18}, Trials: []results.Trial{row}}
+		d := &results.Data{Run: results.Run{Corrections: results.Format18}, Trials: results.RowsOf(row)}
 		d.Manifest.Cells = []results.Cell{{Mode: "live", System: "raft", Settings: []byte("{}")}}
 		if got := strings.Join(In(d).Outdated(IDOf(&d.Manifest.Cells[0])), " "); got != want {
 			t.Errorf("a loss of %v has the corrections %q", loss, got)
@@ -125,7 +125,7 @@ func TestCorrectionsOfFailoversAndClients(t *testing.T) {
 		row.Mode, row.System, row.States, row.Cause, row.Throughput = c.mode, c.system, "complete", 0, 100
 		row.ElectMS, row.DetectMS, row.VoteMS, row.OutageMS, row.FollowMS = 200, 150, 40, c.ms, c.ms
 		for number, want := range map[int]bool{results.Format30 - 1: c.want, results.Format30: false} {
-			d := &results.Data{Run: results.Run{Corrections: number}, Trials: []results.Trial{row}}
+			d := &results.Data{Run: results.Run{Corrections: number}, Trials: results.RowsOf(row)}
 			d.Manifest.Cells = []results.Cell{{Mode: c.mode, System: c.system, Settings: []byte("{" + c.settings + "}")}}
 			if got := In(d).Outdated(IDOf(&d.Manifest.Cells[0])); slices.Contains(got, c.name) != want {
 				t.Errorf("%+v of format %d has the corrections %q", c, number, got)

@@ -103,7 +103,7 @@ func inheritedLog(c *cell) bool {
 		return c.runsJVMs() && c.hasRow(func(t *results.Trial) bool { return t.WritesLost > 0 })
 	}
 	earlier := map[results.Number]int{}
-	for _, t := range c.trials.Rows {
+	for t := range c.trials.Rows.All() {
 		if settings.OutgrowsLog(c.Settings, earlier[t.Boot]) {
 			return c.runsJVMs() || restarts(c)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 func TestAnEarlierCutExplainsTheTimesOfALaterFault(t *testing.T) {
@@ -86,8 +87,9 @@ func TestOnlyTrialsThatCanHaveCountedLoneTermsAreOutdated(t *testing.T) {
 		row.Cause, row.ElectMS, row.States = 0, 400, "complete"
 		row.Rounds, row.SplitVotes, row.DetectMS = x.rounds, x.splits, x.detect
 		text := fmt.Sprintf(`{"Cluster": {"Voters": 3}, "Raft": {%s}, "Faults": [%s]}`, x.raft, x.faults)
-		d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{{Settings: []byte(text)}}}, Trials: []results.Trial{row}}
-		d.Manifest.Cells[0].System, d.Trials[0].System = "raft", "raft"
+		d := &results.Data{Manifest: results.Manifest{Cells: []results.Cell{{Settings: []byte(text)}}}, Trials: results.RowsOf(row)}
+		d.Manifest.Cells[0].System = "raft"
+		rowtest.Change(&d.Trials, 0, func(row *results.Trial) { row.System = "raft" })
 		if got := subtractedTerms(In(d).cells[0]); got != x.want {
 			t.Errorf("%+v: got %t", x, got)
 		}

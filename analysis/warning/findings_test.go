@@ -14,10 +14,10 @@ func TestAWarningNamesItsCellsAndCountsEachTrialOnce(t *testing.T) {
 			d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: "sim", System: system, Case: name})
 		}
 	}
-	d.Trials = []results.Trial{
+	d.Trials = results.RowsOf([]results.Trial{
 		{Mode: "sim", System: "zab", Case: "far", Trial: 0, IdleFaults: "1"},
 		{Mode: "sim", System: "zab", Case: "far", Trial: 1},
-	}
+	}...)
 	sheet := In(d).Sheet()
 	sheet.Add(sheet.Finder().OfAll("elect_ms"))
 	sheet.Add(sheet.Finder().OfAll("rounds"))

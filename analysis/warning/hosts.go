@@ -17,7 +17,7 @@ func (s *Sheet) Hosts() *analysis.HostSummary {
 // hostProblem returns the first fault of the hosts in some cells, and its remedy. Both are empty if there was none.
 func (g groups) hostProblem() (cause, remedy string) {
 	for _, c := range g.all() {
-		for _, row := range c.trials.Rows {
+		for row := range c.trials.Rows.All() {
 			if cause, remedy := disturbance.OfHosts(row); cause != "" {
 				return escape.Line(cause), escape.Line(remedy)
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -154,7 +155,7 @@ var growingBacklog = &kind{
 // failedShare returns the share of failures among the reads or among the writes, whichever is greater.
 func (c *cell) failedShare() float64 {
 	var reads, readsFailed, writes, writesFailed float64
-	for _, t := range c.loadRows() {
+	for t := range c.loadRows() {
 		reads += orZero(t.Reads)
 		readsFailed += orZero(t.ReadsFailed)
 		writes += orZero(t.Writes)
@@ -171,7 +172,7 @@ func (c *cell) backlogShare() float64 {
 	}
 	var growth, all float64
 	planned := c.measuredTime().Seconds()
-	for _, t := range c.loadRows() {
+	for t := range c.loadRows() {
 		answered := orZero(t.Reads) + orZero(t.Writes)
 		due := answered + orZero(t.ReadsFailed) + orZero(t.WritesFailed)
 		seconds := planned
@@ -272,19 +273,20 @@ func (c *cell) roundTripOf(side settings.Side, place string) time.Duration {
 }
 
 // loadRows returns the trials that have measured a workload.
-func (c *cell) loadRows() (rows []*results.Trial) {
-	for _, t := range c.trials.Rows {
-		if c.Workload.Clients > 0 && t.Throughput >= 0 && t.Leader != 0 {
-			rows = append(rows, t)
+func (c *cell) loadRows() iter.Seq[*results.Trial] {
+	return func(yield func(*results.Trial) bool) {
+		for t := range c.trials.Rows.All() {
+			if c.Workload.Clients == 0 || t.Throughput >= 0 && t.Leader != 0 && !yield(t) {
+				return
+			}
 		}
 	}
-	return rows
 }
 
 // meanOf returns the mean of a value of the workload over the trials that have it, or 0.
 func (c *cell) meanOf(value func(*results.Trial) results.Number) float64 {
 	var sum, n float64
-	for _, t := range c.loadRows() {
+	for t := range c.loadRows() {
 		if x := value(t); x >= 0 {
 			sum += float64(x)
 			n++

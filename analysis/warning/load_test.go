@@ -17,7 +17,7 @@ func printedFor(column, statistic, settings string, row results.Trial, systems .
 		c := results.Cell{Mode: "sim", System: system,
 			Settings: []byte(`{"Warmup": "1s", "Observe": "2s", "Cluster": {"Voters": 3}, "Network": {"Delay": "5ms"}, ` + settings + `}`)}
 		d.Manifest.Cells = append(d.Manifest.Cells, c)
-		trials = append(trials, &analysis.Cell{ID: IDOf(&c), Rows: []*results.Trial{&row}})
+		trials = append(trials, &analysis.Cell{ID: IDOf(&c), Rows: results.RowsOf(row)})
 	}
 	sheet := WithTrials(d, trials).Sheet()
 	for _, c := range trials {

@@ -69,8 +69,8 @@ func (c *cell) initLimit() time.Duration {
 // writeRate returns the writes of the workload per second. For a closed loop, only trials can tell it.
 func (c *cell) writeRate() float64 {
 	rate := c.Workload.Rate
-	if rate == 0 && c.hasRows() && c.trials.Rows[0].Throughput > 0 {
-		rate = float64(c.trials.Rows[0].Throughput)
+	if rate == 0 && c.hasRows() && c.trials.Rows.At(0).Throughput > 0 {
+		rate = float64(c.trials.Rows.At(0).Throughput)
 	}
 	return rate * (1 - c.Workload.Reads)
 }

@@ -118,7 +118,7 @@ var idleFaults = &kind{
 			if c.Mode == "live" && c.hasFault(fault.Disk) {
 				orDisk = ". A slow disk also has no effect on a server that calls neither fsync nor fdatasync, as with O_DSYNC"
 			}
-			for _, t := range c.trials.Rows {
+			for t := range c.trials.Rows.All() {
 				if hasIdleFault(t) {
 					faults = lists.AppendNew(faults, strings.Fields(t.IdleFaults)...)
 				}

@@ -19,7 +19,7 @@ func TestDependentTrialsGiveAShownTimeAsTheirExample(t *testing.T) {
 		row.Outcome = results.OK
 		row.ElectMS = results.Number(100 + i%7 + 100*min(1, i%10))
 		row.CommitP50 = row.ElectMS
-		d.Trials = append(d.Trials, row)
+		d.Trials.Add(&row)
 	}
 	for shown, want := range map[string]string{"leader": "election latency averages",
 		"elect_ms": "the election latency averages 103 ms in the first trial", "write_latency_ms": "write latency averages"} {

@@ -52,7 +52,7 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 
 	// The remaining trials of an interrupted run get new boots.
 	o := recordBoots(t, &rest)
-	o.Kept = map[int]*TrialResult{0: {}, 1: {}, 3: {}}
+	o.Kept = func(i int) *TrialResult { return map[int]*TrialResult{0: {}, 1: {}, 3: {}}[i] }
 	if _, err := Run(t.Context(), cell, o); err != nil {
 		t.Fatal(err)
 	}

@@ -74,8 +74,8 @@ func newLiveRun(ctx context.Context, cells []*Cell, options []Options) *liveRun 
 		o.Preparing = locked(&r.mu, o.Preparing)
 		cell.stats = &liveStats{}
 		c := &pooledCell{runner: newRunner(ctx, cell, o), provisional: map[int]*TrialResult{}}
-		for index, result := range o.Kept {
-			if result != nil && result.Provisional {
+		for _, index := range c.todo {
+			if result := o.kept(index); result != nil {
 				c.provisional[index] = result
 			}
 		}

@@ -127,7 +127,7 @@ func TestADisturbedAttemptSurvivesTheEndOfARun(t *testing.T) {
 	if stored == nil || ended != stored || !ended.Provisional {
 		t.Fatalf("the run has stored %v and ended with %v, want the same provisional result", stored, ended)
 	}
-	w.run(t, cell, Options{Kept: map[int]*TrialResult{0: stored}, Ended: end})
+	w.run(t, cell, Options{Kept: func(i int) *TrialResult { return map[int]*TrialResult{0: stored}[i] }, Ended: end})
 	if ended.Provisional || len(ended.Replaced) != 1 {
 		t.Errorf("the next run ends with %+v, want a final result with one replaced attempt", ended)
 	}

@@ -90,6 +90,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 			cfg.TCP, cfg.ValueSizes, cfg.ClientConnections, cfg.ShuffleAfterPause = true, true, true, true
 		}
 		w.cluster = sim.New(cfg, cell.Seed, 0)
+		w.handler.forecaster = w.cluster
 		return w, nil
 	}
 }

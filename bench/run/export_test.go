@@ -106,3 +106,18 @@ func RowsWithAllProbes(t *testing.T, c *Cell) (rows []results.Trial) {
 	}
 	return rows
 }
+
+// TrialsOf returns a function that runs the simulated trials of a cell. Without forecasts, it wakes for each probe and each poll.
+func TrialsOf(t *testing.T, cell *Cell, forecasts bool) func(trial int) (results.Trial, uint64) {
+	w := openSimWorker(t, cell)
+	if !forecasts {
+		w.(steppable).trialHandler().forecaster = nil
+	}
+	return func(trial int) (results.Trial, uint64) {
+		row, checksum, _, err := w.runTrial(trial)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return row, checksum
+	}
+}

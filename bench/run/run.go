@@ -26,9 +26,9 @@ type Options struct {
 	// is the number of processes. With the zero value this process runs all trials.
 	Shard [2]int
 
-	// Kept holds the results of trials that finished in an earlier run. The key is the trial's index among
-	// the trials of this process. Kept trials count in the summary. They run again only if they are provisional.
-	Kept map[int]*TrialResult
+	// Kept, if not nil, returns the result of this process's i-th trial if it finished in an earlier run, and otherwise nil.
+	// Kept trials count in the summary. They run again only if they are provisional.
+	Kept func(i int) *TrialResult
 
 	// Budget, if positive, is the time after which no further live trial starts. Each cell still gets its first trial. With a
 	// negative budget, no trial starts. In Turns, all cells share the budget of the first one.
@@ -71,6 +71,13 @@ func (o *Options) Trials(cell *Cell) int {
 		return cell.Trials
 	}
 	return (cell.Trials - o.Shard[0] + o.Shard[1] - 1) / o.Shard[1]
+}
+
+func (o *Options) kept(i int) *TrialResult {
+	if o.Kept == nil {
+		return nil
+	}
+	return o.Kept(i)
 }
 
 // trialNumber converts the index i among this process's trials to the trial's number in the cell.
@@ -160,7 +167,7 @@ func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 		cell.unmeasured = o.Unmeasured
 	}
 	for i := range o.Trials(cell) {
-		if before := o.Kept[i]; before != nil && !before.Provisional {
+		if before := o.kept(i); before != nil && !before.Provisional {
 			r.count(before)
 		} else {
 			r.todo = append(r.todo, i)
@@ -262,9 +269,9 @@ func (r *runner) count(t *TrialResult) {
 		}
 	}
 	r.visible.Add(t.Visible)
-	for _, row := range t.Rows {
+	for i := range t.Rows {
 		r.sum.Rows++
-		r.sum.Counts[row.Outcome]++
+		r.sum.Counts[t.Rows[i].Outcome]++
 	}
 }
 

@@ -85,9 +85,10 @@ func TestKeptTrialsAreCountedAndNotRunAgain(t *testing.T) {
 			t.Fatalf("%s: the whole run has no rows of visibility to compare with", system)
 		}
 		for _, kept := range [][]int{{0}, {1, 4, 5}, {0, 1, 2, 3, 4, 5}} {
-			o := Options{Kept: map[int]*TrialResult{}, Visible: func(rows []results.Visibility) { again = rows }}
+			earlier := map[int]*TrialResult{}
+			o := Options{Kept: func(i int) *TrialResult { return earlier[i] }, Visible: func(rows []results.Visibility) { again = rows }}
 			for _, i := range kept {
-				o.Kept[i] = all[i]
+				earlier[i] = all[i]
 			}
 			ran := 0
 			o.Ended = func(i int, result *TrialResult) {

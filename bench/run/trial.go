@@ -33,13 +33,14 @@ type trialHandler struct {
 	faults *schedule.Config
 	config meter.Config
 
-	sys      bench.System
-	poster   poster  // the system as a poster, or nil if it is not one
-	planner  planner // nil unless the servers run on other hosts
-	hasPlan  bool
-	schedule schedule.Schedule
-	gate     startGate
-	late     []NodeID // the servers for which a live driver has waited in vain
+	sys        bench.System
+	poster     poster  // the system as a poster, or nil if it is not one
+	planner    planner // nil unless the servers run on other hosts
+	hasPlan    bool
+	forecaster forecaster // nil if the handler must look at the system all the time
+	schedule   schedule.Schedule
+	gate       startGate
+	late       []NodeID // the servers for which a live driver has waited in vain
 
 	meters meter.Set
 	checks *check.Invariants // nil in live trials
@@ -65,6 +66,7 @@ type trialHandler struct {
 
 	probesWait  bool // for the first fault
 	skipsProbes bool // see isProbeFutile
+	probesSleep bool // the probes before the next call of Wake are futile
 
 	sendByLibrary func(bench.Request) // nil unless the clients of the trial use a product's library
 
@@ -111,6 +113,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, base Time) {
 	s := &h.cell.Settings
 	h.sys = sys
 	h.poster, _ = sys.(poster)
+	h.probesSleep = false
 	h.trial = trial
 	h.base = base
 	h.err = nil
@@ -203,7 +206,7 @@ func (h *trialHandler) continuesAt(t Time) bool {
 
 // nextPoll returns the time up to which the system runs after the poll at t.
 func (h *trialHandler) nextPoll(t Time) Time {
-	next := t + runStep
+	next := h.lastQuietPoll(t + runStep)
 	if !h.meters.Election().Begun { // the trial cannot end before the next fault
 		next = max(next, h.base+h.schedule.Next())
 	}
@@ -246,12 +249,16 @@ func (h *trialHandler) Wake(now Time) (next Time) {
 	if due := h.schedule.Next(); due != 0 {
 		next = schedule.Earlier(next, h.base+due)
 	}
-	if h.cell.hasProbes() {
-		next = schedule.Earlier(next, h.sendProbes(now))
+	isProbing := h.cell.hasProbes() && (!h.probesWait || h.probesConnect(now))
+	if isProbing {
+		h.sendProbes(now)
 	}
 	next = schedule.Earlier(next, h.meters.Wake(now))
 	for _, a := range h.actors {
 		next = schedule.Earlier(next, a.wake(now))
+	}
+	if isProbing {
+		next = schedule.Earlier(next, h.nextProbe())
 	}
 	return next
 }

@@ -31,12 +31,12 @@ func (h *trialHandler) beginProbes(now Time) {
 	}
 }
 
-// sendProbes submits the writes of the probes that are due. It returns the time of its next call, or 0.
-func (h *trialHandler) sendProbes(now Time) Time {
-	if h.probesWait && !h.probesConnect(now) {
-		return 0
-	}
+// sendProbes submits the writes of the probes that are due.
+func (h *trialHandler) sendProbes(now Time) {
 	p := &h.meters.Probes
+	if h.probesSleep {
+		p.SkipBefore(now)
+	}
 	for p.Next() <= now {
 		if server := p.Advance(); h.members().IsVoter(server) && !h.isProbeFutile() && !h.leavesProbeToLeader(now, server) {
 			h.sendProbe(now, server)
@@ -44,7 +44,6 @@ func (h *trialHandler) sendProbes(now Time) Time {
 			h.meters.SkipProbe(server)
 		}
 	}
-	return p.Next()
 }
 
 // probesConnect reports whether live probes write only to open their connections, which must not count as part of an outage.
@@ -54,15 +53,20 @@ func (h *trialHandler) probesConnect(now Time) bool {
 
 // isProbeFutile reports whether no server could accept a write that is sent now.
 func (h *trialHandler) isProbeFutile() bool {
-	return h.skipsProbes && !slices.ContainsFunc(h.members().Voters, func(id NodeID) bool {
+	if !h.skipsProbes {
+		return false
+	}
+	for _, id := range h.members().Voters {
 		status, up := h.sys.Status(id)
-		if !up {
-			return !h.schedule.State.IsDown(id)
+		switch {
+		case !up && h.schedule.State.IsDown(id):
+		case up && status.Role == protocols.Follower && status.Leader != protocols.None && h.isDead(status.Leader):
+		case up && status.Role == protocols.Candidate && h.config.Protocol == "zab": // its leader must first synchronize
+		default:
+			return false
 		}
-		hasDeadLeader := status.Role == protocols.Follower && status.Leader != protocols.None && h.isDead(status.Leader)
-		looks := status.Role == protocols.Candidate && h.config.Protocol == "zab" // its leader must first synchronize
-		return !hasDeadLeader && !looks
-	})
+	}
+	return true
 }
 
 // isDead reports whether a fault has stopped a server. One with a failing disk runs until it gets a write.

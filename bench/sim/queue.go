@@ -134,6 +134,18 @@ func nearestUsedBucket(used *[buckets / 64]uint64, b uint) uint {
 // restore puts an event back into the queue. The event keeps its rank.
 func (q *queue[M]) restore(e *event[M]) { q.heap.push(e) }
 
+// firstTime returns the time of the first event, or the latest possible time if there is none.
+func (q *queue[M]) firstTime() Time {
+	at := Time(math.MaxInt64)
+	if q.first != nil {
+		at = q.first.at
+	}
+	if len(q.heap) > 0 {
+		at = min(at, q.heap[0].at)
+	}
+	return at
+}
+
 // pop removes and returns the first event. It returns nil if no event is due by the given time.
 func (q *queue[M]) pop(by Time) *event[M] {
 	e := q.first

@@ -369,6 +369,20 @@ func (c *Cluster[M]) advance(by Time) error {
 	}
 }
 
+// NextEvent returns a time before which the cluster does not change, unless it gets a request or a fault.
+func (c *Cluster[M]) NextEvent() Time {
+	if !c.booted || len(c.observed) > 0 {
+		return c.now
+	}
+	next := c.queue.firstTime()
+	if c.tcp != nil {
+		if at, ok := c.tcp.Next(); ok {
+			next = min(next, at)
+		}
+	}
+	return next
+}
+
 // addToChecksum mixes an event or a fault into the checksum.
 func (c *Cluster[M]) addToChecksum(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b97f4a7c15 }
 

@@ -26,7 +26,7 @@ workload = {attach = "leader", clients = ` + clients + "}\ncpu = {costs = 'given
 		t.Fatalf("the run exits with %d, and loading gives %v: %s", code, err, warnings)
 	}
 	throughput = map[string]float64{}
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		throughput[row.System] = float64(row.Throughput)
 	}
 	return throughput, out + warnings

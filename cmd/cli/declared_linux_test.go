@@ -70,14 +70,14 @@ func TestTemplatesMeasureTheirPrograms(t *testing.T) {
 					args = append(args, "--set", set)
 				}
 				wantRun(t, dir, exit.OK, "unlikely to expose a violation", args...)
-				return load(t, filepath.Join(dir, "results", "my"))
+				return load(t, filepath.Join(dir, "results", "my")).Data
 			}
 			d := measure("fault[0].target=follower", "observe=1500ms", "workload.clients=3", "workload.rate=30", "workload.reads=0.5", "workload.keys=3", "workload.read_mode=local")
-			if row := d.Trials[0]; !(row.Reads > 0 && row.Stale >= 0 && row.DownMS >= 0) {
+			if row := d.Trials.At(0); !(row.Reads > 0 && row.Stale >= 0 && row.DownMS >= 0) {
 				t.Errorf("the clients were not measured: %+v", row)
 			}
 			d = measure()
-			row := d.Trials[0]
+			row := d.Trials.At(0)
 			if row.Outcome != results.OK || row.Safety != results.Passed || !(row.OutageMS > 100) || row.LeaderStayed != 0 {
 				t.Errorf("the clients saw no failover: %+v", row)
 			}

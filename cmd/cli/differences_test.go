@@ -153,7 +153,7 @@ func TestOldAndNewValuesOfACorrectedColumnAreNotMerged(t *testing.T) {
 		if code != 0 || err != nil {
 			t.Fatalf("exit %d, %v: %s", code, err, errs)
 		}
-		live := d.Trials[slices.IndexFunc(d.Trials, func(r results.Trial) bool { return r.Mode == "live" })]
+		live := *d.Trials.InGroups(func(r *results.Trial) bool { return r.Mode == "live" }).At(0)
 		if (live.JoinMS > 0) != keeps || strings.Contains(errs, "kept without join_ms") == keeps || !(live.CheckedOps > 0) {
 			t.Errorf("in %s the kept live trial has join_ms %v, want a value: %t; the messages are\n%s", dir, live.JoinMS, keeps, errs)
 		}

@@ -36,7 +36,7 @@ func belowQuota(m *runner.Measurement, budget *runner.Budget) (n int) {
 	}
 	for _, c := range m.Cells {
 		if c.Spec.Mode == run.Live {
-			n += max(0, budget.Quota(c.Spec)-len(c.Rows))
+			n += max(0, budget.Quota(c.Spec)-c.Rows.Len())
 		}
 	}
 	return n

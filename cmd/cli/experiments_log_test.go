@@ -33,7 +33,7 @@ func TestOnlyPlannedTrialsCountAsMissing(t *testing.T) {
 	m := &runner.Measurement{Deferred: 29}
 	for system, rows := range map[string]int{"raft": 17, "hashicorp": 8, "zookeeper": 6} {
 		spec := &run.Cell{Mode: run.Live, System: system, Trials: 20}
-		m.Cells = append(m.Cells, runner.Cell{Spec: spec, Cell: &analysis.Cell{Rows: make([]*results.Trial, rows)}})
+		m.Cells = append(m.Cells, runner.Cell{Spec: spec, Cell: &analysis.Cell{Rows: results.RowsOf(make([]results.Trial, rows)...)}})
 	}
 	if n := belowQuota(m, &mainBudget); n != 3 {
 		t.Errorf("%d trials count as missing, want the 3 of Raft", n)

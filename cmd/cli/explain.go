@@ -101,6 +101,6 @@ func warnOfFiles(errs io.Writer, dir string, trials []*explain.Trial) {
 func hasStory(c runner.Cell) bool {
 	return c.Spec.Mode != run.Conversation && slices.ContainsFunc(episode.Quantities, func(q episode.Quantity) bool {
 		return (q != episode.Election || settings.StudiesElection(&c.Spec.Settings)) &&
-			slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.State(q.Column()).Low > 0 })
+			c.Rows.Has(func(t *results.Trial) bool { return t.State(q.Column()).Low > 0 })
 	})
 }

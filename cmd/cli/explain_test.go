@@ -31,7 +31,7 @@ func slowestElection(t *testing.T, dir, system string) (slowest results.Trial) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		if row.System == system && row.ElectMS > slowest.ElectMS {
 			slowest = row
 		}

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -45,6 +46,9 @@ func Main() {
 	os.Exit(code)
 }
 
+// analyzingCommands only load rows and compute statistics.
+var analyzingCommands = []string{"compare", "explain", "merge", "paper", "plot", "report", "verdicts"}
+
 // execute runs one command and returns the exit code.
 func execute(ctx context.Context, args []string, out, errs io.Writer) int {
 	stdout := &escape.Terminal{Raw: out}
@@ -53,10 +57,14 @@ func execute(ctx context.Context, args []string, out, errs io.Writer) int {
 	root.SetArgs(args)
 	root.SetOut(out)
 	root.SetErr(errs)
-	parsed := false
+	parsed, restoreGC := false, func() {}
+	defer func() { restoreGC() }()
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) {
 		parsed = true
 		warnOfDroppedValues(cmd, args)
+		if slices.Contains(analyzingCommands, cmd.Name()) {
+			restoreGC = runner.SaveMemory()
+		}
 	}
 	cmd, err := root.ExecuteContextC(ctx)
 	if failed := stdout.Failure.Load(); err == nil && failed != nil {

@@ -94,7 +94,7 @@ func TestOneCellHasOneIntervalInAllOutputs(t *testing.T) {
 	other.Manifest.Seed++
 	asB, _ := summary.Compare(&other, d, []string{"median(outage_ms)"})
 	var rows verdict.Data
-	rows.Add(d.Trials...)
+	rows.Add(d.Trials.List()...)
 	checked := 0
 	for _, s := range summary.Of(d) {
 		if s.Measure != "outage_ms" {

@@ -108,7 +108,7 @@ fault = [{at = "2s", kind = "isolate", target = "follower"}]`)
 	for _, r := range d.Reads {
 		refused, unanswered = refused+r.Refused, unanswered+r.Unanswered
 	}
-	if r := d.Trials[0]; int(r.CommitP50) != 30 || int(r.ReadP50) != 30 || r.Stale != 0 || refused > 0 || unanswered == 0 {
+	if r := d.Trials.At(0); int(r.CommitP50) != 30 || int(r.ReadP50) != 30 || r.Stale != 0 || refused > 0 || unanswered == 0 {
 		t.Errorf("write %v ms, read %v ms, stale %v, %d refused, %d unanswered", r.CommitP50, r.ReadP50, r.Stale, refused, unanswered)
 	}
 }

@@ -205,7 +205,7 @@ func printRefusals(out io.Writer, m *runner.Measurement, label string) {
 	type refusal struct{ system, reason string }
 	var refusals []refusal
 	for _, c := range m.Cells {
-		for _, row := range c.Rows {
+		for row := range c.Rows.All() {
 			if r := (refusal{c.ID.System, row.Refusals}); r.reason != "" && !slices.Contains(refusals, r) {
 				refusals = append(refusals, r)
 			}

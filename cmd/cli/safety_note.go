@@ -98,7 +98,7 @@ type coverage struct {
 func coverageOf(cells []runner.Cell) (c coverage) {
 	for _, cell := range cells {
 		s := &cell.Spec.Settings
-		for _, row := range cell.Rows {
+		for row := range cell.Rows.All() {
 			if row.Safety == "" {
 				continue
 			}

@@ -66,7 +66,7 @@ figure = [{name = "bar", mark = "bar", y = "mean(elect_ms)"}, {name = "table", m
 	}
 	var n, open, leftOut int
 	var sum float64
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		s := row.State("elect_ms")
 		if row.LeftOut() != "" {
 			leftOut++

@@ -169,13 +169,13 @@ func (h *history) visible() *results.Data {
 	if len(foldersIn(filepath.Dir(h.dir))) == 0 {
 		return nil
 	}
-	return load(h.t, h.dir)
+	return load(h.t, h.dir).Data
 }
 
 // trialsByCell counts the trials of each system in the given modes.
 func trialsByCell(d *results.Data, modes ...string) map[string]int {
 	n := map[string]int{}
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		if slices.Contains(modes, row.Mode) {
 			n[row.Mode+" "+row.System]++
 		}
@@ -228,7 +228,7 @@ func (h *history) check(before *results.Data, flags string, succeeded bool, out 
 	if upgraded && len(trialsByCell(before, "live")) > 0 && !keepsLive { // results that are copies of the new ones are dropped
 		must(slices.ContainsFunc(foldersIn(filepath.Join(h.dir, "earlier")), func(dir string) bool {
 			d := load(h.t, dir)
-			return !hasMore(before, d, "sim", "live") && d.Manifest.Text == before.Manifest.Text
+			return !hasMore(before, d.Data, "sim", "live") && d.Manifest.Text == before.Manifest.Text
 		}), "the results from before an upgrade must move to earlier")
 	}
 	hasOldTrials := upgraded || slices.ContainsFunc(before.Run.Cells, func(c results.CellRun) bool {

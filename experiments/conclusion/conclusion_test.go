@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 // conclude returns the conclusion from the first live trials of the reference, after some changes to each scenario's results.
@@ -23,10 +24,10 @@ func conclude(t *testing.T, trials int, changes ...func(*results.Data)) *Conclus
 	var scenarios []Scenario
 	for _, name := range headline.Scenarios {
 		d := fromReference(t, name, trials)
-		for _, row := range d.Trials {
+		for _, row := range d.Trials.List() {
 			if row.System == "raft" || row.System == "zab" {
 				row.Mode = simulated
-				d.Trials = append(d.Trials, row)
+				d.Trials.Add(&row)
 			}
 		}
 		d.Run.LeftOut = []results.LeftOut{{System: "etcd-server", Reason: "no etcd"}, {System: "consul-server", Reason: "no Consul"}}
@@ -64,7 +65,7 @@ func atFirstRunSettings(t *testing.T) func(*results.Data) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool {
+		d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool {
 			hasItsValues := func(c run.Cell) bool { return slices.Equal(c.Swept, row.Swept) }
 			return row.Mode == live && !slices.ContainsFunc(loaded[0].Cells, hasItsValues)
 		})
@@ -90,7 +91,7 @@ func TestTheReadmeShowsASummaryInTodaysLayout(t *testing.T) {
 func without(reason string, systems ...string) func(*results.Data) {
 	return func(d *results.Data) {
 		isGone := func(mode, system string) bool { return mode == live && slices.Contains(systems, system) }
-		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return isGone(row.Mode, row.System) })
+		d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool { return isGone(row.Mode, row.System) })
 		d.Run.Cells = slices.DeleteFunc(d.Run.Cells, func(c results.CellRun) bool { return isGone(c.Mode, c.System) })
 		for _, system := range systems {
 			d.Run.LeftOut = append(d.Run.LeftOut, results.LeftOut{Mode: live, System: system, Reason: reason})
@@ -108,8 +109,8 @@ func only(scenario string, change func(*results.Data)) func(*results.Data) {
 
 func slowed(system string, factor results.Number) func(*results.Data) {
 	return func(d *results.Data) {
-		for i := range d.Trials {
-			if row := &d.Trials[i]; row.Mode == live && row.System == system && row.Case == "crash" {
+		for _, row := range rowtest.Edit(&d.Trials) {
+			if row.Mode == live && row.System == system && row.Case == "crash" {
 				row.OutageMS *= factor
 			}
 		}
@@ -134,7 +135,7 @@ func TestTheSummaryFollowsTheResults(t *testing.T) {
 		}
 	}
 	fewReal := func(d *results.Data) {
-		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.Mode == live && row.Trial >= 5 })
+		d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool { return row.Mode == live && row.Trial >= 5 })
 	}
 	for _, c := range []struct {
 		name           string
@@ -208,9 +209,8 @@ func TestFewTrialsNameNoWinner(t *testing.T) {
 
 func TestANegligibleDifferenceNamesNoWinner(t *testing.T) {
 	barelySlower := only("failover", func(d *results.Data) {
-		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.Mode == live })
-		for i := range d.Trials { // simulated trials are paired, so they prove any difference
-			row := &d.Trials[i]
+		d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool { return row.Mode == live })
+		for _, row := range rowtest.Edit(&d.Trials) { // simulated trials are paired, so they prove any difference
 			row.OutageMS = results.Number(20000 + row.Trial)
 			if row.System == "zab" {
 				row.OutageMS += 100
@@ -226,8 +226,8 @@ func TestOnlyANarrowIntervalIsATie(t *testing.T) {
 		"hashicorp/raft vs. ZooKeeper is undecided.":   {0.01, 2.31},
 	} {
 		withTheSameMean := only("failover", func(d *results.Data) {
-			for i := range d.Trials {
-				if row := &d.Trials[i]; row.System == "hashicorp" && row.Case == "silent" {
+			for _, row := range rowtest.Edit(&d.Trials) {
+				if row.System == "hashicorp" && row.Case == "silent" {
 					row.OutageMS *= factors[row.Trial%2]
 				}
 			}
@@ -255,16 +255,18 @@ func TestEachViolationIsNamed(t *testing.T) {
 }
 
 func TestUncheckedTrialsHaveTheirReason(t *testing.T) {
-	unanswered := only("failover", func(d *results.Data) { d.Trials[0].Safety = results.Unanswered })
+	unanswered := only("failover", func(d *results.Data) {
+		rowtest.Change(&d.Trials, 0, func(row *results.Trial) { row.Safety = results.Unanswered })
+	})
 	wantParts(t, screenOf(t, conclude(t, 60, unanswered)), "more had no client history", "the check of 1 more was incomplete.")
 }
 
 func TestEqualCountsHaveOneIntervalOrAReason(t *testing.T) {
 	withStarts := func(zab, zookeeper int) *Answer {
 		return conclude(t, 30, func(d *results.Data) {
-			for i, row := range d.Trials {
+			for _, row := range rowtest.Edit(&d.Trials) {
 				if starts := map[string]int{"zab": zab, "zookeeper": zookeeper}[row.System]; starts > 0 {
-					d.Trials[i].Boot = results.Number(row.Trial % starts)
+					row.Boot = results.Number(row.Trial % starts)
 				}
 			}
 		}).Answers[1]

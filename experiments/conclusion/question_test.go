@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 // fromReference returns the first live trials of each cell of the reference results. Git does not keep all simulated trials.
@@ -21,7 +22,7 @@ func fromReference(t *testing.T, name string, trials int) *results.Data {
 	if err := d.Read(dir, slices.DeleteFunc(d.Files(), func(f results.File) bool { return f.Repeat != results.Nothing })); err != nil {
 		t.Fatal(err)
 	}
-	d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.Trial >= trials })
+	d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool { return row.Trial >= trials })
 	return d
 }
 

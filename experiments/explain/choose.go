@@ -46,7 +46,7 @@ type Trial struct {
 	dir    string
 	cells  int // how many cells of its system matched
 	rows   *analysis.Cell
-	ranked []*results.Trial // those that have the quantity, the longest first
+	ranked []results.Known // those that have the quantity, the longest first
 	data   *results.Data
 }
 
@@ -77,7 +77,7 @@ func Choose(dir string, c Choice) (trials []*Trial, err error) {
 	for _, cells := range systems {
 		var all []*Trial
 		for _, cell := range cells {
-			if x := rows[runner.IDOf(cell).Key()]; x != nil && len(x.Rows) > 0 {
+			if x := rows[runner.IDOf(cell).Key()]; x != nil && x.Rows.Len() > 0 {
 				all = append(all, &Trial{Cell: cell, dir: dir, cells: len(cells), rows: x, data: d})
 			}
 		}
@@ -186,8 +186,10 @@ func defaultQuantity(s *scenario.Scenario, cells []*Trial) episode.Quantity {
 // slowestCell ranks the trials of some cells by a quantity, and returns the cell with the longest value.
 func slowestCell(cells []*Trial, q episode.Quantity) *Trial {
 	for _, t := range cells {
-		t.Quantity, t.ranked = q, nil
-		if q != "" {
+		if q != t.Quantity {
+			t.Quantity, t.ranked = q, nil
+		}
+		if q != "" && t.ranked == nil {
 			t.ranked = t.rows.Ranked(q.Column())
 		}
 	}
@@ -200,39 +202,44 @@ func (t *Trial) longest() float64 {
 	if len(t.ranked) == 0 {
 		return 0
 	}
-	return t.lengthOf(t.ranked[0])
+	return t.ranked[0].Low
 }
 
 // pick sets the row of a trial. It leaves none if the cell has no trial to rank.
 func (t *Trial) pick(name string) error {
 	number, err := strconv.Atoi(name)
-	switch rows := t.rows.Begun(); {
+	switch {
 	case err == nil:
-		i := slices.IndexFunc(rows, func(row *results.Trial) bool { return row.Trial == number })
-		if i < 0 {
-			return exit.Errorf(exit.Usage, "--trial: %s has no measurements of trial %d; its %d trials are numbered from 0",
-				t.Cell, number, t.Cell.Trials)
+		for row := range t.rows.Begun().All() {
+			if row.Trial == number {
+				t.Row = new(*row)
+				return nil
+			}
 		}
-		t.Row = rows[i]
+		return exit.Errorf(exit.Usage, "--trial: %s has no measurements of trial %d; its %d trials are numbered from 0",
+			t.Cell, number, t.Cell.Trials)
 	case len(t.ranked) > 0 && name == Worst:
-		t.Row = t.ranked[0]
+		t.Row = t.rowAt(0)
 	case len(t.ranked) > 0:
 		t.Row = t.median()
 	}
 	return nil
 }
 
+// rowAt returns the row of a rank, from 0.
+func (t *Trial) rowAt(rank int) *results.Trial { return t.rows.Begun().At(t.ranked[rank].Position) }
+
 // median returns the middle trial. If trials cannot be replayed, it returns the nearest one whose events are stored.
 func (t *Trial) median() *results.Trial {
 	middle := (len(t.ranked) - 1) / 2
 	for distance := 0; distance <= len(t.ranked)/4 && !t.CanReplay(); distance++ {
 		for _, i := range []int{middle - distance, middle + distance} {
-			if t.storedOf(t.ranked[i]) != nil {
-				return t.ranked[i]
+			if t.storedOf(t.ranked[i].Trial) != nil {
+				return t.rowAt(i)
 			}
 		}
 	}
-	return t.ranked[middle]
+	return t.rowAt(middle)
 }
 
 // CanReplay reports whether the trial gives the same events each time.

@@ -64,13 +64,13 @@ func (t *Trial) Explain() (*Explanation, error) {
 	}
 	x.Heading, x.Notes, x.Unseen = t.heading(e), t.notes(), t.unseen(e)
 	x.Told = Told{t.Row.Trial, t.lengthOf(t.Row), *story}
-	if row := t.median(); row != t.Row {
+	if row := t.median(); row.Trial != t.Row.Trial {
 		x.Median = &Told{Trial: row.Trial, MS: t.lengthOf(row)}
 		if _, median, err := t.tell(row); err == nil { // its length alone is still of use
 			x.Median.Times, x.Excess = median.Times, story.Excess(median.Times)
 		}
 	}
-	x.Sharing = narrative.Sharing(t.Quantity, t.Row, t.ranked, x.Excess, x.Times[0].Cause)
+	x.Sharing = narrative.Sharing(t.Quantity, t.Row, t.rows.Begun(), x.Excess, x.Times[0].Cause)
 	if t.CanReplay() && t.dir != "" {
 		x.Diagram = fmt.Sprintf("%s replay %s %s --trial %d --trace html --out trial.html",
 			registry.Command(), escape.ShellPath(t.dir), flagsOf(t.Cell), t.Row.Trial)
@@ -91,7 +91,7 @@ func (t *Trial) tell(row *results.Trial) (e *episode.Episode, story *narrative.S
 		if err == nil {
 			err = t.CheckReplay(row, &replayed)
 		}
-	} else if stored := t.storedOf(row); stored != nil {
+	} else if stored := t.storedOf(row.Trial); stored != nil {
 		e, err = episode.Parse(stored.Events)
 	}
 	switch {
@@ -104,10 +104,11 @@ func (t *Trial) tell(row *results.Trial) (e *episode.Episode, story *narrative.S
 		IsViolated: row.Outcome == results.Violated}), nil
 }
 
-func (t *Trial) storedOf(row *results.Trial) *results.Episode {
+func (t *Trial) storedOf(trial int) *results.Episode {
+	id := t.rows.ID
 	i := slices.IndexFunc(t.data.Episodes, func(e results.Episode) bool {
-		return e.Trial == row.Trial && e.Quantity == string(t.Quantity) && e.System == row.System && e.Mode == row.Mode && e.Case == row.Case &&
-			slices.Equal(e.Swept, row.Swept)
+		return e.Trial == trial && e.Quantity == string(t.Quantity) && e.System == id.System && e.Mode == id.Mode && e.Case == id.Case &&
+			slices.Equal(e.Swept, id.Swept)
 	})
 	if i < 0 {
 		return nil
@@ -126,7 +127,7 @@ func (t *Trial) whyNothing() string {
 		return fmt.Sprintf("trial %d had no %s; --trial worst chooses one that had", t.Row.Trial, nouns[t.Quantity])
 	}
 	if t.rows.IsLeftOut() {
-		return "all trials are left out, because " + verdict.WhyAbsent(t.rows.Rows[0].LeftOut())
+		return "all trials are left out, because " + verdict.WhyAbsent(t.rows.Rows.At(0).LeftOut())
 	}
 	if t.Quantity == "" {
 		return "no fault deposed a leader or stalled a write, and no read was stale"
@@ -137,7 +138,7 @@ func (t *Trial) whyNothing() string {
 func (t *Trial) whyNoEvents(row *results.Trial) string {
 	var kept []string
 	for _, r := range t.ranked {
-		if t.storedOf(r) != nil {
+		if t.storedOf(r.Trial) != nil {
 			kept = append(kept, strconv.Itoa(r.Trial))
 		}
 	}
@@ -172,7 +173,8 @@ func (t *Trial) name() string {
 }
 
 func (t *Trial) heading(e *episode.Episode) string {
-	rank, all := slices.Index(t.ranked, t.Row), number.Count(len(t.ranked))
+	rank := slices.IndexFunc(t.ranked, func(x results.Known) bool { return x.Trial == t.Row.Trial })
+	all := number.Count(len(t.ranked))
 	place := fmt.Sprintf("number %d of %s from the worst", rank+1, all)
 	switch rank {
 	case 0:

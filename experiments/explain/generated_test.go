@@ -70,7 +70,7 @@ func TestEachStoryFollowsFromTheTrace(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, row := range trial.rows.Begun() {
+		for row := range trial.rows.Begun().All() {
 			whole, _, err := run.Record(trial.Cell, row.Trial)
 			if err != nil {
 				t.Fatal(err)

@@ -178,11 +178,9 @@ func columnsOf(d *results.Data) (columns []string) {
 		if !c.Numeric || column == "leader" || slices.Contains(results.OnlyLive, column) {
 			continue
 		}
-		for i := range d.Trials {
-			if !analysis.RangeOf(&d.Trials[i], column).IsAbsent() {
-				columns = append(columns, column)
-				break
-			}
+		for range d.Trials.Known(column) {
+			columns = append(columns, column)
+			break
 		}
 	}
 	return columns

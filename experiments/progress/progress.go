@@ -33,6 +33,7 @@ type Display struct {
 
 	bars *mpb.Progress // container of the current bar
 	bar  *mpb.Bar
+	step int64 // trials per update of the bar, which takes longer than a fast trial
 
 	batch   batch
 	ran     atomic.Int64 // trials of the batch that have ended
@@ -148,6 +149,7 @@ func (p *Display) timeLeft() string {
 }
 
 func (p *Display) startBar(name string, total, finished int) {
+	p.step = int64(max(1, total/2000))
 	p.bars = mpb.New(mpb.WithOutput(p.raw), mpb.WithAutoRefresh())
 	p.bar = p.bars.AddBar(int64(total), mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(decor.Name(name+" "), decor.CountersNoUnit("%d / %d trials")),
@@ -194,9 +196,8 @@ func (p *Display) TrialDone() {
 	if p == nil {
 		return
 	}
-	p.ran.Add(1)
-	if p.bar != nil {
-		p.bar.Increment()
+	if ran := p.ran.Add(1); p.bar != nil && ran%p.step == 0 {
+		p.bar.IncrInt64(p.step)
 	}
 }
 

@@ -71,8 +71,8 @@ func describeWinners(d *results.Data) string {
 	const highest = 4 // server 5 is the crashed leader
 	// wins has 1 for each election that the highest ID has won, and 0 for the others.
 	wins := map[string][]float64{}
-	for i := range d.Trials {
-		t, won := &d.Trials[i], 0.0
+	for t := range d.Trials.All() {
+		won := 0.0
 		if t.Leader == highest {
 			won = 1
 		}

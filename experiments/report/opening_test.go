@@ -11,6 +11,7 @@ import (
 	"raftzab/experiments/conclusion"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
+	"raftzab/internal/testenv/rowtest"
 )
 
 func TestThePageOpensWithTheUsersAnswers(t *testing.T) {
@@ -67,11 +68,11 @@ func withTroubles(t *testing.T) *Report {
 		if d == nil {
 			t.Fatalf("cannot load %s: %v", name, err)
 		}
-		d.Trials = slices.DeleteFunc(d.Trials, func(row results.Trial) bool { return row.System == "zookeeper" })
+		d.Trials = rowtest.Without(d.Trials, func(row results.Trial) bool { return row.System == "zookeeper" })
 		d.Run.Cells = slices.DeleteFunc(d.Run.Cells, func(c results.CellRun) bool { return c.System == "zookeeper" })
 		d.Run.LeftOut = []results.LeftOut{{System: "zookeeper", Reason: "no Java"}}
-		for i := range d.Trials {
-			if row := &d.Trials[i]; row.System == "zab" && row.Case == "silent" {
+		for _, row := range rowtest.Edit(&d.Trials) {
+			if row.System == "zab" && row.Case == "silent" {
 				row.OutageMS *= 3
 			}
 		}
@@ -122,14 +123,14 @@ func TestThePageKeepsItsAnchors(t *testing.T) {
 }
 
 func TestTheWinsOfTheHighestIDAreCounted(t *testing.T) {
-	d := &results.Data{Manifest: results.Manifest{Scenario: "who-wins"}, Trials: []results.Trial{
+	d := &results.Data{Manifest: results.Manifest{Scenario: "who-wins"}, Trials: results.RowsOf([]results.Trial{
 		{Mode: "sim", Case: "equal", System: "zab", Leader: 4}, {Mode: "sim", Case: "equal", System: "zab", Leader: 3},
 		{Mode: "sim", Case: "epoch", System: "zab", Leader: 2}, {Mode: "sim", Case: "equal", System: "raft", Leader: 1},
-	}}
+	}...)}
 	if got := describeWinners(d); got != "" {
 		t.Errorf("too few trials for an interval are quoted: %s", got)
 	}
-	d.Trials = slices.Repeat(d.Trials, 10)
+	d.Trials = results.RowsOf(slices.Repeat(d.Trials.List(), 10)...)
 	wantInOrder(t, describeWinners(d), "won 50% [", "] of the simulated elections in our Zab, and 0% [0, ", "] in our Raft")
 }
 

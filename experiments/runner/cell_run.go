@@ -42,7 +42,7 @@ func (sr *scenarioRun) optionsFor(c *cellRun, checkWrite func(error)) run.Option
 			checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
 		}
 	}
-	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.notToRun(c.total), Quota: sr.Budget.quotaOf(c.cell),
+	return run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.notToRun, Quota: sr.Budget.quotaOf(c.cell),
 		Recorded:  func(r *safety.Record) { checkWrite(sr.keepEvidence(c.cell, r)) },
 		Preparing: func(step string) { sr.progress.Preparing(c.cell, step) },
 		Disturbed: keep,
@@ -124,6 +124,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 	if why := sr.skipReason(cell); why != "" {
 		return nil, sr.skipCell(cell, system, why)
 	}
+	sr.data.Share(c.rows)
 	c.base, sr.nextPosition[file] = sr.nextPosition[file], sr.nextPosition[file]+max(1, c.total)
 	c.outputs = sr.writers[file]
 	if c.outputs == nil {
@@ -138,14 +139,15 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 		if err != nil {
 			return nil, err
 		}
-		for i, result := range c.finished.trials {
+		for _, i := range c.finished.indexes() {
+			result := c.finished.result(i)
 			if result.Provisional { // run.Turns replaces it, or passes it to Ended
 				continue
 			}
 			for _, b := range result.Breaches {
 				b.Cell = cell
 			}
-			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(sr.ctx, len(c.rows.Rows))); err != nil {
+			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(sr.ctx, c.rows.Rows.Len())); err != nil {
 				return nil, err
 			}
 		}
@@ -177,7 +179,6 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 		c.final++
 	}
 	sr.rowBytes += resultMemory(result)
-	sr.data.Add(rows...)
 	sr.data.AddReads(result.Reads...)
 	sr.data.AddRegions(result.Regions...)
 	sr.latencies = append(sr.latencies, result.Latencies...)

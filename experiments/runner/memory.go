@@ -34,7 +34,7 @@ const spareEntries = 300_000
 
 // Sizes of the rows in memory, in bytes.
 const (
-	trialBytes  = float64(unsafe.Sizeof(results.Trial{}))
+	trialBytes  = 300.0 // in its columns, and in the samples that are being analyzed
 	readsBytes  = float64(unsafe.Sizeof(results.Reads{}))
 	windowBytes = float64(unsafe.Sizeof(results.Window{}))
 	momentBytes = float64(unsafe.Sizeof(results.Moment{}))
@@ -136,9 +136,11 @@ func checkLoaded(ctx context.Context, n int) error {
 	return nil
 }
 
-// HeapLimit is the heap size in bytes at which the garbage collector starts to run more often. It is enough
-// for a million trials and their results.
+// HeapLimit is the heap size in bytes at which the garbage collector starts to run more often.
 const HeapLimit = 1 << 30
+
+// gcPercent is high, because the heap is usually small and trials allocate little.
+const gcPercent = 400
 
 // tunedGC is true after TuneGC. Otherwise the settings of the garbage collector belong to the calling program.
 var tunedGC bool
@@ -146,27 +148,46 @@ var tunedGC bool
 // TuneGC configures the garbage collector for a process that only runs trials or a live server.
 func TuneGC() {
 	tunedGC = true
-	debug.SetGCPercent(400) // the heap is small and trials allocate little, so collect less often
+	debug.SetGCPercent(gcPercent)
 	setHeapLimit(0)
 }
 
-// limitGarbage makes the garbage collector run more often for a simulated cell with snapshots, until the
-// caller calls the returned function. Otherwise the compacted logs would fill most of the heap. Each
-// collection is fast, because logs contain no pointers.
+// limitGarbage makes the garbage collector run more often for a simulated cell, until the caller calls the returned function.
+// Otherwise compacted logs, or else the room for four times the rows, would fill most of the heap. Each collection is fast,
+// because logs contain no pointers.
 func limitGarbage(cell *run.Cell) (stop func()) {
-	if cell.Mode != run.Sim || cell.Settings.Cluster.SnapshotEntries == 0 || usesLibrary(cell) {
-		return func() {}
+	switch s := &cell.Settings; {
+	case cell.Mode != run.Sim || !tunedGC:
+	case s.Cluster.SnapshotEntries > 0 && !usesLibrary(cell):
+		before := debug.SetGCPercent(100)
+		return func() { debug.SetGCPercent(before) }
+	case s.Workload.Clients == 0:
+		return SaveMemory()
 	}
-	return collectOften()
+	return func() {}
 }
 
-// collectOften lets the heap only double between collections, until the caller calls the returned function.
-func collectOften() (stop func()) {
+// SaveMemory keeps the garbage of a large heap to a fraction of it, until the caller calls the returned function. Rows and
+// samples contain few pointers, so each collection is fast.
+func SaveMemory() (stop func()) {
 	if !tunedGC {
 		return func() {}
 	}
-	before := debug.SetGCPercent(100)
-	return func() { debug.SetGCPercent(before) }
+	const garbage = 96 << 20
+	before := debug.SetGCPercent(gcPercent)
+	stopTicker := runPeriodically(50*time.Millisecond, func() {
+		debug.SetGCPercent(int(min(max(100*garbage/(liveHeap()+1), 25), gcPercent)))
+	})
+	return func() {
+		stopTicker()
+		debug.SetGCPercent(before)
+	}
+}
+
+func liveHeap() int64 {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	return int64(live[0].Value.Uint64())
 }
 
 // setHeapLimit raises the heap limit by the given bytes above HeapLimit. The limit stays below the available
@@ -234,10 +255,9 @@ func smallerTrials(cell *run.Cell, jobs int) string {
 // be too slow to measure a server.
 func raiseMemoryLimit() (stop func()) {
 	before := debug.SetMemoryLimit(-1)
-	current, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	current := before
 	stopTicker := runPeriodically(100*time.Millisecond, func() {
-		metrics.Read(live)
-		if inUse := int64(live[0].Value.Uint64()); current-inUse < HeapLimit/2 {
+		if inUse := liveHeap(); current-inUse < HeapLimit/2 {
 			current = inUse + HeapLimit
 			debug.SetMemoryLimit(current)
 		}

@@ -221,33 +221,30 @@ func Merge(ctx context.Context, dirs []string, c Config) (err error) {
 		if k == nil || len(k.trials) != cell.Trials {
 			return nil, exit.Errorf(exit.Usage, "merge: trials of %s are missing from the shards; check each run.json for warnings, then rerun the affected shards", cell)
 		}
+		delete(finished, keyOf(cell)) // frees its memory when the cell ends
 		return k, nil
 	}
 	return sr.runAndCommit(dest)
 }
 
-// trialsByCell collects the trials of all shards. The keys of the map come from cellKey.
+// trialsByCell takes the trials from all shards. The keys of the map come from cellKey.
 func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) {
 	cells = map[string]*finishedTrials{}
 	for _, s := range shards {
-		resultOf := func(mode, caseName, system string, swept []results.Setting, trial int) *run.TrialResult {
+		cellOf := func(mode, caseName, system string, swept []results.Setting) *finishedTrials {
 			key := cellKey(mode, caseName, system, swept)
 			if cells[key] == nil {
-				cells[key] = &finishedTrials{trials: map[int]*run.TrialResult{}}
+				cells[key] = &finishedTrials{}
 			}
-			t := cells[key].trials[trial]
-			if t == nil {
-				t = &run.TrialResult{}
-				cells[key].trials[trial] = t
-			}
-			return t
+			return cells[key]
 		}
-		for _, r := range s.Trials {
-			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
-			for _, stored := range r.AsStored() {
-				t.Rows = append(t.Rows, *stored)
-			}
+		resultOf := func(mode, caseName, system string, swept []results.Setting, trial int) *run.TrialResult {
+			return cellOf(mode, caseName, system, swept).restOf(trial)
 		}
+		for first, group := range s.Trials.Groups() {
+			cellOf(first.Mode, first.Case, first.System, first.Swept).addStored(group)
+		}
+		s.Trials = results.Rows{}
 		for _, r := range s.Replaced {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Replaced = append(t.Replaced, r)
@@ -284,8 +281,10 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 			t.Visible = append(t.Visible, r)
 		}
 		for _, c := range s.Manifest.Cells {
-			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil && k.trials[part[0]] != nil && c.Checksum != "" {
-				k.trials[part[0]].Checksum, err = strconv.ParseUint(c.Checksum, 16, 64)
+			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil && k.result(part[0]) != nil && c.Checksum != "" {
+				first := k.result(part[0])
+				first.Checksum, err = strconv.ParseUint(c.Checksum, 16, 64)
+				k.put(part[0], *first)
 				if err != nil {
 					return nil, exit.Errorf(exit.Usage, "merge: %s: %q is not a checksum; run this shard again", filepath.Join(s.dir, "manifest.json"), c.Checksum)
 				}
@@ -295,7 +294,8 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil {
 				k.sessions = append(k.sessions, results.Session{Seconds: c.Seconds, Live: c.Live, Origin: new(s.OriginOf(&c))})
 				for _, b := range c.Violations {
-					if t := k.trials[b.Trial]; t != nil { // startCell sets the field Cell
+					if k.result(b.Trial) != nil { // startCell sets the field Cell
+						t := k.restOf(b.Trial)
 						t.Breaches = append(t.Breaches, &run.Violation{Trial: b.Trial, What: b.What})
 					}
 				}

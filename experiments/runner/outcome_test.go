@@ -73,7 +73,7 @@ func TestAStoredNoteOfALossIsAViolation(t *testing.T) {
 		d.Run.Observed = []string{cell.String() + ": 500 transactions in the logs of all servers, " + note}
 		d = storeAndRead(t, d).Data
 		for i := range 3 {
-			d.Trials = append(d.Trials, results.Trial{Mode: "live", System: "zookeeper", Case: "crash", Trial: i, Safety: "passed"})
+			d.Trials.Add(&results.Trial{Mode: "live", System: "zookeeper", Case: "crash", Trial: i, Safety: "passed"})
 		}
 		got, fails := analysis.SafetyOf(analysis.Cells(d)...).Trials, new(job).failsOn(d)
 		if !maps.Equal(got, want) || fails != maps.Equal(want, unsafe) {

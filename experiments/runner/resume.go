@@ -7,34 +7,13 @@ import (
 	"slices"
 	"time"
 
+	"raftzab/analysis"
 	"raftzab/analysis/outline"
 	"raftzab/bench/run"
 	"raftzab/experiments/store"
 	"raftzab/internal/results"
 	"raftzab/internal/text/prose"
 )
-
-// finishedTrials holds the trials of a cell that do not need to run again. They come from a journal, from
-// stored results or from shards.
-type finishedTrials struct {
-	trials   map[int]*run.TrialResult // by index among this process's trials
-	sessions []results.Session        // one record per earlier process that ran the cell
-	cleared  []string                 // columns whose stored values were wrong, and are left out
-	isPart   bool                     // the other trials of the cell stay deferred; see keepPart
-}
-
-// notToRun returns the value of run.Options.Kept for a cell with the given number of trials. A result without rows stands for
-// each trial that stays deferred.
-func (k *finishedTrials) notToRun(total int) map[int]*run.TrialResult {
-	if !k.isPart {
-		return k.trials
-	}
-	all := map[int]*run.TrialResult{}
-	for i := range total {
-		all[i] = cmp.Or(k.trials[i], &run.TrialResult{})
-	}
-	return all
-}
 
 // resume makes the run continue from the journal of a run with the same identity. That run was interrupted, or has deferred
 // trials.
@@ -54,6 +33,7 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
 	}
 	sr.journal, sr.loadFinished = dest, func(index int, w *outputs) (*finishedTrials, error) {
+		defer delete(journaled, index) // its text is large
 		return w.fromJournal(sr.ctx, &sr.s.Cells[index], journaled[index])
 	}
 }
@@ -88,14 +68,15 @@ func (sr *scenarioRun) carryOver(from *journal, dest *store.Run, journaled map[i
 
 // countTrials returns how many of a cell's trials need no further attempt, and how many have only disturbed attempts.
 func countTrials(e *results.JournalCell) (final, provisional int) {
-	attempted, finished := map[int]bool{}, map[int]bool{}
+	var attempted, finished []int
 	for _, trial := range e.Kept {
-		attempted[trial.Index] = true
+		attempted = append(attempted, trial.Index)
 		if !trial.Provisional {
-			finished[trial.Index] = true
+			finished = append(finished, trial.Index)
 		}
 	}
-	return len(finished), len(attempted) - len(finished)
+	final = analysis.Distinct(finished)
+	return final, analysis.Distinct(attempted) - final
 }
 
 // markReplaced records in the journal which stored live cells this run measures again. Otherwise the command that resumes a
@@ -134,7 +115,7 @@ func breachesOf(violations []*run.Violation) (all []results.Breach) {
 // fromJournal parses the trials of a cell from the journal. The argument e is nil if the journal has no
 // trials of the cell.
 func (w *outputs) fromJournal(ctx context.Context, cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
-	k := &finishedTrials{trials: map[int]*run.TrialResult{}}
+	k := &finishedTrials{}
 	if e == nil {
 		return k, nil
 	}
@@ -160,7 +141,7 @@ func (w *outputs) fromJournal(ctx context.Context, cell *run.Cell, e *results.Jo
 		for _, b := range entry.Breaches {
 			result.Breaches = append(result.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, What: b.What})
 		}
-		k.trials[entry.Index] = result
+		k.put(entry.Index, *result)
 	}
 	return k, nil
 }

@@ -64,11 +64,11 @@ func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*
 	if err := d.Read(old.dir, files); err != nil {
 		return nil, err
 	}
+	warnings := warning.In(&d)
 	all, err := trialsByCell([]shard{{&d, old.dir}})
 	if err != nil {
 		return nil, err
 	}
-	warnings := warning.In(&d)
 	trials := map[string]*finishedTrials{}
 	for _, cell := range cells {
 		if k := all[keyOf(cell)]; k != nil {
@@ -85,19 +85,24 @@ func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*
 
 // limitTo leaves only the trials that have succeeded, and whose indexes are below n.
 func (k *finishedTrials) limitTo(n int) {
-	first := k.trials[0] // holds the histogram of the whole cell, even if that trial has not run
-	maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= n || len(t.Rows) == 0 || trialFailed(t) })
-	if left := slices.Sorted(maps.Keys(k.trials)); first != nil && left != nil {
-		k.trials[left[0]].Visible = first.Visible
+	first := k.result(0) // holds the histogram of the whole cell, even if that trial has not run
+	maps.DeleteFunc(k.trials, func(i int, t finishedTrial) bool { return i >= n || t.from == t.to || trialFailed(k.result(i)) })
+	if left := k.indexes(); first != nil && left != nil {
+		k.restOf(left[0]).Visible = first.Visible
 	}
 }
 
 // clear empties some columns, so that their old values do not stand beside corrected ones.
 func (k *finishedTrials) clear(columns []string) {
-	for _, t := range k.trials {
+	if len(columns) == 0 {
+		return
+	}
+	for _, i := range k.indexes() {
+		t := k.result(i)
 		k.cleared = slices.Concat(k.cleared, clearColumns(t.Rows, columns), clearColumns(t.Reads, columns), clearColumns(t.Regions, columns))
 		slices.Sort(k.cleared)
 		k.cleared = slices.Compact(k.cleared)
+		k.put(i, *t)
 	}
 }
 

@@ -126,7 +126,7 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 		sr.folder.Abandon()
 		return err
 	}
-	defer collectOften()() // the rows are large, and the figures load them again
+	defer SaveMemory()()
 	var verdicts []results.Verdict
 	analyzed := *sr // an analysis that Ctrl-C abandons keeps running, and must not change this run
 	if exit.WithinGrace(sr.ctx, func() error { verdicts = analyzed.analyze(); return nil }) != nil {
@@ -153,6 +153,7 @@ func (sr *scenarioRun) analyze() []results.Verdict {
 	}
 	sr.runInfo.Compared = analysis.LiveVsSimulated(cells)
 	sr.data.LeftOut = sr.runInfo.LeftOut
+	sr.data.Complete()
 	verdicts := Judge(sr.s.Rules, &sr.data, sr.s.Seed)
 	if sr.Listener != nil {
 		finder := warning.WithTrials(&results.Data{Manifest: sr.manifest, Run: sr.runInfo, Replaced: sr.replaced, Latencies: sr.latencies}, cells)

@@ -57,7 +57,7 @@ func TestCtrlCAbandonsALongAnalysisAndKeepsItsTrials(t *testing.T) {
 	if exit.Code(err) != exit.Interrupted {
 		t.Fatalf("error = %v, want an interruption", err)
 	}
-	if d, err := results.Load(dirs["x"]); err != nil || len(d.Trials) < 6 || !d.Manifest.Interrupted {
+	if d, err := results.Load(dirs["x"]); err != nil || d.Trials.Len() < 6 || !d.Manifest.Interrupted {
 		t.Fatalf("error %v, want interrupted results with the three trials of both systems", err)
 	}
 	config.Listener = nil

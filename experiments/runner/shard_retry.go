@@ -52,7 +52,7 @@ func (j *job) trialsOfShard(old *storedResults, s *scenario.Scenario) (map[strin
 		if k == nil || ran == nil {
 			continue
 		}
-		byIndex := map[int]*run.TrialResult{}
+		byIndex := map[int]finishedTrial{}
 		for trial, result := range k.trials {
 			byIndex[trial/j.shard[1]] = result
 		}

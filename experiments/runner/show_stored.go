@@ -25,6 +25,7 @@ func (j *job) showStored(s *scenario.Scenario) {
 	if old == nil || old.scenario() == nil {
 		return
 	}
+	defer SaveMemory()()
 	m, err := j.storedMeasurement(old)
 	if err != nil {
 		fmt.Fprintf(j.Log, "warning: %s: the stored results cannot be shown: %v\n", s.Name, err)
@@ -57,7 +58,7 @@ func (j *job) storedMeasurement(old *storedResults) (m *Measurement, err error) 
 	}
 	switch {
 	case !useRows || errors.Is(err, fs.ErrNotExist):
-		old.Trials = nil
+		old.Trials = results.Rows{}
 		m.Warnings = warning.In(old.Data).ForStored().Sheet()
 		m.Summaries, err = results.ReadSummaries(old.dir)
 	case err == nil:

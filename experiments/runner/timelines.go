@@ -25,7 +25,7 @@ func (c *cellRun) replayTimelines(ctx context.Context, checkWrite func(error)) e
 		return nil
 	}
 	var trials []int
-	for _, row := range c.rows.Rows {
+	for row := range c.rows.Rows.All() {
 		if c.cell.Settings.Timelines.Lists(row.Trial) {
 			trials = append(trials, row.Trial)
 		}

@@ -105,7 +105,7 @@ func verdictOn(s *Scenario, cells []run.Cell) results.Verdict {
 			row := results.NewTrial()
 			row.Mode, row.Case, row.System, row.Swept = string(c.Mode), c.Case, c.System, c.Swept
 			row.Trial, row.Outcome, row.ElectMS = i, results.OK, 100
-			d.Trials = append(d.Trials, row)
+			d.Trials.Add(&row)
 		}
 	}
 	return s.Rules[0].Judge(verdict.DataOf(d), 1)

@@ -108,7 +108,7 @@ func (e *estimator) untilWrite(outage float64) float64 {
 func (e *estimator) afterPause(i int) (probability Estimate, elect float64) {
 	cell := e.cells[e.caseName("pause", i)]
 	times, _ := e.least(cell, "elect_ms", 1000)
-	n := len(cell.Begun())
+	n := cell.Begun().Len()
 	if n == 0 {
 		return Estimate{1, 0, 1}, math.NaN()
 	}

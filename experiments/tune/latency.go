@@ -22,12 +22,12 @@ type Latency struct {
 func (p *plan) latency(cells map[string]*analysis.Cell) []Latency {
 	byRegion := map[string][]*results.Trial{}
 	for i, at := range p.placements {
-		for _, row := range cells[p.calmest().caseName("latency", i)].Begun() {
+		for row := range cells[p.calmest().caseName("latency", i)].Begun().All() {
 			region := ""
 			if at.regions != nil && row.Leader >= 1 {
 				region = at.regions[int(row.Leader)-1]
 			}
-			byRegion[region] = append(byRegion[region], row)
+			byRegion[region] = append(byRegion[region], new(*row))
 		}
 	}
 	all := []Latency{}

@@ -58,7 +58,7 @@ func (c *conditions) runLive(ctx context.Context, dir string, predicted *Outcome
 	}
 	cell := cells["silent"]
 	outages := cell.Sample("outage_ms").Upper.Sample
-	if len(outages) < len(cell.Rows) || math.IsInf(outages.Mean(), 0) {
+	if len(outages) < cell.Rows.Len() || math.IsInf(outages.Mean(), 0) {
 		return nil, exit.Errorf(exit.Environment, "--live: in some trials no write succeeded after the failure; do not use the recommendation before you have looked at the results in %s", dir)
 	}
 	check := &Check{c.product.system, len(outages), cell.Disturbed, meanOf(outages), predicted.FailoverMS.Value}

@@ -184,7 +184,7 @@ func (c *conditions) run(ctx context.Context, dir string, names ...string) (map[
 			return nil, err
 		}
 		for _, cell := range analysis.Cells(data) {
-			if len(cell.Rows) == 0 {
+			if cell.Rows.Len() == 0 {
 				return nil, errors.New(cell.ID.String() + " has no results")
 			}
 			cells[cell.Case] = cell

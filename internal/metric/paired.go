@@ -1,7 +1,6 @@
 package metric
 
 import (
-	"cmp"
 	"math"
 	"slices"
 )
@@ -17,21 +16,21 @@ type Paired struct {
 // NewPaired returns the sample in which values[i] belongs to units[i]. It omits missing values (NaN). A unit
 // may occur more than once.
 func NewPaired(values []float64, units []int) Paired {
-	order := make([]int, 0, len(values))
+	type pair struct {
+		value float64
+		unit  int
+	}
+	pairs := make([]pair, 0, len(values))
 	for i, x := range values {
 		if !math.IsNaN(x) {
-			order = append(order, i)
+			pairs = append(pairs, pair{x, units[i]})
 		}
 	}
-	slices.SortFunc(order, func(i, j int) int {
-		if values[i] == values[j] {
-			return units[i] - units[j]
-		}
-		return cmp.Compare(values[i], values[j])
-	})
-	p := Paired{make(Sample, len(order)), make([]int, len(order))}
-	for i, j := range order {
-		p.Sample[i], p.Units[i] = values[j], units[j]
+	SortBy(pairs, func(x pair) uint64 { return IntKey(x.unit) })
+	SortBy(pairs, func(x pair) uint64 { return FloatKey(x.value) })
+	p := Paired{make(Sample, len(pairs)), make([]int, len(pairs))}
+	for i, x := range pairs {
+		p.Sample[i], p.Units[i] = x.value, x.unit
 	}
 	return p
 }

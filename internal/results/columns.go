@@ -85,7 +85,7 @@ func (c Column) HasNames() bool {
 // percentiles of each trial.
 func (d *Data) StatisticOf(name string) string {
 	text := ColumnOf(name).Statistic
-	if column.NamesRequests(text) && d.Trials != nil && d.Latencies == nil {
+	if column.NamesRequests(text) && d.Trials.Len() > 0 && d.Latencies == nil {
 		return "median(" + name + ")"
 	}
 	return text

@@ -2,7 +2,6 @@ package results
 
 import (
 	"bufio"
-	"bytes"
 	"crypto/sha256"
 	"encoding/csv"
 	"encoding/hex"
@@ -34,6 +33,7 @@ type Writer[T any] struct {
 	swept   []string
 	header  []string
 	decoder *decoder[T]         // decoder for Parse; nil until first use
+	input   bufio.Reader        // for Parse
 	text    []byte              // scratch buffer
 	pending map[int]encodedRows // rows that wait for earlier positions
 	next    int                 // next position to write
@@ -149,28 +149,37 @@ func (w *Writer[T]) finalName() string { return w.name }
 func ReadTrials(name string, text []byte) ([]Trial, error) { return read[Trial](name, text) }
 
 func read[T any](name string, text []byte) (rows []T, err error) {
-	err = appendRows(&rows, name, text)
+	r, comma := spreadsheet.Reader(text)
+	err = appendRows(&rows, csvFile{name, r, comma})
 	return rows, err
 }
 
-// appendRows parses a file and appends its rows to the given slice. It decodes directly into that slice,
-// because a million rows need almost a gigabyte.
-func appendRows[T any](rows *[]T, name string, text []byte) error {
-	r, comma := spreadsheet.Reader(text)
-	header, err := r.Read()
-	if err != nil {
-		return fmt.Errorf("%s: no header: %w", name, err)
-	}
-	d := decoder[T]{row: newBlankRow[T](), interned: map[string]string{}, comma: comma}
-	if err := d.bind(spreadsheet.Headed(header)); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	*rows = slices.Grow(*rows, bytes.Count(text, []byte{'\n'}))
-	return d.decodeAll(name, r, rows)
+// A csvFile is a data file whose header comes next.
+type csvFile struct {
+	name string
+	*csv.Reader
+	comma bool // numbers may have a decimal comma
 }
 
-// decodeAll decodes the remaining records of r and appends them to the slice rows.
-func (d *decoder[T]) decodeAll(name string, r *csv.Reader, rows *[]T) error {
+func appendRows[T any](rows *[]T, file csvFile) error {
+	return eachRow(file, func(row *T) { *rows = append(*rows, *row) })
+}
+
+// eachRow passes the rows of a file to a function, which must not keep its argument.
+func eachRow[T any](file csvFile, use func(*T)) error {
+	header, err := file.Read()
+	if err != nil {
+		return fmt.Errorf("%s: no header: %w", file.name, err)
+	}
+	d := decoder[T]{row: newBlankRow[T](), comma: file.comma}
+	if err := d.bind(spreadsheet.Headed(header)); err != nil {
+		return fmt.Errorf("%s: %w", file.name, err)
+	}
+	return d.decodeAll(file.name, file.Reader, use)
+}
+
+// decodeAll decodes the remaining records of r.
+func (d *decoder[T]) decodeAll(name string, r *csv.Reader, use func(*T)) error {
 	for {
 		fields, err := r.Read()
 		if err == io.EOF {
@@ -190,7 +199,7 @@ func (d *decoder[T]) decodeAll(name string, r *csv.Reader, rows *[]T) error {
 		if column, err := d.decode(fields); err != nil {
 			return fmt.Errorf("%s:%d: %s: %w", name, line, column, err)
 		}
-		*rows = append(*rows, d.row)
+		use(&d.row)
 	}
 }
 
@@ -199,10 +208,10 @@ type decoder[T any] struct {
 	row      T
 	columns  []fileColumn // columns that point to the fields of the field row
 	swept    []string
-	counters *[]Counter        // the counters of the field row; nil if its type has none
-	interned map[string]string // one copy of each string, because rows repeat the same few strings
-	comma    bool              // numbers may have a decimal comma
-	width    int               // number of fields in a record
+	counters *[]Counter // the counters of the field row; nil if its type has none
+	last     []string   // the previous record; most fields repeat, and need no decoding
+	comma    bool       // numbers may have a decimal comma
+	width    int        // number of fields in a record
 }
 
 // bind matches a header with the schema. A stored file can lack columns, which then stay
@@ -250,41 +259,41 @@ func (d *decoder[T]) decode(fields []string) (string, error) {
 	if d.counters != nil {
 		*d.counters = nil // the last row keeps its slice
 	}
+	record := fields
 	for i := range d.columns {
 		c := &d.columns[i]
 		if p, ok := c.field.(*[]Setting); ok {
 			if !slices.EqualFunc(*p, fields[:len(d.swept)], func(s Setting, v string) bool { return s.Value == escape.FromField(v) }) {
 				*p = make([]Setting, len(d.swept)) // the rows of one cell share this slice
 				for j, key := range d.swept {
-					(*p)[j] = Setting{key, d.intern(fields[j])}
+					(*p)[j] = Setting{key, textOf(fields[j])}
 				}
 			}
 			fields = fields[len(d.swept):]
 			continue
 		}
 		s := fields[0]
+		repeats := len(d.last) > 0 && d.last[len(record)-len(fields)] == s
+		fields = fields[1:]
+		if repeats && !c.isCounter() {
+			continue
+		}
 		switch c.field.(type) {
 		case *string, *Outcome:
-			s = d.intern(s)
+			s = textOf(s)
 		case *Number, *Trial:
 			if d.comma {
 				s = strings.Replace(s, ",", ".", 1)
 			}
 		}
 		if err := c.parse(s); err != nil {
+			d.last = nil
 			return c.name, err
 		}
-		fields = fields[1:]
 	}
+	d.last = append(d.last[:0], record...)
 	return "", nil
 }
 
-// intern returns the text of a field.
-func (d *decoder[T]) intern(field string) string {
-	s := escape.FromField(field)
-	if _, ok := d.interned[s]; !ok {
-		s = string([]byte(s))
-		d.interned[s] = s
-	}
-	return d.interned[s]
-}
+// textOf returns the text of a field. It copies it, or the whole record would stay in memory.
+func textOf(field string) string { return strings.Clone(escape.FromField(field)) }

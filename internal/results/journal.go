@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"raftzab/internal/files/owned"
@@ -93,7 +94,7 @@ func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, ot
 	if err != nil {
 		return nil, false, &UnwritableError{f.dir, err}
 	}
-	j := &Journal{file: file, buffer: bufio.NewWriter(file), flushed: time.Now()}
+	j := &Journal{file: file, buffer: bufio.NewWriterSize(file, 1<<16), flushed: time.Now()}
 	err = file.Truncate(int64(size))
 	if err == nil {
 		_, err = file.Seek(int64(size), io.SeekStart)
@@ -221,14 +222,18 @@ func (w *Writer[T]) Format(rows ...T) string {
 // Parse decodes rows that Format has encoded.
 func (w *Writer[T]) Parse(text string) (rows []T, err error) {
 	if w.decoder == nil {
-		d := &decoder[T]{row: newBlankRow[T](), interned: map[string]string{}}
+		d := &decoder[T]{row: newBlankRow[T]()}
 		if err := d.bind(slices.Clone(w.header)); err != nil {
 			return nil, fmt.Errorf("%s: %w", w.name, err)
 		}
 		w.decoder = d
 	}
-	r := csv.NewReader(bytes.NewReader([]byte(text)))
+	if text == "" {
+		return nil, nil
+	}
+	w.input.Reset(strings.NewReader(text)) // the reader would otherwise allocate a buffer for each trial
+	r := csv.NewReader(&w.input)
 	r.ReuseRecord = true
-	err = w.decoder.decodeAll(w.name, r, &rows)
+	err = w.decoder.decodeAll(w.name, r, func(row *T) { rows = append(rows, *row) })
 	return rows, err
 }

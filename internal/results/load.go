@@ -1,8 +1,10 @@
 package results
 
 import (
+	"bufio"
 	"cmp"
 	"crypto/sha256"
+	"encoding/csv"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -16,13 +18,14 @@ import (
 
 	"raftzab/internal/files/owned"
 	"raftzab/internal/settings"
+	"raftzab/internal/text/spreadsheet"
 )
 
 // Data holds the contents of a results folder.
 type Data struct {
 	Manifest  Manifest
 	Run       Run
-	Trials    []Trial      // rows of the files in the manifest, then of the files in run.json
+	Trials    Rows         // rows of the files in the manifest, then of the files in run.json
 	Replaced  []Trial      // disturbed attempts of live trials, which no statistic counts
 	Reads     []Reads      // ordered like Trials
 	Regions   []Region     // ordered like Trials
@@ -135,29 +138,14 @@ func Load(dir string) (*Data, error) {
 	return d, err
 }
 
-// countTrialRows returns the number of rows that the manifest states for the trials files. A wrong manifest
-// cannot make the number much larger than the files allow.
-func countTrialRows(dir string, files []File) (n int) {
-	const minRowBytes = 20
-	for _, file := range files {
-		if info, err := owned.Dir(dir).Stat(file.Name); err == nil && strings.HasPrefix(file.Name, trialsPrefix) {
-			n += max(0, min(file.Rows+1, int(info.Size()/minRowBytes))) // appendRows also counts the header
-		}
-	}
-	return n
-}
-
 // Read adds the rows of the given data files to d. Call Describe to get d. If files are missing, Read reads
 // the others and returns an error that wraps fs.ErrNotExist.
 func (d *Data) Read(dir string, files []File) error {
-	d.Trials = slices.Grow(d.Trials, countTrialRows(dir, files)) // growing for each file would need twice the memory
-	var missing error                                            // error of the first missing file
+	var missing error // error of the first missing file
 	for _, file := range files {
-		path := filepath.Join(dir, file.Name)
-		text, err := owned.Dir(dir).Read(file.Name)
-		sum := fmt.Sprintf("%x", sha256.Sum256(text))
+		sum, err := owned.Dir(dir).SHA256(file.Name)
 		if err == nil && isStale(dir, file, sum) {
-			err = fmt.Errorf("%s is from other reference results, so the current %w", path, fs.ErrNotExist)
+			err = fmt.Errorf("%s is from other reference results, so the current %w", filepath.Join(dir, file.Name), fs.ErrNotExist)
 		}
 		if errors.Is(err, fs.ErrNotExist) {
 			d.Missing = append(d.Missing, file.Name)
@@ -167,34 +155,72 @@ func (d *Data) Read(dir string, files []File) error {
 		if err != nil {
 			return fmt.Errorf("reading results: %w", err)
 		}
-		switch {
-		case strings.HasPrefix(file.Name, replacedPrefix):
-			err = appendRows(&d.Replaced, path, text)
-		case strings.HasPrefix(file.Name, readsPrefix):
-			err = appendRows(&d.Reads, path, text)
-		case strings.HasPrefix(file.Name, regionsPrefix):
-			err = appendRows(&d.Regions, path, text)
-		case strings.HasPrefix(file.Name, latenciesPrefix):
-			err = appendRows(&d.Latencies, path, text)
-		case strings.HasPrefix(file.Name, windowsPrefix):
-			err = appendRows(&d.Windows, path, text)
-		case strings.HasPrefix(file.Name, timelinePrefix):
-			err = appendRows(&d.Timeline, path, text)
-		case strings.HasPrefix(file.Name, histogramsPrefix):
-			err = appendRows(&d.Visible, path, text)
-		case strings.HasPrefix(file.Name, episodesPrefix):
-			err = appendRows(&d.Episodes, path, text)
-		default:
-			err = appendRows(&d.Trials, path, text)
-		}
-		if err != nil {
+		if err := d.readFile(dir, file.Name, sum == file.SHA256); err != nil {
 			return err
 		}
 		d.Warnings = append(d.Warnings, changeWarning(file, sum)...)
 	}
-	d.upgradeRows()
+	d.upgradeRows(d.Replaced)
+	d.joinRuns()
 	d.warnUnknownCells()
 	return missing
+}
+
+// readFile adds the rows of a file. Only one that a spreadsheet may have saved must fit into memory as a whole.
+func (d *Data) readFile(dir, name string, isIntact bool) error {
+	f, err := owned.Dir(dir).Open(name)
+	if err != nil {
+		return fmt.Errorf("reading results: %w", err)
+	}
+	defer f.Close()
+	file := csvFile{name: filepath.Join(dir, name), Reader: csv.NewReader(bufio.NewReaderSize(f, 1<<16))}
+	file.ReuseRecord = true
+	if !isIntact {
+		text, err := io.ReadAll(f)
+		if err != nil {
+			return fmt.Errorf("reading results: %w", err)
+		}
+		file.Reader, file.comma = spreadsheet.Reader(text)
+	}
+	switch {
+	case strings.HasPrefix(name, replacedPrefix):
+		return appendRows(&d.Replaced, file)
+	case strings.HasPrefix(name, readsPrefix):
+		return appendRows(&d.Reads, file)
+	case strings.HasPrefix(name, regionsPrefix):
+		return appendRows(&d.Regions, file)
+	case strings.HasPrefix(name, latenciesPrefix):
+		return appendRows(&d.Latencies, file)
+	case strings.HasPrefix(name, windowsPrefix):
+		return appendRows(&d.Windows, file)
+	case strings.HasPrefix(name, timelinePrefix):
+		return appendRows(&d.Timeline, file)
+	case strings.HasPrefix(name, histogramsPrefix):
+		return appendRows(&d.Visible, file)
+	case strings.HasPrefix(name, episodesPrefix):
+		return appendRows(&d.Episodes, file)
+	}
+	return d.readTrials(file)
+}
+
+// readTrials upgrades the rows in batches, because all of them at once could take gigabytes.
+func (d *Data) readTrials(file csvFile) error {
+	var batch []Trial
+	store := func() {
+		d.upgradeRows(batch)
+		for i := range batch {
+			d.Trials.Add(&batch[i])
+		}
+		batch = batch[:0]
+	}
+	err := eachRow(file, func(t *Trial) {
+		batch = append(batch, *t)
+		if len(batch) == blockRows {
+			store()
+		}
+	})
+	store()
+	return err
 }
 
 func cellID(mode, system, name string, swept []Setting) string {
@@ -218,14 +244,10 @@ func inSameCell(a, b *Trial) bool {
 // changed the mode to "SIM". Figures and verdicts ignore such trials.
 func (d *Data) warnUnknownCells() {
 	known := d.Manifest.cellsByID()
-	n, first, current := 0, "", ""
-	for i := range d.Trials {
-		t, last := &d.Trials[i], &d.Trials[max(0, i-1)]
-		if i == 0 || !inSameCell(t, last) {
-			current = cellID(t.Mode, t.System, t.Case, t.Swept)
-		}
-		if known[current] == nil && t.Mode != "conversation" {
-			n, first = n+1, cmp.Or(first, strings.TrimSpace(t.System+" "+t.Mode+" "+t.Case))
+	n, first := 0, ""
+	for t, group := range d.Trials.Groups() {
+		if known[cellID(t.Mode, t.System, t.Case, t.Swept)] == nil && t.Mode != "conversation" {
+			n, first = n+group.Len(), cmp.Or(first, strings.TrimSpace(t.System+" "+t.Mode+" "+t.Case))
 		}
 	}
 	if n > 0 {

@@ -36,7 +36,7 @@ func TestLoadReturnsTheOtherFilesIfOneIsMissing(t *testing.T) {
 	if !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "trials-sim-etcd.csv") {
 		t.Errorf("the error is %v", err)
 	}
-	if want := []string{"trials-sim-etcd.csv", "trials-sim-zab.csv"}; d == nil || !slices.Equal(d.Missing, want) || len(d.Trials) != 1 {
+	if want := []string{"trials-sim-etcd.csv", "trials-sim-zab.csv"}; d == nil || !slices.Equal(d.Missing, want) || d.Trials.Len() != 1 {
 		t.Errorf("got %+v; want one trial, and %q missing", d, want)
 	}
 }
@@ -166,7 +166,7 @@ func TestUnknownSchemaIsRejectedWithARemedy(t *testing.T) {
 }
 
 func TestRowsOfUnknownCellsAreReported(t *testing.T) {
-	d := Data{Manifest: Manifest{Cells: []Cell{{Mode: "sim", System: "zab"}}}, Trials: []Trial{{Mode: "sim", System: "zab"}, {Mode: "SIM", System: "zab"}, {Mode: "SIM", System: "zab"}}}
+	d := Data{Manifest: Manifest{Cells: []Cell{{Mode: "sim", System: "zab"}}}, Trials: RowsOf([]Trial{{Mode: "sim", System: "zab"}, {Mode: "SIM", System: "zab"}, {Mode: "SIM", System: "zab"}}...)}
 	d.warnUnknownCells()
 	if len(d.Warnings) != 1 || !strings.Contains(d.Warnings[0], "2 rows") || !strings.Contains(d.Warnings[0], "zab SIM") {
 		t.Errorf("warnings = %q, want one about 2 rows of zab SIM", d.Warnings)

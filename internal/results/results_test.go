@@ -115,7 +115,7 @@ func TestOptionalColumnsAppearOnlyIfRequested(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(d.Trials) != 2 || d.Trials[0].PaperMS != 87.5 || !math.IsNaN(float64(d.Trials[1].PaperMS)) {
+	if d.Trials.Len() != 2 || d.Trials.At(0).PaperMS != 87.5 || !math.IsNaN(float64(d.Trials.At(1).PaperMS)) {
 		t.Errorf("loaded trials = %v, want two, with paper_ms 87.5 and empty", d.Trials)
 	}
 	without, err := ReadTrials("f", writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, heard) }))
@@ -253,8 +253,8 @@ func TestFolderIsLoadedAsItWasWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(d.Trials) != 3 || len(d.Warnings) != 0 {
-		t.Errorf("%d trials, warnings %v", len(d.Trials), d.Warnings)
+	if d.Trials.Len() != 3 || len(d.Warnings) != 0 {
+		t.Errorf("%d trials, warnings %v", d.Trials.Len(), d.Warnings)
 	}
 	if d.Manifest.Text != "title = \"<é>\"\n" || d.Manifest.SHA256 != "690cc25c26a2ba70410c77c11793fe95f8df3dd9210752943caf013f9c4b2f53" {
 		t.Errorf("scenario %q, %s", d.Manifest.Text, d.Manifest.SHA256)
@@ -331,7 +331,7 @@ func TestAbandonedRunLeavesTheEarlierOne(t *testing.T) {
 	}
 	f.Abandon()
 	d, err := Load(dir)
-	if err != nil || len(d.Trials) != 1 || len(d.Warnings) != 0 {
+	if err != nil || d.Trials.Len() != 1 || len(d.Warnings) != 0 {
 		t.Errorf("after an abandoned run, Load = %+v (error %v), want the earlier trial and no warning", d, err)
 	}
 	if files, _ := filepath.Glob(filepath.Join(dir, "*"+partialSuffix)); len(files) > 0 {
@@ -466,7 +466,7 @@ func TestReadsAndWindowsAreReadBack(t *testing.T) {
 		return d
 	}
 	d := write(true)
-	if got, want := fmt.Sprint(d.Reads, d.Windows, d.Visible, len(d.Trials), len(d.Manifest.Files)), fmt.Sprint([]Reads{r}, []Window{w, w}, []Visibility{v}, 1, 4); got != want {
+	if got, want := fmt.Sprint(d.Reads, d.Windows, d.Visible, d.Trials.Len(), len(d.Manifest.Files)), fmt.Sprint([]Reads{r}, []Window{w, w}, []Visibility{v}, 1, 4); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	d = write(false)

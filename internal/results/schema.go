@@ -32,6 +32,8 @@ func (c *fileColumn) mayBeEmpty() bool {
 	return false
 }
 
+func (c *fileColumn) isCounter() bool { return countersOf(c.field) != nil }
+
 // columnsOf returns the columns of a row in field order. It includes an optional column only if the argument
 // requested contains the column's name or "*". A counter must be requested by its name.
 func columnsOf[T any](row *T, requested ...string) []fileColumn {
@@ -264,6 +266,9 @@ func (c *fileColumn) appendNumber(row []byte, x Number) []byte {
 	}
 	if x.isNone() {
 		return row
+	}
+	if count := uint32(x); isSameNumber(Number(count), x) { // much faster
+		return strconv.AppendUint(row, uint64(count), 10)
 	}
 	return strconv.AppendFloat(row, float64(x), 'f', -1, 64)
 }

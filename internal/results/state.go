@@ -1,7 +1,9 @@
 package results
 
 import (
+	"maps"
 	"math"
+	"reflect"
 
 	"raftzab/internal/column"
 	"raftzab/internal/column/states"
@@ -19,6 +21,12 @@ type State struct {
 
 // State returns the state of a column. For a column of texts, only the reason has a meaning.
 func (t *Trial) State(column string) State {
+	if field, ok := numberFields[column]; ok && t.States == states.Complete { // statistics ask this millions of times
+		if x := reflect.ValueOf(t).Elem().Field(field).Float(); !math.IsNaN(x) {
+			return State{Low: x, High: x}
+		}
+		return State{math.NaN(), math.NaN(), states.NotMeasured}
+	}
 	if sum := sumOf(column); sum != "" {
 		return t.stateOfPart(column, sum)
 	}
@@ -54,6 +62,13 @@ func (t *Trial) State(column string) State {
 	}
 	return State{nan, nan, states.NotMeasured}
 }
+
+// numberFields is like trialFields, but has only the columns of type Number.
+var numberFields = func() map[string]int {
+	fields := maps.Clone(trialFields)
+	maps.DeleteFunc(fields, func(name string, _ int) bool { return !columnsByName[name].Numeric })
+	return fields
+}()
 
 // LeftOut returns why statistics leave the trial out: "no_leader" or "no_fault". It returns "" if the trial counts.
 func (t *Trial) LeftOut() string {

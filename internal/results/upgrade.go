@@ -99,14 +99,12 @@ func (d *Data) upgrade() {
 	}
 }
 
-func (d *Data) upgradeRows() {
+func (d *Data) upgradeRows(rows []Trial) {
 	for _, step := range upgrades {
 		if step.rows != nil {
-			step.rows(&d.Manifest, d.Trials)
-			step.rows(&d.Manifest, d.Replaced)
+			step.rows(&d.Manifest, rows)
 		}
 	}
-	d.Trials = JoinRuns(d.Trials)
 }
 
 // AreOutdated reports whether stored summaries, and so the captions beside them, lack unfinished values and warnings, as those

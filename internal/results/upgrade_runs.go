@@ -25,6 +25,19 @@ func markTwoRuns(d *Data) {
 	}
 }
 
+// joinRuns joins the rows of the trials that ran twice, if a cell has both kinds.
+func (d *Data) joinRuns() {
+	isProbed := map[string]bool{}
+	for t := range d.Trials.Groups() {
+		id := cellID(t.Mode, t.System, t.Case, t.Swept)
+		if was, isKnown := isProbed[id]; isKnown && was != t.Probed && t.Mode == "sim" {
+			d.Trials = RowsOf(JoinRuns(d.Trials.List())...)
+			return
+		}
+		isProbed[id] = t.Probed
+	}
+}
+
 // JoinRuns returns one row for each trial, in whatever order a spreadsheet has left them. It reuses the memory of its argument.
 func JoinRuns(rows []Trial) []Trial {
 	keyOf := func(t *Trial) string { return fmt.Sprint(cellID(t.Mode, t.System, t.Case, t.Swept), " ", t.Trial) }
@@ -93,8 +106,7 @@ func (t *Trial) AsLoaded() *Trial {
 // all systems, it is only for those that have live trials with probes.
 func (d *Data) WithProbes(ofAll bool) *Data {
 	isLive, ranTwice := map[string]bool{}, false
-	for i := range d.Trials {
-		t := &d.Trials[i]
+	for t := range d.Trials.Groups() {
 		ranTwice = ranTwice || t.runs != nil
 		if t.Probed && t.Mode == "live" {
 			isLive[t.System] = true
@@ -104,11 +116,12 @@ func (d *Data) WithProbes(ofAll bool) *Data {
 		return d
 	}
 	view := *d
-	view.Trials = slices.Clone(d.Trials)
-	for i, t := range view.Trials {
+	view.Trials = Rows{}
+	for t := range d.Trials.All() {
 		if t.runs != nil && (ofAll || isLive[t.System]) {
-			view.Trials[i] = t.runs.probed
+			t = &t.runs.probed
 		}
+		view.Trials.Add(t)
 	}
 	return &view
 }

@@ -23,9 +23,9 @@ func TestATrialThatRanTwiceHasOneRowInAnyOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d := &Data{Trials: JoinRuns(rows)}
+		d := &Data{Trials: RowsOf(JoinRuns(rows)...)}
 		elections := func(d *Data) (ms []Number) {
-			for _, row := range d.Trials {
+			for _, row := range d.Trials.List() {
 				ms = append(ms, row.ElectMS, row.AsLoaded().ElectMS, row.AsStored()[1].ElectMS)
 			}
 			return ms
@@ -36,7 +36,7 @@ func TestATrialThatRanTwiceHasOneRowInAnyOrder(t *testing.T) {
 		if got, want := elections(d.WithProbes(true)), []Number{300, 200, 300, 900, 900, 900}; !slices.Equal(got, want) {
 			t.Errorf("order %v: the elections with probes are %v, want %v", order, got, want)
 		}
-		if got := d.Trials[0].States; got != "outage_ms>=310" {
+		if got := d.Trials.At(0).States; got != "outage_ms>=310" {
 			t.Errorf("order %v: the states are %q, want only that of the outage", order, got)
 		}
 	}

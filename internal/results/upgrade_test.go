@@ -67,9 +67,9 @@ func TestAnUpgradeCorrectsTheWordsOfARow(t *testing.T) {
 	row := NewTrial()
 	row.Outcome, row.Safety, row.WritesLost = OK, Passed, 2
 	row.Up, row.DownMS, row.States = 0.5, 300, "down_ms>=300"
-	d := &Data{Trials: []Trial{row}}
-	d.upgradeRows()
-	if got := d.Trials[0]; got.Safety != Lost || got.State("down_ms").High != 300 {
+	rows := []Trial{row}
+	new(Data).upgradeRows(rows)
+	if got := rows[0]; got.Safety != Lost || got.State("down_ms").High != 300 {
 		t.Errorf("the row is %s with down_ms %v, want a loss, and exactly 300", got.Safety, got.State("down_ms"))
 	}
 }

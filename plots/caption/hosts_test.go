@@ -44,7 +44,7 @@ func TestTheWarningNamesTheHostThatDisturbedATrial(t *testing.T) {
 	d, row := onHosts(`"Clients": {}`), results.NewTrial()
 	row.Mode, row.System, row.Outcome = "live", "raft", results.OK
 	row.HostProblem = "h2\x1b was unreachable for 900 ms; check the cable"
-	d.Trials = []results.Trial{row}
+	d.Trials = results.RowsOf(row)
 	sheet, got := warning.In(d).Sheet(), ""
 	sheet.Add(sheet.Finder().OfAll("writes"))
 	for _, w := range sheet.Warnings() {

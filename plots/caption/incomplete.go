@@ -8,6 +8,7 @@ import (
 
 	"raftzab/analysis"
 	"raftzab/analysis/warning"
+	"raftzab/internal/results"
 	"raftzab/internal/settings"
 	"raftzab/internal/text/number"
 	"raftzab/plots/figure"
@@ -52,17 +53,12 @@ func (c *draft) addUnfinished(t *tally) {
 }
 
 func (c *draft) lostMajority() bool {
-	return slices.ContainsFunc(c.cellsWithRows(), func(cell *analysis.Cell) bool { return cell.Count(analysis.EndsWithoutMajority) > 0 })
+	return slices.ContainsFunc(c.cellsWithRows(), func(cell *analysis.Cell) bool { return cell.Rows.Has(analysis.EndsWithoutMajority) })
 }
 
 // irregularCells returns the cells of the figure with their rows. It returns nil if all trials began as planned.
 func (c *draft) irregularCells() []*analysis.Cell {
-	irregular := false
-	for i := range c.Data.Trials {
-		t := &c.Data.Trials[i]
-		irregular = irregular || t.LeftOut() != ""
-	}
-	if !irregular {
+	if c.Data.Trials.InGroups(func(t *results.Trial) bool { return t.LeftOut() != "" }).Len() == 0 {
 		return nil
 	}
 	return c.cellsWithRows()

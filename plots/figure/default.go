@@ -11,6 +11,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
+	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -31,6 +32,7 @@ type Facts struct {
 	timeline    bool // The key probe.timeline is set.
 	keepsLeader bool // The leader has stayed in all trials, so that outage_ms is no failover time.
 	preVotes    bool // A pre-vote has failed.
+	hasTail     bool // The trials suffice for a p99.
 	firstVote   bool // The first election is measured, and then the running cluster.
 
 	failover    bool   // The write stall is the failover time, because each cell only kills a leader that had no probes.
@@ -69,6 +71,7 @@ func FactsOf(d *results.Data) (f Facts) {
 	for _, c := range d.Manifest.Cells {
 		s := settings.Of(c.Settings)
 		w := s.Workload
+		f.hasTail = f.hasTail || metric.Supports(c.Trials, 0.99)
 		f.Probed = f.Probed || s.Probe.Interval > 0
 		f.Clients = f.Clients || w.Clients > 0
 		f.Regions = f.Regions || s.Cluster.Regions != nil
@@ -90,23 +93,22 @@ func FactsOf(d *results.Data) (f Facts) {
 		f.waits = f.waits || settings.HasWriters(s) && len(s.Faults) > 0
 	}
 	f.keepsLeader = slices.ContainsFunc(analysis.Cells(d), func(c *analysis.Cell) bool {
-		return c.Trials() > 0 && c.Count(func(t *results.Trial) bool { return t.LeaderStayed == 1 }) == c.Trials()
+		return c.Trials() > 0 && !c.Rows.Has(func(t *results.Trial) bool { return t.LeaderStayed != 1 })
 	})
 	elected := map[string]bool{} // by case; the leader can survive every fault, and a declared program shows no elections
-	for i := range d.Trials {
-		t := &d.Trials[i]
-		elected[t.Case] = elected[t.Case] || !analysis.RangeOf(t, "rounds").IsAbsent()
+	for t, group := range d.Trials.Groups() {
+		elected[t.Case] = elected[t.Case] || analysis.Measures(group, "rounds")
 	}
 	f.elections = casesWith(d, func(c *results.Cell, s *settings.Settings) bool {
-		return settings.StudiesElection(s) && (d.Trials == nil || elected[c.Case])
+		return settings.StudiesElection(s) && (d.Trials.Len() == 0 || elected[c.Case])
 	})
 	f.staleWindow = casesWith(d, func(c *results.Cell, s *settings.Settings) bool {
 		return len(s.Faults) == 0 && slices.Contains(slices.Concat(s.Columns, c.DefaultColumns), column.StalenessWindow)
 	})
 	f.speed = whereCPUIsKnown(d.Manifest.Cells)
-	f.preVotes = slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return t.FailedPreVotes > 0 })
-	isKeptWithoutWait := func(t results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(&t) }
-	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !slices.ContainsFunc(d.Trials, isKeptWithoutWait)
+	f.preVotes = d.Trials.Has(func(t *results.Trial) bool { return t.FailedPreVotes > 0 })
+	isKeptWithoutWait := func(t *results.Trial) bool { return t.Mode == "live" && t.OutageMS >= 0 && !analysis.HasWait(t) }
+	f.waits = f.waits && slices.Contains(d.Manifest.Added, analysis.LongestWait) && !d.Trials.Has(isKeptWithoutWait)
 	hasOtherStall := func(c results.Cell) bool {
 		s := settings.Of(c.Settings)
 		return !settings.OnlyKillsLeader(s) || s.Probe.Interval > 0 && s.Probe.From != settings.FromFault
@@ -136,7 +138,8 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	figures := facts.figuresOfColumns(s)
 	rank := func(f defaultFigure) int { return cmp.Or(f.column.Rank, math.MaxInt32) }
 	slices.SortStableFunc(figures, func(a, b defaultFigure) int { return rank(a) - rank(b) })
-	for _, f := range figures {
+	for i, f := range figures {
+		f.Tail = i == 0 && f.Mark == CDF && facts.hasTail
 		all = append(all, f.Figure)
 	}
 	if !s.Watched || facts.firstVote { // some trials end with an election

@@ -10,6 +10,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/testenv/rowtest"
 )
 
 // A testCell is a cell with the election times of its trials. Censored times are infinite.
@@ -33,7 +34,7 @@ func testData(cells ...testCell) *results.Data {
 				t.Outcome, t.ElectMS, t.VoteMS, t.ActivateMS = results.Censored, results.None, results.None, results.None
 				t.States = "elect_ms>=Inf vote_ms:unfinished activate_ms:unfinished"
 			}
-			d.Trials = append(d.Trials, t)
+			d.Trials.Add(&t)
 		}
 	}
 	return d
@@ -143,10 +144,11 @@ func TestLabelsUseTheSingularForOne(t *testing.T) {
 // Live trials have probes, so they are compared with the run with probes of an old trial that ran twice.
 func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100}}, testCell{"live", "", "raft", "1s", []float64{130}})
-	d.Trials[1].Probed = true
-	busy := d.Trials[0]
+	rows := d.Trials.List()
+	rows[1].Probed = true
+	busy := rows[0]
 	busy.Probed, busy.ElectMS = true, 110
-	d.Trials = results.JoinRuns(append(d.Trials, busy))
+	d.Trials = results.RowsOf(results.JoinRuns(append(rows, busy))...)
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "system", Y: "median(elect_ms)"})
 	if s := p[0].Series; len(s) != 2 || s[0].Mode != "sim" || s[0].Points[0].Values[0].X != 110 || s[1].Points[0].Values[0].X != 130 || s[0].Label != "simulated" || s[1].Label != "real" {
 		t.Errorf("series = %+v, want simulated at 110 ms (the probed trial) and real at 130 ms", s)
@@ -155,8 +157,9 @@ func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 
 func TestPhasesIncludeUnfinishedElections(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100, 300, inf}})
-	d.Trials[2].DetectMS = 400
-	d.Trials[2].States = "elect_ms>=1200 vote_ms>=800 activate_ms:unfinished"
+	rowtest.Change(&d.Trials, 2, func(row *results.Trial) {
+		row.DetectMS, row.States = 400, "elect_ms>=1200 vote_ms>=800 activate_ms:unfinished"
+	})
 	p := panels(t, d, Figure{Name: "x", Mark: Phases, Measures: []string{"detect_ms", "vote_ms", "activate_ms"}})
 	v := p[0].Series[0].Points[0].Values
 	if v[0].X != 200 || v[1].Bounds.Low != 300 || v[3].Bounds.Low != 1600.0/3 || v[3].N != 3 || v[3].Censored != 1 {

@@ -28,7 +28,7 @@ func (s *Source) GapsOf(f *Figure) (g Gaps) {
 		if !shows(c) {
 			continue
 		}
-		rows := len(s.trials[c].Rows)
+		rows := s.trials[c].Rows.Len()
 		isSampled := c.Mode != "conversation" && rows > 0
 		g.FewTrials = g.FewTrials || isPartial && isSampled && rows < results.LeastForInterval
 		if c.Mode == "live" {

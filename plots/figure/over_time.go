@@ -140,8 +140,8 @@ func (s *Source) OverTime(f *Figure, cell *results.Cell, windows [][]*results.Wi
 	scope := s.scope
 	scope.Cells = []verdict.Cell{{Mode: cell.Mode, Case: cell.Case, System: cell.System, Swept: cell.Swept}}
 	trials := map[int]*results.Trial{}
-	for _, t := range analysis.CellOf(s.Data, cell).Rows {
-		trials[t.Trial] = t
+	for t := range analysis.CellOf(s.Data, cell).Rows.All() {
+		trials[t.Trial] = new(*t)
 	}
 	for i, text := range f.expressions() {
 		m, err := verdict.CompileMeasure(text, scope)

@@ -45,8 +45,7 @@ func (s *Source) usedCounters(cells []*verdict.Cell) []string {
 	for _, c := range cells {
 		shown[analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}.Key()] = true
 	}
-	for i := range s.Data.Trials {
-		t := &s.Data.Trials[i]
+	for t := range s.Data.Trials.All() {
 		if t.Counters == nil || !shown[analysis.ID{Mode: t.Mode, Case: t.Case, System: t.System, Swept: t.Swept}.Key()] {
 			continue
 		}

@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 func TestABarHasThePartsThatItsCellsHaveSent(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{1}}, testCell{"sim", "", "zab", "1s", []float64{1}},
 		testCell{"sim", "", "etcd", "1s", []float64{1}})
-	for i, name := range []string{"messages_request_vote", "messages_notification", "messages_heartbeat"} {
+	for i, row := range rowtest.Edit(&d.Trials) {
+		name := []string{"messages_request_vote", "messages_notification", "messages_heartbeat"}[i]
 		d.Manifest.Cells[i].TypeColumns = []string{name, "messages_snap", "bytes_diff"}
-		row := &d.Trials[i]
 		row.MessagesByType = 7
 		row.Counters = []results.Counter{{Column: name, Value: 7}, {Column: "messages_snap"}, {Column: "bytes_diff", Value: 20}}
 	}

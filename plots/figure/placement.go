@@ -120,7 +120,7 @@ func (p *placement) count(planned int, t *analysis.Cell, pooled bool) {
 	if t.IsLeftOut() {
 		p.leftOut += t.Trials() + t.Failed
 	}
-	p.measured += len(t.Rows)
+	p.measured += t.Trials()
 	p.disturbed += t.Disturbed
 }
 

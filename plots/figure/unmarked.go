@@ -50,7 +50,7 @@ func (all unmarkedPoints) names() (names []string) {
 // NeverRanLive reports whether a live series has no trials at all, which Gaps reports. The system "" stands for any.
 func (s *Source) NeverRanLive(system, mode string) bool {
 	for c, trials := range s.trials {
-		if c.Mode == mode && (system == "" || c.System == system) && len(trials.Rows) > 0 {
+		if c.Mode == mode && (system == "" || c.System == system) && trials.Rows.Len() > 0 {
 			return false
 		}
 	}

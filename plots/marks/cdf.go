@@ -53,9 +53,15 @@ func (p *chart) heightOf(share float64) float64 {
 func drawCDFs(p *chart) drawing {
 	var values, all, shares []float64
 	yName := p.fractionName()
+	xLimits, yLimits := p.f.Limits()
+	hasLimits := cmp.Or(xLimits.Min, xLimits.Max, yLimits.Min, yLimits.Max) != nil
 	p.forEachSeries(func(s *figure.Series) {
-		for i, x := range s.Sample[:len(s.Sample)-s.Sample.Censored()] {
-			all, shares = append(all, x), append(shares, p.heightOf(float64(i+1)/float64(len(s.Sample))))
+		measured := s.Sample[:len(s.Sample)-s.Sample.Censored()]
+		for i, x := range measured {
+			isEnd := i == 0 || measured[i-1] <= 0 && x > 0 || i >= len(measured)-2 // the scales need no others
+			if isEnd || hasLimits {
+				all, shares = append(all, x), append(shares, p.heightOf(float64(i+1)/float64(len(s.Sample))))
+			}
 		}
 		for _, step := range s.Steps {
 			all, shares = append(all, step.Value), append(shares, p.heightOf(step.Share))
@@ -72,7 +78,6 @@ func drawCDFs(p *chart) drawing {
 	for _, r := range p.published {
 		values = append(values, r.x)
 	}
-	xLimits, yLimits := p.f.Limits()
 	p.reportHidden(xLimits, all)
 	p.reportHidden(yLimits, slices.DeleteFunc(slices.Clone(shares), func(share float64) bool { return share == 0 }))
 	kind, _ := p.f.Scales()

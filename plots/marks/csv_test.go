@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -18,9 +19,9 @@ func runLive(system string) func(*results.Data) {
 				d.Manifest.Cells[i].Mode = "live"
 			}
 		}
-		for i, row := range d.Trials {
+		for _, row := range rowtest.Edit(&d.Trials) {
 			if row.System == system {
-				d.Trials[i].Mode = "live"
+				row.Mode = "live"
 			}
 		}
 	}

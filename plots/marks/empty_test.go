@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 const sweptReads = `observe = "200ms"
@@ -19,7 +20,9 @@ x = "workload.reads"
 func TestATableKeepsItsOrderIfACellHasNoValue(t *testing.T) {
 	const text = sweptReads + "mark = 'table'\ny = 'median(commit_p50_ms)'\nrename = {'0 reads' = 'none'}"
 	d := measured(t, text)
-	d.Trials[0].CommitP50, d.Trials[1].CommitP50 = results.None, results.None
+	for i := range 2 {
+		rowtest.Change(&d.Trials, i, func(row *results.Trial) { row.CommitP50 = results.None })
+	}
 	b, _ := build(t, d, text)
 	var got []string
 	for _, row := range b.chart.wideTable(csvDigits)[1:] {

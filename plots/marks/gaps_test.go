@@ -10,6 +10,7 @@ import (
 
 	"raftzab/analysis/verdict"
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -48,9 +49,8 @@ func textOf(b *builder) string { return strings.Join(styledFigure{drawing: b.dra
 
 // withValue returns results in which some cells have another value. With NaN they lose their other rows too.
 func withValue(d results.Data, x float64, hit func(system string, swept []results.Setting) bool) *results.Data {
-	d.Trials = slices.Clone(d.Trials)
-	for i := range d.Trials {
-		if t := &d.Trials[i]; hit(t.System, t.Swept) {
+	for _, t := range rowtest.Edit(&d.Trials) {
+		if hit(t.System, t.Swept) {
 			t.Up, t.Reads, t.Writes = results.Number(x), results.Number(x), results.Number(x)
 		}
 	}

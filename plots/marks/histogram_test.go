@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -40,7 +41,7 @@ func TestEachBinHasTheFractionOfAllTrialsInIt(t *testing.T) {
 		binned := 0.0
 		for i, x := range bins {
 			want := 0.0
-			for _, trial := range d.Trials {
+			for _, trial := range d.Trials.List() {
 				if ms := float64(trial.ElectMS); trial.Outcome == results.OK && ms >= x.Bin[0] && (ms < x.Bin[1] || ms == x.Bin[1] && i == len(bins)-1) {
 					want += 1.0 / 200
 				}
@@ -50,7 +51,7 @@ func TestEachBinHasTheFractionOfAllTrialsInIt(t *testing.T) {
 				t.Errorf("%q: the bin %v has %v of the trials, want %v", keys, *x.Bin, got, want)
 			}
 		}
-		finished := slices.DeleteFunc(slices.Clone(d.Trials), func(x results.Trial) bool { return x.Outcome != results.OK })
+		finished := slices.DeleteFunc(d.Trials.List(), func(x results.Trial) bool { return x.Outcome != results.OK })
 		lacksSome := binned < float64(len(finished))/200-1e-9
 		if lacksSome != strings.Contains(b.caption.Text, "beyond the axes") || !strings.Contains(textOf(b), "not in any bar") {
 			t.Errorf("%q: the bins lack finished trials: %t, but the figure says: %s %s", keys, lacksSome, textOf(b), b.caption.Text)
@@ -60,8 +61,8 @@ func TestEachBinHasTheFractionOfAllTrialsInIt(t *testing.T) {
 
 func TestBinsOfACountHoldEquallyManyPossibleValues(t *testing.T) {
 	d := measured(t, histogramBase+"y = 'votes'")
-	for i := range d.Trials {
-		d.Trials[i].Outcome, d.Trials[i].States, d.Trials[i].Votes = results.OK, "", results.Number(8+4*(i%40))
+	for i, row := range rowtest.Edit(&d.Trials) {
+		row.Outcome, row.States, row.Votes = results.OK, "", results.Number(8+4*(i%40))
 	}
 	for _, keys := range []string{"", "bins = 20", "bins = 40"} {
 		bins, _ := binsOf(t, d, histogramBase+"y = 'votes'\n"+keys)

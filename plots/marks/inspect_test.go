@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
 func TestALegendThatCoversALineHasAWarning(t *testing.T) {
 	flat := func(d *results.Data) {
-		for i := range d.Trials {
-			d.Trials[i].CommitP50 = 93
+		for _, row := range rowtest.Edit(&d.Trials) {
+			row.CommitP50 = 93
 		}
 	}
 	for place, want := range map[string]bool{"top left": true, "top right": true, "bottom left": false, "top": false} {

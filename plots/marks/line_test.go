@@ -11,6 +11,7 @@ import (
 	"raftzab/analysis/verdict"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -77,8 +78,8 @@ func TestTrialsThatAreTooFewForAnIntervalAreDrawnSingly(t *testing.T) {
 	} {
 		_, d, _ := drawBuiltIn(t, "failover", c.trials, func(d *results.Data, f *figure.Figure) {
 			f.Mark, f.Y = c.mark, c.y
-			for i := range d.Trials { // spread the trials, because dots under a marker are not drawn
-				d.Trials[i].OutageMS *= results.Number(1 + d.Trials[i].Trial)
+			for _, row := range rowtest.Edit(&d.Trials) { // spread the trials, because dots under a marker are not drawn
+				row.OutageMS *= results.Number(1 + row.Trial)
 			}
 		})
 		texts := styledFigure{drawing: d}.texts()
@@ -101,8 +102,8 @@ func TestADenseLineHasNoMarkers(t *testing.T) {
 				t.Fatal(err)
 			}
 			*d, *f = *syntheticResults(t, s, 10), figure.Figure{Name: "dense", Mark: figure.Line, X: "network.loss", Y: "median(elect_ms)"}
-			for i := range d.Trials { // the number of dashes depends on the length of a line
-				d.Trials[i].ElectMS = 100
+			for _, row := range rowtest.Edit(&d.Trials) { // the number of dashes depends on the length of a line
+				row.ElectMS = 100
 			}
 		})
 		canvas := &recordingCanvas{width: d.width, height: d.height}
@@ -161,7 +162,7 @@ func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
 
 func TestACaptionNamesASystemThatCouldNotRun(t *testing.T) {
 	_, _, caption := drawBuiltIn(t, "failover", 10, func(d *results.Data, _ *figure.Figure) {
-		d.Trials = slices.DeleteFunc(d.Trials, func(r results.Trial) bool { return r.System == "zookeeper" })
+		d.Trials = rowtest.Without(d.Trials, func(r results.Trial) bool { return r.System == "zookeeper" })
 		d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
 	})
 	if !strings.Contains(caption, "Not run here: real processes of ZooKeeper.") {

@@ -24,10 +24,10 @@ func drawWithOwn(t *testing.T, own map[string]*results.OwnSystem) (series map[st
 					d.Manifest.Cells = append(d.Manifest.Cells, c)
 				}
 			}
-			for _, r := range trials {
+			for _, r := range trials.List() {
 				if r.System == "zab" {
 					r.System = name
-					d.Trials = append(d.Trials, r)
+					d.Trials.Add(&r)
 				}
 			}
 		}

@@ -11,7 +11,7 @@ func TestStackedBarsMergeTheirSmallestParts(t *testing.T) {
 		"[[figure]]\nname = 'types'\nmark = 'phases'\nx = 'system'\ny = 'messages_by_type'\n"
 	d := measured(t, scenario)
 	cell := &d.Manifest.Cells[0]
-	for _, row := range d.Trials {
+	for _, row := range d.Trials.List() {
 		for _, c := range row.Counters {
 			cell.TypeColumns = append(cell.TypeColumns, c.Column)
 		}

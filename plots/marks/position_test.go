@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -93,8 +94,7 @@ var knownLatencies = map[[2]string]float64{
 }
 
 func setKnownLatencies(d *results.Data) {
-	for i := range d.Trials {
-		row := &d.Trials[i]
+	for _, row := range rowtest.Edit(&d.Trials) {
 		row.CommitP50 = results.Number(knownLatencies[[2]string{row.System, row.Swept[0].Value}])
 	}
 }
@@ -124,13 +124,12 @@ func TestPointsOfALineStandAtTheirValues(t *testing.T) {
 // Half of the trials of each cell take 20 ms and the others 80 ms. So the interval of the median spans both values.
 func TestAnErrorBarSpansItsInterval(t *testing.T) {
 	twoValues := func(d *results.Data) {
-		for i := range d.Trials {
-			d.Trials[i].CommitP50 = results.Number(20 + 60*(d.Trials[i].Trial%2))
+		for _, row := range rowtest.Edit(&d.Trials) {
+			row.CommitP50 = results.Number(20 + 60*(row.Trial%2))
 		}
-		first := slices.Clone(d.Trials)
-		for _, row := range first { // with fewer than ten trials, single trials would be drawn
+		for _, row := range d.Trials.List() { // with fewer than ten trials, single trials would be drawn
 			row.Trial += 6
-			d.Trials = append(d.Trials, row)
+			d.Trials.Add(&row)
 		}
 	}
 	for mark, axis := range map[string]string{figure.Dots: "x", figure.Line: "y"} {

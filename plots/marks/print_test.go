@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -97,10 +98,10 @@ func TestTheLegendListsNoDotsThatMarkersCover(t *testing.T) {
 	for _, mark := range []string{figure.Line, figure.Dots} {
 		for step, want := range map[results.Number]bool{0.01: false, 10: true} {
 			f := mustDrawStyled(t, mark, "y_min = 0", func(d *results.Data) {
-				for i := range d.Trials {
-					d.Trials[i].CommitP50 = 100 + step*results.Number(d.Trials[i].Trial)
+				for _, row := range rowtest.Edit(&d.Trials) {
+					row.CommitP50 = 100 + step*results.Number(row.Trial)
 				}
-				d.Trials = slices.DeleteFunc(d.Trials, func(x results.Trial) bool { return x.Trial >= 5 })
+				d.Trials = rowtest.Without(d.Trials, func(x results.Trial) bool { return x.Trial >= 5 })
 			})
 			if slices.Contains(f.texts(), "single trial") != want {
 				t.Errorf("%s with trials %v ms apart has the texts %q", mark, step, f.texts())

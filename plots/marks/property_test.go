@@ -265,7 +265,7 @@ func resultsOf(t *testing.T, s *scenario.Scenario) *results.Data {
 	for i := range s.Cells {
 		d.Manifest.Cells[i].Trials = s.Cells[i].Trials
 		_, err := run.Run(context.Background(), &s.Cells[i], run.Options{Jobs: 1, Ended: func(_ int, r *run.TrialResult) {
-			d.Trials = append(d.Trials, r.Rows...)
+			d.Trials.Add(&r.Rows[0])
 			d.Latencies = append(d.Latencies, r.Latencies...)
 			d.Windows = append(d.Windows, r.Windows...)
 			d.Timeline, d.Visible = append(d.Timeline, r.Moments...), append(d.Visible, r.Visible...)
@@ -325,7 +325,7 @@ func TestADrawnSectionIsRefusedOrHasTheRightValuesAndNames(t *testing.T) {
 		}
 		outcomes[s.mark]++
 		styledFigure{drawing: b.drawing}.record()
-		if errs := s.check(shownIn(t, s.mark, b.table), d.Trials); errs != nil {
+		if errs := s.check(shownIn(t, s.mark, b.table), d.Trials.List()); errs != nil {
 			t.Errorf("seed %d: %v\n%s\n%s", seed, errors.Join(errs...), s.text, b.table)
 		}
 	}

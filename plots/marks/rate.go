@@ -155,7 +155,7 @@ func rateOf(d *results.Data, cell *results.Cell) (r rate) {
 	measured := analysis.CellOf(d, cell)
 	units := measured.UnitsOf(numbers)
 	throughputs := map[int]float64{}
-	for _, t := range measured.Rows {
+	for t := range measured.Rows.All() {
 		throughputs[t.Trial] = float64(t.Throughput)
 	}
 	for n, trial := range numbers {

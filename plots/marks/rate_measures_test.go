@@ -49,7 +49,7 @@ func TestLatencyOverTime(t *testing.T) {
 			requests += results.Number(bucket.Count)
 		}
 	}
-	if want := d.Trials[0].Writes + d.Trials[0].WritesFailed; requests != want {
+	if want := d.Trials.At(0).Writes + d.Trials.At(0).WritesFailed; requests != want {
 		t.Errorf("the windows have %v requests, and their trial has %v", requests, want)
 	}
 	if b, _ := build(t, d, slowSecond+`y = "quantile(write_latency_ms, 0.99)"`); b == nil || !strings.Contains(b.caption.Text, "few requests") {

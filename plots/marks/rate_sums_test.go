@@ -45,7 +45,7 @@ func TestWindowsAddUpToTheColumnsOfTheirTrial(t *testing.T) {
 	for range need.Sample(12, 60) {
 		text := randomWorkload(random, false)
 		d := measured(t, text+allOverTime)
-		for _, trial := range d.Trials {
+		for _, trial := range d.Trials.List() {
 			var sum results.Window
 			var ended, seconds results.Number
 			for _, w := range d.Windows {
@@ -81,7 +81,7 @@ func TestCurvesAddUpToTheColumnsOfTheirTrials(t *testing.T) {
 		text := randomWorkload(random, true) + allOverTime
 		d := measured(t, text)
 		b, _ := build(t, d, text)
-		first, second := &d.Trials[0], &d.Trials[1]
+		first, second := d.Trials.At(0), d.Trials.At(1)
 		curve := func(i int) (area, highest, last results.Number) {
 			points := b.chart.panels[i].Series[0].Points
 			for _, x := range points {

@@ -17,6 +17,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/contents"
 	"raftzab/plots/figure"
 )
@@ -179,8 +180,7 @@ func randomScenario(rng *rand.Rand) (text, published string) {
 // spread gives each cell its own order of magnitude, or the values of the cell before it.
 func spread(d *results.Data, rng *rand.Rand) {
 	decades, factor := []float64{0.1, 1, 3}[rng.IntN(3)], 1.0
-	for i := range d.Trials {
-		t := &d.Trials[i]
+	for _, t := range rowtest.Edit(&d.Trials) {
 		if t.Trial == 0 && rng.IntN(3) > 0 {
 			factor = math.Pow(10, decades*(rng.Float64()-0.3))
 		}

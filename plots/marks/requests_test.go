@@ -66,7 +66,7 @@ func TestFiguresOfRequests(t *testing.T) {
 	t.Run("a cdf ends at the fraction of answered requests", func(t *testing.T) {
 		b, _ := build(t, d, loadBase+"mark = 'cdf'\ny = 'write_latency_ms'\nwhere = 'system == \"raft\" && workload.rate == 400'")
 		var answered, failed results.Number
-		for _, row := range d.Trials[:6] {
+		for _, row := range d.Trials.List()[:6] {
 			answered, failed = answered+row.Writes, failed+row.WritesFailed
 		}
 		steps := b.chart.panels[0].Series[0].Steps
@@ -133,7 +133,7 @@ func TestFiguresOfRequests(t *testing.T) {
 	t.Run("x can be a measurement", func(t *testing.T) {
 		b, _ := build(t, d, loadBase+"mark = 'line'\nx = 'mean(throughput_ops_s)'\ny = 'median(write_latency_ms)'")
 		want := 0.0
-		for _, row := range d.Trials[:6] {
+		for _, row := range d.Trials.List()[:6] {
 			want += float64(row.Throughput) / 6
 		}
 		if x, along := numbersOf(t, b, "x"), numbersOf(t, b, "workload.rate"); math.Abs(x[0]-want) > 0.1 || !slices.Equal(along, []float64{400, 800, 400, 800}) {

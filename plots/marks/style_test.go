@@ -18,6 +18,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/need"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
 )
 
@@ -245,8 +246,8 @@ rename = { raft = "Shared", zab = "Z" }`)
 
 func TestBandHasThePercentilesOfTheTrials(t *testing.T) {
 	f := mustDrawStyled(t, figure.Line, "band = [25, 100]", func(d *results.Data) {
-		for i := range d.Trials {
-			d.Trials[i].CommitP50 = results.Number(100 * d.Trials[i].Trial)
+		for _, row := range rowtest.Edit(&d.Trials) {
+			row.CommitP50 = results.Number(100 * row.Trial)
 		}
 	})
 	if !strings.Contains(f.table, `p25",125,`) || !strings.Contains(f.table, `p100",500,`) || !slices.Contains(f.texts(), "percentiles 25 to 100 of per-trial medians") {
@@ -257,8 +258,8 @@ func TestBandHasThePercentilesOfTheTrials(t *testing.T) {
 
 func TestTicksHaveTheUnitOfTheirLabel(t *testing.T) {
 	long := func(d *results.Data) {
-		for i := range d.Trials {
-			d.Trials[i].CommitP50 = 20000
+		for _, row := range rowtest.Edit(&d.Trials) {
+			row.CommitP50 = 20000
 		}
 	}
 	for keys, want := range map[string][]string{

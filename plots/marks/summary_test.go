@@ -16,11 +16,11 @@ func summaryData() *results.Data {
 	d := &results.Data{Manifest: results.Manifest{Scenario: "counted", Seed: 1, Cells: []results.Cell{{Mode: "sim", Case: "crash", System: "raft", Trials: 26}, {Mode: "sim", Case: "crash", System: "zab", Trials: 5}}}}
 	add := func(system string, probed bool, outcome results.Outcome, elect, outage float64) {
 		r := results.NewTrial()
-		r.Scenario, r.Mode, r.Case, r.System, r.Trial, r.Probed, r.Outcome, r.ElectMS, r.OutageMS = "counted", "sim", "crash", system, len(d.Trials), probed, outcome, results.Number(elect), results.Number(outage)
+		r.Scenario, r.Mode, r.Case, r.System, r.Trial, r.Probed, r.Outcome, r.ElectMS, r.OutageMS = "counted", "sim", "crash", system, d.Trials.Len(), probed, outcome, results.Number(elect), results.Number(outage)
 		if outcome == results.Censored {
 			r.States = "elect_ms>=500"
 		}
-		d.Trials = append(d.Trials, r)
+		d.Trials.Add(&r)
 	}
 	for i := range 21 {
 		add("raft", false, results.OK, 100.04+float64(i), math.NaN())

@@ -100,7 +100,7 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 				r.Outcome, r.ElectMS, r.OutageMS, r.ActivateMS = results.Censored, results.None, results.None, results.None
 				r.States = "elect_ms>=Inf outage_ms>=Inf activate_ms:unfinished"
 			}
-			d.Trials = append(d.Trials, r)
+			d.Trials.Add(&r)
 		}
 		addSyntheticRows(d, s, &c, rng)
 	}
@@ -109,7 +109,7 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 
 // addSyntheticRows adds the rows of a cell's other data files.
 func addSyntheticRows(d *results.Data, s *scenario.Scenario, c *run.Cell, rng *rand.Rand) {
-	t := &d.Trials[len(d.Trials)-1]
+	t := d.Trials.At(d.Trials.Len() - 1)
 	for _, region := range slices.Compact(slices.Clone(c.Settings.Cluster.Regions)) {
 		d.Regions = append(d.Regions, results.NewRegion(t, region))
 	}
@@ -216,7 +216,7 @@ func saveResults(t *testing.T, d *results.Data) string {
 		}
 	}
 	writers, used := map[string]*results.Writer[results.Trial]{}, map[string]int{}
-	for _, r := range d.Trials {
+	for _, r := range d.Trials.List() {
 		name := results.TrialsName(r.Mode, r.System)
 		if writers[name] == nil {
 			writers[name], err = folder.Trials(r.Mode, r.System, swept, append([]string{"states"}, results.ColumnsIn("workload")...)...)

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/internal/text/printable"
 	"raftzab/plots/figure"
 )
@@ -22,8 +23,8 @@ func TestATableHasTheDigitsThatItsKeysAskFor(t *testing.T) {
 	} {
 		f := mustDrawStyled(t, figure.Table, keys, func(d *results.Data) {
 			setKnownLatencies(d)
-			for i := range d.Trials {
-				if row := &d.Trials[i]; row.CommitP50 == 88 {
+			for _, row := range rowtest.Edit(&d.Trials) {
+				if row.CommitP50 == 88 {
 					row.CommitP50 = results.Number(85.6 + float64(row.Trial))
 				}
 			}
@@ -40,8 +41,8 @@ func TestATableHasTheDigitsThatItsKeysAskFor(t *testing.T) {
 
 func TestAnEventThatNoTrialHasIsNone(t *testing.T) {
 	d := measured(t, loadBase+"mark = 'dots'\ny = 'mean(votes)'")
-	for i := range d.Trials {
-		d.Trials[i].Stale, d.Trials[i].DownMS = 0, 0
+	for _, row := range rowtest.Edit(&d.Trials) {
+		row.Stale, row.DownMS = 0, 0
 	}
 	for keys, want := range map[string]bool{
 		"mark = 'dots'\ny = 'mean(stale)'":       true,

@@ -40,7 +40,7 @@ func (b *builder) drawTimeline() (drawing, bool) {
 		}
 		if why := p.loadChosen(b.f, d, trials[c.Cell]); why != "" {
 			b.lacks(c, "")
-			if b.f.Trial != nil && len(trials[c.Cell].Rows) > 0 { // The run reports the cells without trials.
+			if b.f.Trial != nil && trials[c.Cell].Rows.Len() > 0 { // The run reports the cells without trials.
 				lacking[why] = append(lacking[why], c.Title)
 			}
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"raftzab/internal/column/states"
 	"raftzab/internal/results"
+	"raftzab/internal/testenv/rowtest"
 )
 
 const fiveCrashes = `observe = "2s"
@@ -24,7 +25,7 @@ func withMarkedTrials(t *testing.T, stalls ...results.Number) *results.Data {
 	first := d.Timeline
 	d.Timeline = nil
 	for i, ms := range stalls {
-		d.Trials[i].LongestWait, d.Trials[i].States = ms, states.Complete
+		rowtest.Change(&d.Trials, i, func(row *results.Trial) { row.LongestWait, row.States = ms, states.Complete })
 		for _, m := range first {
 			m.Trial = i
 			if m.Faults != "" {
@@ -58,7 +59,7 @@ func TestACaptionSaysThatCensoredTrialsLeaveTheRanksOpen(t *testing.T) {
 	d := withMarkedTrials(t, 200, results.None, 900, 200, 500)
 	var list states.List
 	list.AddBound("longest_wait_ms", 1999)
-	d.Trials[1].States = list.String()
+	rowtest.Change(&d.Trials, 1, func(row *results.Trial) { row.States = list.String() })
 	b, _ := build(t, d, fiveCrashes+"figure = [{name = 'f', mark = 'timeline'}]")
 	for _, want := range []string{"tied for ranks 4-5 of 5", "worst ≥ 1.99 s, 1 censored", "ranked by their lower bounds"} {
 		if !strings.Contains(b.caption.Text, want) {

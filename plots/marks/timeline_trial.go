@@ -25,13 +25,13 @@ func (p *timelinePanel) loadChosen(f *figure.Figure, d *results.Data, cell *anal
 	if p.load(d) {
 		return ""
 	}
-	i := slices.IndexFunc(cell.Rows, func(t *results.Trial) bool { return t.Trial == p.trial })
+	isShown := func(t *results.Trial) bool { return t.Trial == p.trial }
 	switch {
 	case slices.ContainsFunc(d.Timeline, p.shows):
 		return faultTooEarly
-	case i < 0:
+	case !cell.Rows.Has(isShown):
 		return "these results do not contain it; run or merge all trials, or choose another trial"
-	case cell.Rows[i].LeftOut() != "":
+	case !cell.Begun().Has(isShown):
 		return "it ended before the fault; choose another trial"
 	}
 	return "its timeline was not recorded; to record it, use raftzab run on the scenario file that has this figure"

@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"raftzab/internal/results"
+	public "raftzab/results"
 )
 
 // Load loads a results folder, which must give no warning.
-func Load(t testing.TB, dir string) *results.Data {
+func Load(t testing.TB, dir string) *public.Data {
 	t.Helper()
-	data, err := results.Load(dir)
+	data, err := public.Load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
+	"raftzab/internal/testenv/rowtest"
 	"raftzab/internal/trace"
 )
 
@@ -259,8 +260,8 @@ func (c *comparison) checkDerived() error {
 		return nil
 	}
 	d := dataOf(c.cell, slices.Clone(c.short))
-	for i := range d.Trials {
-		d.Trials[i].States = ""
+	for _, row := range rowtest.Edit(&d.Trials) {
+		row.States = ""
 	}
 	if err := d.Read("", nil); err != nil {
 		return err
@@ -271,8 +272,7 @@ func (c *comparison) checkDerived() error {
 	}
 	isNewer := func(column results.Column) bool { return slices.Contains(newer, column.Name) }
 	for _, column := range slices.DeleteFunc(c.columns(), isNewer) {
-		for i := range d.Trials {
-			row := &d.Trials[i]
+		for i, row := range rowtest.Edit(&d.Trials) {
 			if x, _ := row.Value(column.Name).(results.Number); !math.IsNaN(float64(x)) {
 				continue
 			}

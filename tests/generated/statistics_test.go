@@ -21,7 +21,7 @@ func dataOf(cell *run.Cell, rows []results.Trial) *results.Data {
 	if err != nil {
 		panic(err)
 	}
-	d := &results.Data{Trials: rows}
+	d := &results.Data{Trials: results.RowsOf(rows...)}
 	d.Manifest.Added = results.Added
 	d.Manifest.Cells = []results.Cell{{Mode: "sim", System: cell.System, Trials: cell.Trials, Settings: settings}}
 	return d

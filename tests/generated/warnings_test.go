@@ -80,7 +80,7 @@ func warningsOf(t *testing.T, s *scenario.Scenario) (planned, measured []warning
 	}
 	before, after := warning.In(d).Sheet(), warning.WithTrials(d, trials).Sheet()
 	for _, column := range results.Columns {
-		isEmpty := func(c *analysis.Cell) bool { return len(c.Rows) > 0 && !analysis.Measures(c.Rows, column.Name) }
+		isEmpty := func(c *analysis.Cell) bool { return c.Rows.Len() > 0 && !analysis.Measures(c.Rows, column.Name) }
 		if !slices.ContainsFunc(trials, isEmpty) {
 			for _, c := range trials {
 				before.Add(before.Finder().Of(c.ID, "", column.Name))

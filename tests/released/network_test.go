@@ -74,7 +74,7 @@ func (r release) checkRelay(t *testing.T, when, dir string) {
 	if origin.RTOMaxMS != float64(r.relayCap.Milliseconds()) {
 		r.reportBreak(t, "%s, the cell has rto_max_ms = %v, want %v", when, origin.RTOMaxMS, r.relayCap)
 	}
-	if requested, effective := warning.In(d).BackoffCap(warning.IDOf(cell)); requested != r.relayCap || effective != r.relayCap {
+	if requested, effective := warning.In(d.Data).BackoffCap(warning.IDOf(cell)); requested != r.relayCap || effective != r.relayCap {
 		r.reportBreak(t, "%s, the cell requested the cap %v and ran with %v, want %v for both", when, requested, effective, r.relayCap)
 	}
 }

@@ -101,7 +101,7 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 		path := filepath.Join(folder, f.Name)
 		switch {
 		case strings.HasPrefix(f.Name, "trials-"):
-			clitest.CheckTrials(t, clitest.Read(t, path), d.Trials)
+			clitest.CheckTrials(t, clitest.Read(t, path), d.Trials.List())
 		case strings.HasPrefix(f.Name, "replaced-"):
 			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Replaced, (*results.Trial).Value)
 		case strings.HasPrefix(f.Name, "latencies-"):
@@ -112,7 +112,7 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 			clitest.CheckRows(t, f.Name, clitest.Read(t, path), d.Regions, (*results.Region).Value)
 		}
 	}
-	got := len(clitest.StoredRows(d.Trials)) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) +
+	got := len(clitest.StoredRows(d.Trials.List())) + len(d.Reads) + len(d.Regions) + len(d.Windows) + len(d.Timeline) + len(d.Visible) +
 		len(d.Latencies) + len(d.Replaced) + len(d.Episodes)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
@@ -298,7 +298,7 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 			want = append(want, describeRows(d)...)
 		}
 		r.mustStillRun(t, "merge", shards[0], shards[1], "--out", out)
-		got := describeRows(clitest.Load(t, filepath.Join(out, "shards")))
+		got := describeRows(clitest.Load(t, filepath.Join(out, "shards")).Data)
 		slices.Sort(want)
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
@@ -309,7 +309,7 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 
 // describeRows returns a text for each trial, each row by region and each histogram of latencies.
 func describeRows(d *results.Data) (rows []string) {
-	for _, trial := range d.Trials {
+	for _, trial := range d.Trials.List() {
 		rows = append(rows, fmt.Sprintf("%+v", trial))
 	}
 	for _, region := range d.Regions {

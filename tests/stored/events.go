@@ -19,7 +19,7 @@ func WantEvents(t *testing.T, dir string) (isAffected bool) {
 	if d.Manifest.Format >= results.Format20 { // they have those draws
 		return false
 	}
-	s, err := scenario.FromResults(d)
+	s, err := scenario.FromResults(d.Data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func readFolder(root, dir string, plan citations.Plan) (cells []cell, err error)
 // starts returns how often the servers of a live cell were started.
 func (c cell) starts() int {
 	var trials []int
-	for _, row := range c.Rows {
+	for row := range c.Rows.All() {
 		trials = append(trials, row.Trial)
 	}
 	units := c.UnitsOf(trials)

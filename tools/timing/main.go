@@ -10,11 +10,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
 
 	"raftzab/experiments"
+	"raftzab/tools/timing/bare"
 )
 
 // A timer runs the steps whose names match a pattern.
@@ -32,7 +34,14 @@ func main() {
 	scale := flag.Int("scale", 1, "multiply the cells of all studies")
 	interrupts := flag.Bool("interrupts", true, "also measure how long Ctrl-C takes")
 	library := flag.String("library", "", "run this `scenario` through the library, and do nothing else")
+	failovers := flag.Int("failovers", 1_000_000, "the `number` of failovers in the largest run")
+	core := flag.String("bare", "", "run the failovers of this `core` in a bare loop, and do nothing else")
 	flag.Parse()
+	if *core != "" {
+		debug.SetGCPercent(400) // as raftzab does
+		fmt.Println(time.Duration(bare.MeanFailover(*core, *failovers)))
+		return
+	}
 	if *library != "" {
 		_, err := experiments.Run(context.Background(), *library, experiments.RunOptions{Out: "library", Force: true})
 		check(err)
@@ -45,6 +54,7 @@ func main() {
 	t.root, err = os.MkdirTemp("", "raftzab-timing")
 	check(err)
 	t.timeFixedSteps()
+	t.timeFailovers(*failovers)
 	for _, s := range studies {
 		t.timeStudy(s, s.cells**scale)
 	}
@@ -59,7 +69,7 @@ func check(err error) {
 
 // timeFixedSteps times the commands that read no study.
 func (t *timer) timeFixedSteps() {
-	dir := t.directory("fixed", fixedFiles)
+	dir := t.directory("fixed", map[string]string{"crash.toml": crash})
 	fmt.Printf("%-34s %s\n", "", costHeading)
 	for _, s := range t.chosen(fixedSteps) {
 		c := t.measure(dir, s)

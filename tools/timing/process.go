@@ -34,7 +34,7 @@ func (t *timer) run(dir string, s step, interruptAfter time.Duration) cost {
 	}
 	check(os.RemoveAll(filepath.Join(dir, "new")))
 	program := t.program
-	if strings.HasPrefix(s.args, "-library") {
+	if strings.HasPrefix(s.args, "-") {
 		var err error
 		program, err = os.Executable()
 		check(err)

@@ -10,7 +10,7 @@ import (
 // A step is one row of the table. It may write into the directory "new", which is removed before it runs.
 type step struct {
 	name   string
-	args   string   // of raftzab, or of this program if they begin with -library
+	args   string   // of raftzab, or of this program if they begin with a flag
 	before []string // commands that are not timed
 	prints string   // a part of its output, which shows that it has done the work
 }
@@ -20,27 +20,12 @@ func command(name, rest string) step { return step{name: name, args: name + " " 
 
 const crash = `fault = [{ kind = "crash", target = "leader" }]` + "\n"
 
-var fixedFiles = map[string]string{
-	"crash.toml": crash,
-
-	// These are the elections of the simulator's own benchmark, with equal settings for both systems.
-	"elections.toml": `fault = [{ at = "uniform(1s, 1075ms)", kind = "power-off", target = "leader" }]
-run = [{ systems = ["raft", "etcd"], trials = 60000 }]
-warmup = "1s"
-cluster.voters = 5
-probe.interval = "0s"
-etcd.ticks = false
-raft = { election_timeout = "150ms-300ms", heartbeats = 2 }`,
-}
-
 var fixedSteps = []step{
 	command("version", ""), command("help", ""), command("help run", ""), command("completion", "bash"),
 	command("list", ""), command("list --all", ""), command("claims", ""), command("manual", ""), command("manual censored", ""),
 	command("keys", "delay"), command("columns", "elect_ms"), command("faults", "partition"),
 	command("init", "new"), command("doctor", ""), command("lab", "--out new"),
 	{name: "run, one line", args: "run crash.toml --out new"},
-	{name: "run, 60,000 elections of our Raft", args: "run elections.toml --out new --systems raft"},
-	{name: "run, 60,000 of etcd/raft", args: "run elections.toml --out new --systems etcd"},
 	command("tune --for etcd", "--rtt 20ms --out new"), command("tune --for zookeeper", "--rtt 20ms --out new"),
 	command("swarm -n 100", ""), command("swarm -n 1000", ""), command("experiments --stages 1", "--out new"),
 }

@@ -45,8 +45,32 @@ func (p *Probes) Next() Time { return p.next }
 func (p *Probes) Advance() NodeID {
 	server := NodeID(p.sent%p.servers + 1)
 	p.sent++
-	p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
+	p.next = p.timeOf(p.sent)
 	return server
+}
+
+// timeOf returns when the n-th write of the trial is due, counted from 0.
+func (p *Probes) timeOf(n int) Time { return p.start + p.interval*Time(n)/Time(p.servers) }
+
+// countBefore returns the number of writes that are due before a time, which must not precede the first one.
+func (p *Probes) countBefore(t Time) int {
+	return int(((t-p.start)*Time(p.servers) + p.interval - 1) / p.interval)
+}
+
+// FirstFrom is like Next, but passes over the writes before a time.
+func (p *Probes) FirstFrom(t Time) Time { return p.timeOf(p.countBefore(max(t, p.next))) }
+
+// SkipBefore leaves out the writes that are due before a time. They keep their numbers, which say when a write was due.
+func (p *Probes) SkipBefore(t Time) {
+	if t <= p.next {
+		return
+	}
+	end := p.countBefore(t)
+	for server := 1; server <= p.servers; server++ {
+		turns := func(writes int) int { return (writes + p.servers - server) / p.servers }
+		p.seq[server] += uint32(turns(end) - turns(p.sent))
+	}
+	p.sent, p.next = end, p.timeOf(end)
 }
 
 // ResetSequences restarts the sequence numbers. Call it only for new servers.
@@ -69,8 +93,7 @@ func (p *Probes) dueAt(id protocols.RequestID) Time {
 	if id.Seq <= earlier {
 		return -1
 	}
-	n := Time(id.Seq-earlier-1)*Time(p.servers) + Time(id.Session-1)
-	return p.start + p.interval*n/Time(p.servers)
+	return p.timeOf(int(id.Seq-earlier-1)*p.servers + int(id.Session-1))
 }
 
 // ValueOf returns a value that no other request writes.

@@ -9,6 +9,7 @@ import (
 	"raftzab/analysis/difference"
 	"raftzab/experiments/runner"
 	"raftzab/internal/column"
+	"raftzab/internal/metric"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
@@ -59,10 +60,30 @@ func (s *summary) chooseQuantities() {
 		s.add(x)
 	}
 	slices.SortStableFunc(s.quantities, func(a, b *quantity) int { return a.place() - b.place() })
+	s.addTail()
 	s.quantities = append(s.quantities, s.replies()...)
 	if s.Verbose {
 		s.addDetails()
 	}
+}
+
+// addTail follows the first quantity, if it is a typical time, by the high quantiles that its trials support.
+func (s *summary) addTail() {
+	if len(s.quantities) == 0 || s.quantities[0].slowest() == "" || s.quantities[0].tree().Statistic().OfRequests() {
+		return
+	}
+	first := s.quantities[0]
+	var tail []*quantity
+	for _, p := range []float64{0.99, 0.999, 0.9999} {
+		x := newMeasure(fmt.Sprintf("quantile(%s, %g)", first.column(), p)).withPlaceOf(first.measure)
+		x.rank = usual
+		isSupported := func(r reading) bool { return r.Value != nil && metric.Supports(r.N, p) }
+		isShown := func(q *quantity) bool { return q.expression == x.expression }
+		if slices.ContainsFunc(first.readings, isSupported) && !slices.ContainsFunc(s.quantities, isShown) {
+			tail = append(tail, s.read(x))
+		}
+	}
+	s.quantities = slices.Insert(s.quantities, 1, slices.DeleteFunc(tail, (*quantity).isEmpty)...)
 }
 
 // usualQuantities returns the first ranked columns that have something to say. It keeps the others for the notes.
@@ -155,50 +176,50 @@ func (s *summary) shows(name string) bool {
 
 // count counts the matching trials of a cell in which the fault began.
 func count(c runner.Cell, match func(*results.Trial) bool) int {
-	return len(slices.DeleteFunc(c.Begun(), func(t *results.Trial) bool { return !match(t) }))
+	return c.Begun().Count(match)
 }
 
 func hasTrial(match func(*results.Trial) bool) func(runner.Cell) bool {
-	return func(c runner.Cell) bool { return count(c, match) > 0 }
+	return func(c runner.Cell) bool { return c.Begun().Has(match) }
 }
 
 func isUnstable(t *results.Trial) bool { return t.Settled != "" && t.Settled != results.Stable }
 func hasFault(c runner.Cell) bool      { return len(c.Spec.Settings.Faults) > 0 }
 
 func hasFailover(c runner.Cell) bool {
-	return hasFault(c) && count(c, func(t *results.Trial) bool { return t.LeaderStayed != 1 }) > 0
+	return hasFault(c) && c.Begun().Has(func(t *results.Trial) bool { return t.LeaderStayed != 1 })
 }
 
 // hasOtherStall reports whether the failover time misses the longest write stall of some trial.
 func hasOtherStall(c runner.Cell) bool {
 	healthy := difference.HealthyStall(&c.Spec.Settings)
-	return !settings.OnlyKillsLeader(&c.Spec.Settings) && count(c, func(t *results.Trial) bool {
+	return !settings.OnlyKillsLeader(&c.Spec.Settings) && c.Begun().Has(func(t *results.Trial) bool {
 		isFailover := analysis.RangeOf(t, analysis.LongestWait).Low <= max(healthy, 1.2*analysis.RangeOf(t, "outage_ms").Low)
 		return !isFailover || t.LeaderStayed == 1 || analysis.EndsWithoutMajority(t)
-	}) > 0
+	})
 }
 
 // outlivesFault reports whether an old leader has committed for a noticeable part of an election's length.
 func outlivesFault(c runner.Cell) bool {
-	return count(c, func(t *results.Trial) bool { return t.SurvivalMS > t.ElectMS/10 }) > 0
+	return c.Begun().Has(func(t *results.Trial) bool { return t.SurvivalMS > t.ElectMS/10 })
 }
 
 // hasOtherChanges reports whether the election latency leaves open how often the leader changed.
 func hasOtherChanges(c runner.Cell) bool {
 	isIdle := !hasFault(c) && c.Spec.Settings.Workload.Clients == 0
-	return isIdle || count(c, func(t *results.Trial) bool { return t.LeaderChanges > 1 || t.LeaderChanges > 0 && !hasFault(c) }) > 0
+	return isIdle || c.Begun().Has(func(t *results.Trial) bool { return t.LeaderChanges > 1 || t.LeaderChanges > 0 && !hasFault(c) })
 }
 
 func sometimesKeepsLeader(c runner.Cell) bool {
-	return count(c, func(t *results.Trial) bool { return t.LeaderStayed == 0 }) > 0 &&
-		count(c, func(t *results.Trial) bool { return t.LeaderStayed == 1 }) > 0
+	return c.Begun().Has(func(t *results.Trial) bool { return t.LeaderStayed == 0 }) &&
+		c.Begun().Has(func(t *results.Trial) bool { return t.LeaderStayed == 1 })
 }
 
 // hasOtherDowntime reports whether the longest stall misses most of a trial's downtime, as it does with many short outages.
 func hasOtherDowntime(c runner.Cell) bool {
-	return count(c, func(t *results.Trial) bool {
+	return c.Begun().Has(func(t *results.Trial) bool {
 		return t.DownMS > 0 && (!hasFault(c) || float64(t.DownMS) > 2*analysis.RangeOf(t, analysis.LongestWait).Low)
-	}) > 0
+	})
 }
 
 // hasUnequalServers reports whether the scenario gives some servers a better chance to win.

@@ -177,7 +177,7 @@ var tooFew = map[analysis.Cause]string{
 
 // whyNoValue returns what happened in a cell instead of the measurement, or "".
 func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
-	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, len(c.Begun())) }
+	inAll := func(match func(*results.Trial) bool) bool { return count(c, match) == max(1, c.Begun().Len()) }
 	healthy := difference.HealthyStall(&c.Spec.Settings)
 	hasNoStall := func(t *results.Trial) bool { return analysis.RangeOf(t, analysis.LongestWait).High <= healthy }
 	switch family := results.ColumnOf(x.column()).Family; {

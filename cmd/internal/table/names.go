@@ -35,7 +35,7 @@ func namer(name string, s *settings.Settings) func(*results.Trial) string {
 // frequencies lists the most frequent values of a column, as in "server 4 in 80%, server 3 in 20%".
 func (s *summary) frequencies(c runner.Cell, name string, nameOf func(*results.Trial) string) string {
 	counts, n := map[string]float64{}, 0.0
-	for _, t := range c.Begun() {
+	for t := range c.Begun().All() {
 		switch reason := t.State(name).Reason; reason {
 		case "":
 			counts[nameOf(t)]++

@@ -157,7 +157,7 @@ func (s *summary) quantityNotes() (texts []string) {
 			s.shows("elect_ms") && !hasFault(c) && settings.StudiesElection(x))
 		add(`a surviving leader may have been unable to commit; to measure that, use probe.interval = "20ms"`, staysUntested(c))
 
-		hasStaleRead := slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.Stale > 0 })
+		hasStaleRead := c.Rows.Has(func(t *results.Trial) bool { return t.Stale > 0 })
 		why := scenario.WhyUnmeasured(c.Spec, column.StalenessWindow)
 		add("the staleness window "+why, why != "" && hasStaleRead && !hasFault(c) && !slices.Contains(x.Columns, column.StalenessWindow))
 	}
@@ -176,7 +176,7 @@ func staysUntested(c runner.Cell) bool {
 	x := &c.Spec.Settings
 	hasClients := x.Probe.Interval > 0 || x.Workload.Clients > 0 || len(x.Requests) > 0
 	hitsVoters := len(settings.AmongVoters(x).Faults) > 0
-	return !hasClients && hitsVoters && slices.ContainsFunc(c.Rows, func(t *results.Trial) bool { return t.LeaderStayed == 1 })
+	return !hasClients && hitsVoters && c.Rows.Has(func(t *results.Trial) bool { return t.LeaderStayed == 1 })
 }
 
 // printSkipped names the systems that lack a setting of some cells, in one line.

@@ -26,7 +26,7 @@ func HasPartitions(m *runner.Measurement) bool {
 			lacksState := t.Settled == "" && t.State("settled").Reason != states.Unfinished
 			return t.Outcome == results.Violated || lacksState || t.State("up").Reason != ""
 		}
-		return len(c.Rows) == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
+		return c.Rows.Len() == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
 	})
 }
 
@@ -44,7 +44,7 @@ func pooled(m *runner.Measurement) (cells []runner.Cell, readings []reading) {
 			cells, counts = append(cells, runner.Cell{Spec: c.Spec, Cell: &analysis.Cell{ID: id}}), append(counts, [3]int{})
 		}
 		switch c.Count(func(t *results.Trial) bool { return t.Settled == results.Stable }) {
-		case len(c.Rows):
+		case c.Rows.Len():
 			counts[i][0]++
 		case 0:
 			counts[i][2]++
@@ -92,16 +92,16 @@ const enoughNumberings = 10
 
 // hasFewNumberings reports whether a cell of a Zab system has too few trials to sample the server numbers.
 func hasFewNumberings(c runner.Cell) bool {
-	return len(c.Rows) < enoughNumberings && catalog.Of(c.System).Protocol == "zab"
+	return c.Rows.Len() < enoughNumberings && catalog.Of(c.System).Protocol == "zab"
 }
 
 // worstTrial returns the simulated trial of a system with the lowest availability, and its cell. It returns
 // nil if the system has no simulated trial.
 func worstTrial(cells []runner.Cell, system string) (cell *run.Cell, worst *results.Trial) {
 	for _, c := range cells {
-		for _, t := range c.Rows {
+		for t := range c.Rows.All() {
 			if c.System == system && c.Spec.Mode == run.Sim && (worst == nil || t.Up < worst.Up) {
-				cell, worst = c.Spec, t
+				cell, worst = c.Spec, new(*t)
 			}
 		}
 	}

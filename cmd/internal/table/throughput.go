@@ -26,7 +26,7 @@ func (m measure) isOfSpeed() bool {
 
 // inMostTrials reports whether most trials of a cell meet a condition.
 func inMostTrials(c runner.Cell, meets func(*settings.Settings, *results.Trial) bool) bool {
-	return 2*count(c, func(t *results.Trial) bool { return meets(&c.Spec.Settings, t) }) > len(c.Begun())
+	return 2*count(c, func(t *results.Trial) bool { return meets(&c.Spec.Settings, t) }) > c.Begun().Len()
 }
 
 // throughputNotes says where the throughput is not that of the servers. Equal values would otherwise read as equal capacity.

@@ -20,7 +20,7 @@ func (p *page) recordWarnings() {
 		}
 	}
 	for _, c := range p.Cells {
-		if len(c.Spec.Settings.Faults) > 0 && c.Count(hasNoElection) > 0 || c.Count(warning.MissesElection) > 0 {
+		if len(c.Spec.Settings.Faults) > 0 && c.Rows.Has(hasNoElection) || c.Rows.Has(warning.MissesElection) {
 			p.Warnings.Add(finder.Of(c.ID, "", "leader_stayed")) // it can be the only result of a cell
 		}
 	}

@@ -1,0 +1,39 @@
+package run
+
+// Most of a failover is spent waiting for a timer. The handler would still wake for each probe and each poll, only to find the
+// same servers as before. So it sleeps until the simulator's next event. The rows and the checksum stay as they are.
+
+// A forecaster is a system that knows how long it stays as it is. See sim.Cluster.NextEvent.
+type forecaster interface {
+	NextEvent() Time
+}
+
+// nextProbe returns when the handler must wake for the probes, or 0. Call it after all else that can cause an event.
+func (h *trialHandler) nextProbe() Time {
+	p := &h.meters.Probes
+	h.probesSleep = false
+	if h.forecaster == nil || h.config.Timeline > 0 { // a timeline counts each write in its window
+		return p.Next()
+	}
+	change := min(h.forecaster.NextEvent(), h.limit())
+	if change <= p.Next() || !h.isProbeFutile() {
+		return p.Next()
+	}
+	h.probesSleep = true
+	return p.FirstFrom(change)
+}
+
+// lastQuietPoll returns the last poll before which nothing can happen, counting from the one that is planned next.
+func (h *trialHandler) lastQuietPoll(next Time) Time {
+	if h.forecaster == nil || len(h.actors) > 0 || h.figure16 != nil || !h.meters.OnlyAwaitsElection() {
+		return next
+	}
+	quietUntil := min(h.forecaster.NextEvent(), h.limit()) - 1
+	if due := h.schedule.Next(); due != 0 {
+		quietUntil = min(quietUntil, h.base+due-1)
+	}
+	if quietUntil < next+runStep || h.cell.hasProbes() && !h.isProbeFutile() {
+		return next
+	}
+	return next + (quietUntil-next)/runStep*runStep
+}

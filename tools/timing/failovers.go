@@ -1,0 +1,32 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
+
+// timeFailovers compares whole runs of many failovers with the cores in a bare loop.
+func (t *timer) timeFailovers(trials int) {
+	if !t.only.MatchString("failovers") {
+		return
+	}
+	dir := t.directory("failovers", map[string]string{"crash.toml": crash, "lossy.toml": crash + "cluster.voters = 5\nnetwork.loss = 0.001"})
+	fmt.Printf("\n%-34s %s   CPU µs each   of etcd/raft's bare loop\n", "failovers", costHeading)
+	var limit time.Duration
+	row := func(name, args string, trials int) {
+		c := t.run(dir, step{args: fmt.Sprintf(args, trials)}, 0)
+		each := c.cpu / time.Duration(trials)
+		limit = cmp.Or(limit, each)
+		fmt.Printf("%-34s %s %13.1f %10.2f\n", name, c, each.Seconds()*1e6, float64(each)/float64(limit))
+	}
+	row("bare loop, etcd/raft", "-bare etcd -failovers %d", trials/20)
+	row("bare loop, our Raft", "-bare raft -failovers %d", trials/4)
+	row("bare loop, our Zab", "-bare zab -failovers %d", trials/4)
+	const run = ".toml --out new --jobs 1 --trials %d --systems "
+	row("run, our Raft", "run crash"+run+"raft", trials)
+	row("run, our Zab", "run crash"+run+"zab", trials)
+	row("run, etcd/raft", "run crash"+run+"etcd", trials/20)
+	row("run, our Raft, 5 voters with loss", "run lossy"+run+"raft", trials/10)
+	row("run, our Zab, 5 voters with loss", "run lossy"+run+"zab", trials/10)
+}
