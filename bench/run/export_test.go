@@ -108,7 +108,7 @@ func RowsWithAllProbes(t *testing.T, c *Cell) (rows []results.Trial) {
 }
 
 // TrialsOf returns a function that runs the simulated trials of a cell. Without forecasts, it wakes for each probe and each poll.
-func TrialsOf(t *testing.T, cell *Cell, forecasts bool) func(trial int) (results.Trial, uint64) {
+func TrialsOf(t testing.TB, cell *Cell, forecasts bool) func(trial int) (results.Trial, uint64) {
 	w := openSimWorker(t, cell)
 	if !forecasts {
 		w.(steppable).trialHandler().forecaster = nil

@@ -25,14 +25,14 @@ func (h *trialHandler) nextProbe() Time {
 
 // lastQuietPoll returns the last poll before which nothing can happen, counting from the one that is planned next.
 func (h *trialHandler) lastQuietPoll(next Time) Time {
-	if h.forecaster == nil || len(h.actors) > 0 || h.figure16 != nil || !h.meters.OnlyAwaitsElection() {
+	if h.forecaster == nil || len(h.actors) > 0 || h.figure16 != nil {
 		return next
 	}
 	quietUntil := min(h.forecaster.NextEvent(), h.limit()) - 1
 	if due := h.schedule.Next(); due != 0 {
 		quietUntil = min(quietUntil, h.base+due-1)
 	}
-	if quietUntil < next+runStep || h.cell.hasProbes() && !h.isProbeFutile() {
+	if quietUntil < next+runStep || !h.meters.OnlyAwaitsElection() || h.cell.hasProbes() && !h.isProbeFutile() {
 		return next
 	}
 	return next + (quietUntil-next)/runStep*runStep

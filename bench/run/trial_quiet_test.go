@@ -24,10 +24,13 @@ func TestSkippingQuietTimeChangesNoTrial(t *testing.T) {
 		"return":    "fault = [{kind = 'power-off', target = 'leader', for = '700ms'}]\ncolumns = ['follow_ms', 'recover_ms']",
 		"two faults": "fault = [{at = '3s', kind = 'crash', target = 'leader'}, " +
 			"{at = '3500ms', kind = 'pause', target = 'follower', for = '1s'}]",
+		"pause":        "fault = [{kind = 'pause', target = 'leader', for = '1400ms'}]\nprobe.interval = '0s'",
+		"slow disk":    "fault = [{kind = 'disk', target = 'leader', fsync = '2s', for = '5s'}]\nprobe.interval = '0s'",
 		"no majority":  "fault = [{kind = 'crash', target = 'all'}]",
 		"failing disk": "fault = [{kind = 'disk', target = 'leader', fail = true}]",
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			for seed := 1; seed <= 2; seed++ {
 				s, err := experiments.LoadText("quiet.toml", fmt.Appendf(nil, "seed = %d\n%s", seed, text), experiments.Options{})
 				if err != nil {
@@ -68,4 +71,20 @@ func compareWithFullSimulation(t *testing.T, cell *run.Cell) {
 func isSame(a, b any) bool {
 	x, isNumber := a.(results.Number)
 	return a == b || isNumber && math.IsNaN(float64(x)) && math.IsNaN(float64(b.(results.Number)))
+}
+
+// BenchmarkDefaultElection runs the scenario of one line.
+func BenchmarkDefaultElection(b *testing.B) {
+	s, err := experiments.LoadText("crash.toml", []byte("fault = [{kind = 'crash', target = 'leader'}]"), experiments.Options{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	for i := range s.Cells {
+		b.Run(s.Cells[i].System, func(b *testing.B) {
+			runTrial := run.TrialsOf(b, &s.Cells[i], true)
+			for trial := 0; b.Loop(); trial++ {
+				runTrial(trial)
+			}
+		})
+	}
 }

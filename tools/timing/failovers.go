@@ -23,10 +23,21 @@ func (t *timer) timeFailovers(trials int) {
 	row("bare loop, etcd/raft", "-bare etcd -failovers %d", trials/20)
 	row("bare loop, our Raft", "-bare raft -failovers %d", trials/4)
 	row("bare loop, our Zab", "-bare zab -failovers %d", trials/4)
-	const run = ".toml --out new --jobs 1 --trials %d --systems "
-	row("run, our Raft", "run crash"+run+"raft", trials)
-	row("run, our Zab", "run crash"+run+"zab", trials)
-	row("run, etcd/raft", "run crash"+run+"etcd", trials/20)
-	row("run, our Raft, 5 voters with loss", "run lossy"+run+"raft", trials/10)
-	row("run, our Zab, 5 voters with loss", "run lossy"+run+"zab", trials/10)
+	const run = "run --jobs 1 --trials %d "
+	row("run, our Raft", run+"crash.toml --systems raft", trials)
+	row("run, our Zab", run+"crash.toml --systems zab --out new", trials)
+	row("run, etcd/raft", run+"crash.toml --systems etcd --out new", trials/50)
+	row("run, our Raft, 5 voters with loss", run+"lossy.toml --systems raft --out new", trials/10)
+	row("run, our Zab, 5 voters with loss", run+"lossy.toml --systems zab --out new", trials/10)
+
+	const shards = 8
+	merge := step{name: "merge of 8 shards", args: "merge --out new"}
+	for i := 1; i <= shards; i++ {
+		t.run(dir, step{args: fmt.Sprintf("run crash.toml --systems raft --trials %d --shard %d/%d --out part%[2]d", trials, i, shards)}, 0)
+		merge.args += fmt.Sprintf(" part%d/crash", i)
+	}
+	for _, s := range []step{command("plot", "results/crash"), command("explain", "results/crash"), merge} {
+		c := t.run(dir, s, 0)
+		fmt.Printf("%-34s %s%s\n", s.name+", our Raft", c, t.interrupt(dir, s, c))
+	}
 }

@@ -29,13 +29,10 @@ func (s *Set) IsOver() bool {
 	return !s.cfg.AwaitsRecovery || s.cluster.isOver && !s.wait.isLongestOpen()
 }
 
-// OnlyAwaitsElection reports whether time alone can change no measurement, because the leader has crashed and has no successor.
+// OnlyAwaitsElection reports whether time alone can change no measurement, because a fault still holds the leader, which has
+// no successor yet.
 func (s *Set) OnlyAwaitsElection() bool {
-	if s.cfg.Observe > 0 || !s.cause.open || s.failover.winner != 0 || !s.failover.oldCrashed || s.story.calmSince != 0 {
-		return false
-	}
-	_, runs := s.cluster.view.Status(s.failover.oldLeader) // after a restart, or until its disk fails
-	return !runs
+	return s.cfg.Observe == 0 && s.cause.open && s.failover.winner == 0 && s.story.calmSince == 0 && s.cause.suspectInForce()
 }
 
 // GiveUpAt returns the end of a trial whose cluster cannot recover, or 0.
