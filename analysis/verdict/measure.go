@@ -92,11 +92,23 @@ func (v Value) LeftOut() int { return v.Unfinished + v.WithoutFault + v.Absent }
 // ErrAbsent means that no trial of a series has the measured value.
 var ErrAbsent = errors.New("not measured")
 
-// An absentError is ErrAbsent with another text.
-type absentError string
+// A compileError words its advice only on demand. That takes all names of the scope, and many callers only ask whether a
+// measure exists.
+type compileError struct {
+	cause error
+	text  string
+	scope Scope
+}
 
-func (e absentError) Error() string { return string(e) }
-func (e absentError) Unwrap() error { return ErrAbsent }
+func (e compileError) Error() string {
+	dry := &evaluation{scope: e.scope, dry: true, series: &Series{System: e.scope.Cells[0].System}}
+	return explainError(e.cause, e.text, e.scope, newEnvironment(e.scope, dry))
+}
+
+func (e compileError) Is(target error) bool {
+	_, isMissing := errors.AsType[*analysis.MissingError](e.cause)
+	return isMissing && target == ErrAbsent
+}
 
 // CompileMeasure compiles an expression. It rejects names that the scenario does not have. If the expression
 // selects no cell, the error wraps ErrAbsent.
@@ -104,7 +116,8 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if len(s.Cells) == 0 {
 		return nil, errors.New("the scenario has no cells")
 	}
-	s = s.indexed()
+	whole := s.indexed()
+	s = whole.usedBy(text)
 	e := &evaluation{scope: s, dry: true, series: &Series{System: s.Cells[0].System}}
 	env := newEnvironment(s, e)
 	program, err := expr.Compile(text, languageOptions(env)...)
@@ -115,13 +128,10 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if column, ok := kind.(Column); ok {
 		e.recordOperand(column.rowSelector, func(column string) string { return column }, 1)
 	}
-	if _, ok := errors.AsType[*analysis.MissingError](err); ok {
-		return nil, absentError(explainError(err, text, s, env))
-	}
 	if err != nil {
-		return nil, errors.New(explainError(err, text, s, env))
+		return nil, compileError{err, text, whole}
 	}
-	return &Measure{text: text, scope: s.usedBy(text), program: program, kind: kind,
+	return &Measure{text: text, scope: s, program: program, kind: kind,
 		operands: e.operands, usesByRole: e.usesByRole}, nil
 }
 

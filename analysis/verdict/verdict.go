@@ -86,13 +86,13 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 		if p.text == "" {
 			continue
 		}
-		env := newEnvironment(s, &evaluation{})
+		env := newEnvironment(r.scope, &evaluation{})
 		program, err := expr.Compile(p.text, append(languageOptions(env), expr.AsBool())...)
 		if err == nil {
 			_, err = r.evaluate(program, dry)
 		}
 		if err != nil {
-			problems = append(problems, Problem{p.key, explainError(err, p.text, s, env)})
+			problems = append(problems, Problem{p.key, explainError(err, p.text, s, newEnvironment(s, &evaluation{}))})
 		}
 		*p.to = program
 	}

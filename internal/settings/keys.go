@@ -104,17 +104,32 @@ func FieldOf(key string) (field reflect.StructField, ok bool) {
 		if field.Type.Kind() != reflect.Struct {
 			return reflect.StructField{}, false
 		}
-		all := reflect.VisibleFields(field.Type)
-		i := slices.IndexFunc(all, func(f reflect.StructField) bool { return f.Tag.Get("toml") == name && name != "" })
-		if i < 0 {
+		field, ok = fieldsOf(field.Type)[name]
+		if !ok {
 			return reflect.StructField{}, false
 		}
-		field = all[i]
 		if kind := field.Type.Kind(); kind == reflect.Pointer || kind == reflect.Slice && isElement {
 			field.Type = field.Type.Elem()
 		}
 	}
 	return field, true
+}
+
+// fieldsByType has the results of fieldsOf. A heading looks up each key, and the tags are long.
+var fieldsByType sync.Map
+
+// fieldsOf returns the fields of a section by their keys.
+func fieldsOf(section reflect.Type) map[string]reflect.StructField {
+	if fields, ok := fieldsByType.Load(section); ok {
+		return fields.(map[string]reflect.StructField)
+	}
+	fields := map[string]reflect.StructField{}
+	for _, f := range slices.Backward(reflect.VisibleFields(section)) {
+		fields[f.Tag.Get("toml")] = f
+	}
+	delete(fields, "")
+	fieldsByType.Store(section, fields)
+	return fields
 }
 
 // keyOf returns the key of a field. The tag toml would let scenarios set the field, so the other fields have the tag key.

@@ -62,7 +62,7 @@ func TestServersAddUpToTheirWindow(t *testing.T) {
 				t.Fatalf("at %v ms the servers add up to %+v, and the window has %+v:\n%s", w.At, sum, want, text)
 			}
 		}
-		if got, want := fmt.Sprint(d.Trials), fmt.Sprint(measured(t, text).Trials); got != want {
+		if got, want := fmt.Sprint(d.Trials.List()), fmt.Sprint(measured(t, text).Trials.List()); got != want {
 			t.Errorf("the figure changes the trials from\n%s to\n%s in\n%s", want, got, text)
 		}
 	}

@@ -69,7 +69,7 @@ func TestWindowsAddUpToTheColumnsOfTheirTrial(t *testing.T) {
 				}
 			}
 		}
-		if got, want := fmt.Sprint(d.Trials), fmt.Sprint(measured(t, text).Trials); got != want {
+		if got, want := fmt.Sprint(d.Trials.List()), fmt.Sprint(measured(t, text).Trials.List()); got != want {
 			t.Errorf("the figure changes the trials from\n%s to\n%s in\n%s", want, got, text)
 		}
 	}

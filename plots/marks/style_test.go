@@ -110,7 +110,10 @@ func (f styledFigure) texts() (all []string) {
 // disturbed trials.
 func makeLive(disturbed int) func(*results.Data) {
 	return func(d *results.Data) {
-		for _, rows := range []any{d.Manifest.Cells, d.Trials, d.Windows, d.Timeline, d.Visible} {
+		for _, row := range rowtest.Edit(&d.Trials) {
+			row.Mode = "live"
+		}
+		for _, rows := range []any{d.Manifest.Cells, d.Windows, d.Timeline, d.Visible} {
 			for _, row := range reflect.ValueOf(rows).Seq2() {
 				row.FieldByName("Mode").SetString("live")
 			}
