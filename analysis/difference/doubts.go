@@ -106,9 +106,9 @@ func (s Side) undoneWork(rows results.Rows, c results.Column) (parts []string) {
 
 // meanOf returns the mean of a column's values or lower bounds. A row without a finite one counts as 0.
 func meanOf(rows results.Rows, name string) (mean float64) {
-	for t := range rows.All() {
-		if least := t.State(name).Low; least < math.Inf(1) {
-			mean += least / float64(rows.Len())
+	for x := range rows.Known(name) {
+		if x.Low < math.Inf(1) {
+			mean += x.Low / float64(rows.Len())
 		}
 	}
 	return mean

@@ -11,7 +11,8 @@ func (t *timer) timeFailovers(trials int) {
 	if !t.only.MatchString("failovers") {
 		return
 	}
-	dir := t.directory("failovers", map[string]string{"crash.toml": crash, "lossy.toml": crash + "cluster.voters = 5\nnetwork.loss = 0.001"})
+	dir := t.directory("failovers", map[string]string{"crash.toml": crash, "etcd.toml": crash + `systems = ["etcd"]`,
+		"lossy.toml": crash + "cluster.voters = 5\nnetwork.loss = 0.001"})
 	fmt.Printf("\n%-34s %s   CPU µs each   of etcd/raft's bare loop\n", "failovers", costHeading)
 	var limit time.Duration
 	row := func(name, args string, trials int) {
@@ -26,7 +27,7 @@ func (t *timer) timeFailovers(trials int) {
 	const run = "run --jobs 1 --trials %d "
 	row("run, our Raft", run+"crash.toml --systems raft", trials)
 	row("run, our Zab", run+"crash.toml --systems zab --out new", trials)
-	row("run, etcd/raft", run+"crash.toml --systems etcd --out new", trials/50)
+	row("run, etcd/raft", run+"etcd.toml --out new", trials/50)
 	row("run, our Raft, 5 voters with loss", run+"lossy.toml --systems raft --out new", trials/10)
 	row("run, our Zab, 5 voters with loss", run+"lossy.toml --systems zab --out new", trials/10)
 

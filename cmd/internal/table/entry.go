@@ -118,8 +118,14 @@ func (s *summary) isConstant(q *quantity, cell int) bool {
 	if x.Name != "mean" || !x.IsBare() || x.OfRequests() {
 		return false
 	}
-	values := s.Cells[cell].Sample(x.Column).Upper.Sample
-	return len(values) > 0 && values[0] == values[len(values)-1]
+	common := math.NaN()
+	for v := range s.Cells[cell].Begun().Known(x.Column) {
+		if v.High != common && !math.IsNaN(common) {
+			return false
+		}
+		common = v.High
+	}
+	return !math.IsNaN(common)
 }
 
 // use returns the texts of an entry that some cells share, with the signs of their warnings and the marks of their footnotes.
@@ -159,20 +165,31 @@ func (p *page) doubts(q *quantity, cell int) (marks []string) {
 // slowTrials returns the mark of a footnote that says how rare the slowest trials are, if they are far from the median. A long
 // table has no room for it.
 func (p *page) slowTrials(q *quantity, cell int) (marks []string) {
-	const farFromMedian, mostCells = 3, 8
+	const mostCells = 8
 	x := q.tree().Statistic()
 	isTaken := !x.OfRequests() && expression.FactsOf(x.Column).Family != column.Staleness // a time that a trial takes
 	if q.readings[cell].slowest == nil || !isTaken || len(p.Cells) > mostCells && !p.Verbose {
 		return nil
 	}
-	sample := p.Cells[cell].Sample(x.Column)
+	r := &q.readings[cell]
+	if r.outliers == nil { // each layout asks again
+		r.outliers = new(outliersOf(p.Cells[cell].Sample(x.Column)))
+	}
+	if *r.outliers == "" {
+		return nil
+	}
+	return []string{p.notes.mark(strings.TrimSuffix(analysis.Label(x.Column), " (ms)"), *r.outliers, p.nameOf(cell))}
+}
+
+// outliersOf describes the times that are far above the median. It returns "" if there are none.
+func outliersOf(sample analysis.Sample) string {
+	const farFromMedian = 3
 	times, median := sample.Lower.Sample, sample.Median()
 	first := slices.IndexFunc(times, func(t float64) bool { return t > farFromMedian*math.Abs(median.High) })
 	if first < 0 {
-		return nil
+		return ""
 	}
 	least, _ := number.Ends(times[first], math.Inf(1), 3)
-	detail := fmt.Sprintf("%d of %d trials took %s ms or more, against a median of %s",
+	return fmt.Sprintf("%d of %d trials took %s ms or more, against a median of %s",
 		len(times)-first, len(times), least, estimate.OfRange(median))
-	return []string{p.notes.mark(strings.TrimSuffix(analysis.Label(x.Column), " (ms)"), detail, p.nameOf(cell))}
 }

@@ -62,6 +62,8 @@ type reading struct {
 	*verdict.Value
 	slowest *verdict.Value // can be nil
 	words   string
+
+	outliers *string // see outliersOf; nil until it is needed
 }
 
 func (r reading) isEmpty() bool { return r.Value == nil && r.words == "" }
