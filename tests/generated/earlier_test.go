@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,6 @@ import (
 	"raftzab/internal/fault"
 	"raftzab/internal/results"
 	"raftzab/internal/settings"
-	"raftzab/internal/testenv/rowtest"
 	"raftzab/internal/trace"
 )
 
@@ -259,11 +259,8 @@ func (c *comparison) checkDerived() error {
 	if len(faults) > 1 {
 		return nil
 	}
-	d := dataOf(c.cell, slices.Clone(c.short))
-	for _, row := range rowtest.Edit(&d.Trials) {
-		row.States = ""
-	}
-	if err := d.Read("", nil); err != nil {
+	rows, err := readWithoutStates(c.cell, c.short)
+	if err != nil {
 		return err
 	}
 	newer := []string{"failed_prevotes", "survival_ms"}
@@ -272,7 +269,8 @@ func (c *comparison) checkDerived() error {
 	}
 	isNewer := func(column results.Column) bool { return slices.Contains(newer, column.Name) }
 	for _, column := range slices.DeleteFunc(c.columns(), isNewer) {
-		for i, row := range rowtest.Edit(&d.Trials) {
+		for i := range rows {
+			row := &rows[i]
 			if x, _ := row.Value(column.Name).(results.Number); !math.IsNaN(float64(x)) {
 				continue
 			}
@@ -289,6 +287,34 @@ func (c *comparison) checkDerived() error {
 		}
 	}
 	return nil
+}
+
+// readWithoutStates stores rows without their states, and reads them again.
+func readWithoutStates(cell *run.Cell, rows []results.Trial) ([]results.Trial, error) {
+	dir, err := os.MkdirTemp("", "raftzab-derived")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	folder, err := results.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	rows, columns := slices.Clone(rows), []string{"*"}
+	for i := range rows {
+		rows[i].States = ""
+		for _, counter := range rows[i].Counters {
+			columns = append(columns, counter.Column)
+		}
+	}
+	w, err := folder.Trials("sim", cell.System, nil, columns...)
+	if err != nil {
+		return nil, err
+	}
+	d := dataOf(cell, nil)
+	err = errors.Join(w.Put(0, rows...), folder.Finish(d.Manifest, results.NewRun()),
+		d.Read(dir, []results.File{{Name: results.TrialsName("sim", cell.System)}}))
+	return d.Trials.List(), err
 }
 
 // afterSurvival are the columns that begin when survival_ms ends.
