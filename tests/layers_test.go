@@ -50,7 +50,8 @@ func TestFiguresAndVerdictsSeeOnlyResultFiles(t *testing.T) {
 
 // These packages construct replicas, or read their messages. All others depend only on the interfaces of package protocols.
 var knowProtocols = strings.Fields(`bench/run bench/swarm bench/conversation bench/baseline/zookeepermember
-	bench/internal/meter bench/internal/zkmodel internal/catalog/registry systems examples/adaptive examples/priorities tools/timing/bare`)
+	bench/internal/meter bench/internal/zkmodel internal/catalog/registry systems examples/adaptive examples/priorities
+	tools/timing/bare`)
 
 func TestDriversKnowNoProtocol(t *testing.T) {
 	eachImport(t, func(file, to string) {

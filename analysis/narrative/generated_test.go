@@ -313,7 +313,8 @@ func TestRemovingTheMainCauseSavesHalfOfItsTime(t *testing.T) {
 	}
 	for cause, ms := range blamed {
 		all := metric.NewSample(ratios[cause])
-		t.Logf("%s: the remedy saves %.0f%% of the blamed time in the median of %d stories, and %.0f%% in their sum; %.0f%% of them miss half",
+		t.Logf("%s: the remedy saves %.0f%% of the blamed time in the median of %d stories, and %.0f%% in their sum; "+
+			"%.0f%% of them miss half",
 			cause, 100*all.Median(), len(all), 100*saved[cause]/ms, 100*all.Fraction(0.5))
 		if len(all) >= 5 && all.Median() < 0.5 {
 			t.Errorf("%s is not the cause", cause)
