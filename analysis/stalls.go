@@ -14,8 +14,8 @@ type Stall results.Known
 // IsCensored reports whether the trial has measured only a lower bound.
 func (s Stall) IsCensored() bool { return s.High > s.Low }
 
-// Ranked returns the trials that have a column, the highest value first. A censored trial ranks by its lower bound, because that is
-// what its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
+// Ranked returns the trials that have a column, the highest value first. A censored trial ranks by its lower bound, because
+// that is what its timeline shows, and before an exact value of the same size. Equal trials are in the order of their numbers.
 // The positions are those in Cell.Begun.
 func (c *Cell) Ranked(column string) []results.Known {
 	rows := c.Begun()

@@ -280,7 +280,7 @@ var remedies = map[narrative.Cause]remedy{
 }
 
 // A remedy also changes what happens by chance: another packet is lost, or a second fault meets another phase. One such trial can
-// outweigh all others, so the median trial decides.
+// outweigh all others, so a small sample checks only the median trial. A large one also checks the sum.
 func TestRemovingTheMainCauseSavesHalfOfItsTime(t *testing.T) {
 	blamed, saved := map[narrative.Cause]float64{}, map[narrative.Cause]float64{}
 	ratios := map[narrative.Cause][]float64{}
@@ -318,6 +318,9 @@ func TestRemovingTheMainCauseSavesHalfOfItsTime(t *testing.T) {
 			cause, 100*all.Median(), len(all), 100*saved[cause]/ms, 100*all.Fraction(0.5))
 		if len(all) >= 5 && all.Median() < 0.5 {
 			t.Errorf("%s is not the cause", cause)
+		}
+		if *scenarios >= 100 && len(all) >= 5 && saved[cause] < ms/2 {
+			t.Errorf("in the sum, removing %s saves less than half of its time", cause)
 		}
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"raftzab/analysis"
 )
 
-// Outputs ask for the same numbers several times, and keep them. With a million trials, each sample takes a third of a second and
-// 50 MB. So Data remembers the numbers of large samples, but only the last sample itself.
+// Outputs ask for the same numbers several times, and keep them. A large sample is slow to collect and too large to keep,
+// so Data caches its statistics, and only the most recent sample.
 
 // manyTrials is the size from which that is worth it.
 const manyTrials = 10_000

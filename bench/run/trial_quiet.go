@@ -1,7 +1,7 @@
 package run
 
-// Most of a failover is spent waiting for a timer. The handler would still wake for each probe and each poll, only to find the
-// same servers as before. So it sleeps until the simulator's next event. The rows and the checksum stay as they are.
+// Most of a failover is spent waiting for a timer. Probes and polls find no change between two events, so the handler sleeps
+// until the simulator's next event. This changes neither the rows nor the checksum.
 
 // A forecaster is a system that knows how long it stays as it is. See sim.Cluster.NextEvent.
 type forecaster interface {

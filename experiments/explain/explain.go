@@ -107,8 +107,8 @@ func (t *Trial) tell(row *results.Trial) (e *episode.Episode, story *narrative.S
 func (t *Trial) storedOf(trial int) *results.Episode {
 	id := t.rows.ID
 	i := slices.IndexFunc(t.data.Episodes, func(e results.Episode) bool {
-		return e.Trial == trial && e.Quantity == string(t.Quantity) && e.System == id.System && e.Mode == id.Mode && e.Case == id.Case &&
-			slices.Equal(e.Swept, id.Swept)
+		isOfCell := e.System == id.System && e.Mode == id.Mode && e.Case == id.Case && slices.Equal(e.Swept, id.Swept)
+		return isOfCell && e.Trial == trial && e.Quantity == string(t.Quantity)
 	})
 	if i < 0 {
 		return nil

@@ -125,7 +125,7 @@ func (r Rows) Count(match func(*Trial) bool) (n int) {
 }
 
 // Groups yields runs of adjacent rows, each with its first row. The rows of a group agree in their cell, seed and probes, in
-// whether they have failed, and in why they are left out. So these need no look at each row.
+// whether they have failed, and in why they are left out. The first row therefore answers these for all.
 func (r Rows) Groups() iter.Seq2[*Trial, Rows] {
 	return func(yield func(*Trial, Rows) bool) {
 		for i, b := range r.blocks {

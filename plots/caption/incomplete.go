@@ -53,7 +53,8 @@ func (c *draft) addUnfinished(t *tally) {
 }
 
 func (c *draft) lostMajority() bool {
-	return slices.ContainsFunc(c.cellsWithRows(), func(cell *analysis.Cell) bool { return cell.Rows.Has(analysis.EndsWithoutMajority) })
+	lacksMajority := func(cell *analysis.Cell) bool { return cell.Rows.Has(analysis.EndsWithoutMajority) }
+	return slices.ContainsFunc(c.cellsWithRows(), lacksMajority)
 }
 
 // irregularCells returns the cells of the figure with their rows. It returns nil if all trials began as planned.

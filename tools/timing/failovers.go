@@ -34,7 +34,8 @@ func (t *timer) timeFailovers(trials int) {
 	const shards = 8
 	merge := step{name: "merge of 8 shards", args: "merge --out new"}
 	for i := 1; i <= shards; i++ {
-		t.run(dir, step{args: fmt.Sprintf("run crash.toml --systems raft --trials %d --shard %d/%d --out part%[2]d", trials, i, shards)}, 0)
+		args := fmt.Sprintf("run crash.toml --systems raft --trials %d --shard %d/%d --out part%[2]d", trials, i, shards)
+		t.run(dir, step{args: args}, 0)
 		merge.args += fmt.Sprintf(" part%d/crash", i)
 	}
 	for _, s := range []step{command("plot", "results/crash"), command("explain", "results/crash"), merge} {
