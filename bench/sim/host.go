@@ -29,6 +29,8 @@ type host[M protocols.Message] struct {
 	cpu          processor[M]
 	batch        batch[M]
 	tracedStatus protocols.Status // last status reported to Config.Trace
+	status       protocols.Status // valid if hasStatus; probes and polls ask many times between two steps
+	hasStatus    bool
 
 	clock       clock
 	wakeAt      Time // local time for which the node has set its timer
@@ -189,6 +191,7 @@ func (c *Cluster[M]) stopProcess(h *host[M]) {
 // method repeats until the node produces no more output.
 func (c *Cluster[M]) carryOut(h *host[M]) {
 	for i := 0; ; i++ {
+		h.hasStatus = false
 		for k := 0; k < len(c.out.Messages); k++ {
 			if m := &c.out.Messages[k]; m.To == h.id {
 				c.local = append(c.local, m.Msg)

@@ -388,10 +388,14 @@ func (c *Cluster[M]) addToChecksum(x uint64) { c.checksum = (c.checksum ^ x) * 0
 
 // Status returns the status of a node. It returns false if the node is down or paused.
 func (c *Cluster[M]) Status(id NodeID) (protocols.Status, bool) {
-	if h := c.hosts[id]; h.up && !h.paused {
-		return h.node.Status(), true
+	h := c.hosts[id]
+	if !h.up || h.paused {
+		return protocols.Status{}, false
 	}
-	return protocols.Status{}, false
+	if !h.hasStatus {
+		h.status, h.hasStatus = h.node.Status(), true
+	}
+	return h.status, true
 }
 
 // Alarm returns the time at which a node's timer expires, or zero if the node has no timer.

@@ -7,10 +7,10 @@ import (
 	"slices"
 )
 
-// SortBy sorts items by a key, and keeps the order of equal ones. A million items take a quarter of the time of
-// slices.SortFunc, because it sorts them by one digit of the key after the other, and skips the digits in which all agree.
+// SortBy sorts items by a key, and keeps the order of equal ones. It is several times as fast as slices.SortFunc, because
+// the first two digits in which the keys differ put most items in their places.
 func SortBy[T any](items []T, key func(T) uint64) {
-	const few, digitBits, digitMask = 200, 11, 1<<11 - 1
+	const few = 200
 	var differing, last uint64
 	isSorted := true
 	for i := range items {
@@ -27,24 +27,36 @@ func SortBy[T any](items []T, key func(T) uint64) {
 		slices.SortStableFunc(items, func(a, b T) int { return cmp.Compare(key(a), key(b)) })
 		return
 	}
-	from, to := items, make([]T, len(items))
-	for shift := bits.TrailingZeros64(differing); differing>>shift != 0; shift += digitBits {
-		var next [1 << digitBits]int
-		for i := range from {
-			next[key(from[i])>>shift&digitMask]++
+	shift := max(0, bits.Len64(differing)-2*digitBits)
+	buffer := make([]T, len(items))
+	sortByDigit(items, buffer, key, shift)
+	sortByDigit(buffer, items, key, shift+digitBits)
+	for from, to := 0, 1; from < len(items); from, to = to, to+1 {
+		for digits := key(items[from]) >> shift; to < len(items) && key(items[to])>>shift == digits; {
+			to++
 		}
-		position := 0
-		for digit, n := range next {
-			next[digit], position = position, position+n
+		if to-from > 1 {
+			SortBy(items[from:to], key)
 		}
-		for i := range from {
-			digit := key(from[i]) >> shift & digitMask
-			to[next[digit]] = from[i]
-			next[digit]++
-		}
-		from, to = to, from
 	}
-	copy(items, from)
+}
+
+const digitBits = 11
+
+func sortByDigit[T any](from, to []T, key func(T) uint64, shift int) {
+	var next [1 << digitBits]int
+	for i := range from {
+		next[key(from[i])>>shift%(1<<digitBits)]++
+	}
+	position := 0
+	for digit, n := range next {
+		next[digit], position = position, position+n
+	}
+	for i := range from {
+		digit := key(from[i]) >> shift % (1 << digitBits)
+		to[next[digit]] = from[i]
+		next[digit]++
+	}
 }
 
 // FloatKey returns a key that rises with a number, which must not be NaN.

@@ -127,6 +127,23 @@ func (c *varying[T]) add(x T, isSame func(a, b T) bool) {
 	c.codes = append(c.codes, uint8(code))
 }
 
+// at returns a copy of one row. For many rows, a reader is faster.
+func (b *block) at(i int) *Trial {
+	row := new(b.first)
+	row.Trial = b.trials[i]
+	fields := reflect.ValueOf(row).Elem()
+	for _, c := range b.numbers {
+		fields.Field(c.field).SetFloat(float64(c.values[c.codes[i]]))
+	}
+	for _, c := range b.texts {
+		fields.Field(c.field).SetString(c.values[c.codes[i]])
+	}
+	if b.counters != nil {
+		row.Counters = b.counters[i]
+	}
+	return row
+}
+
 // A reader turns a Trial into any row of a block.
 type reader struct {
 	*block

@@ -60,10 +60,7 @@ func (r Rows) Len() int {
 // At returns a copy of the i-th row.
 func (r Rows) At(i int) *Trial {
 	k := sort.SearchInts(r.ends, i+1)
-	reader := reader{row: new(Trial)}
-	reader.open(r.blocks[k], nil)
-	reader.read(i - r.ends[k] + len(reader.trials))
-	return reader.row
+	return r.blocks[k].at(i - r.ends[k] + len(r.blocks[k].trials))
 }
 
 // All yields the rows. It reuses one Trial, so a caller must neither keep nor change it.

@@ -29,7 +29,8 @@ type Server struct {
 	lookAt    Time // next look at the peers after the start, or 0; see adjustTicks
 	lookUntil Time
 
-	saving      *raft.Ready // the loop waits for the fsync of this Ready, or nil
+	ready       raft.Ready // of the latest turn of the loop
+	isSaving    bool       // the loop waits for the fsync of ready
 	unsent      []Message
 	answersData bool   // a message with client commands has arrived since the last Ready
 	knownLeader NodeID // the leader as of the last Ready
@@ -218,14 +219,14 @@ func (s *Server) loop(now Time, out *Output) {
 		s.start(now)
 	}
 	s.stepProposals(now, out)
-	if s.saving == nil && s.tickWaits {
+	if !s.isSaving && s.tickWaits {
 		s.tickWaits = false
 		s.tick(now, out)
 	}
 	for {
 		s.apply(now, out)
 		s.serveReads(now, out)
-		if s.saving != nil || !s.r.lib.HasReady() {
+		if s.isSaving || !s.r.lib.HasReady() {
 			break
 		}
 		s.handleReady(now, out)
@@ -244,7 +245,8 @@ func (s *Server) loop(now Time, out *Output) {
 // its messages before it. But whatever the library decides during the fsync must wait for the next turn.
 func (s *Server) handleReady(now Time, out *Output) {
 	r := s.r
-	rd := r.lib.Ready()
+	s.ready = r.lib.Ready()
+	rd := &s.ready
 	if r.leader != protocols.None && r.leader != s.knownLeader {
 		s.failUnconfirmedReads(out)
 	}
@@ -263,7 +265,7 @@ func (s *Server) handleReady(now Time, out *Output) {
 	if r.role == raft.StateLeader {
 		s.send(out)
 	}
-	s.saving = &rd
+	s.isSaving = true
 	if !rd.MustSync {
 		s.advance(now, out)
 	}
@@ -295,8 +297,8 @@ func (s *Server) send(out *Output) {
 
 // advance ends a turn of the loop, whose entries are now durable.
 func (s *Server) advance(now Time, out *Output) {
-	r, rd := s.r, s.saving
-	s.saving = nil
+	r, rd := s.r, &s.ready
+	s.isSaving = false
 	must(r.store.Append(rd.Entries))
 	s.send(out)
 	r.lib.Advance(*rd)
