@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	"raftzab/experiments/exit"
+	"raftzab/experiments/plan"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog"
@@ -91,11 +92,15 @@ func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, log := scenarios[0], &escape.Terminal{Raw: cmp.Or[io.Writer](o.Log, os.Stderr)}
+	log := &escape.Terminal{Raw: cmp.Or[io.Writer](o.Log, os.Stderr)}
 	runner.LogWarnings(log, scenarios, o.Options)
-	dirs, err := runner.Run(ctx, scenarios, runner.Config{
-		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, AllowCommands: o.AllowCommands, Log: log,
-	})
+	config := runner.Config{Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options,
+		Force: o.Force, KeepLive: o.KeepLive, AllowCommands: o.AllowCommands, Log: log}
+	if err := plan.All(ctx, scenarios, config, o.Shard != ""); err != nil {
+		return nil, err
+	}
+	s := scenarios[0]
+	dirs, err := runner.Run(ctx, scenarios, config)
 	dir, written := dirs[s.Name]
 	if !written {
 		return nil, cmp.Or(err, fmt.Errorf("%s has nothing to run with these options", s.Name))

@@ -48,6 +48,9 @@ type Result struct {
 	AtLeast     bool // a value is only a bound, so Difference is the gap between the intervals
 	NearlyEqual bool // the difference is real but negligible
 
+	// Unresolved is what the intervals show, if the probes are too far apart to trust that.
+	Unresolved *Result
+
 	// ByTrials is set if the fractions of affected trials decided. A mean of 0 has so wide an interval that it differs
 	// from no other mean, even if the other side has the event in every trial.
 	ByTrials bool
@@ -75,7 +78,7 @@ func Compare(measure *expression.Tree, a, b Side) Result {
 	case isUnresolved && r.AtLeast:
 		return onlyBound
 	case isUnresolved:
-		return Result{Finding: None, Reason: "within one probe interval"}
+		return Result{Finding: None, Reason: "within one probe interval", Unresolved: &r}
 	case gap <= bucketOf(measure, a.X):
 		return Result{Finding: None}
 	case gap <= lower.unseenLoss(measure):

@@ -95,6 +95,14 @@ func verbatim(text string) *Tree {
 // String returns the canonical spelling, which has only the necessary brackets.
 func (t *Tree) String() string { return t.Format(func(name string) string { return name }) }
 
+// Sides returns the outermost operator and its operands, or three empty texts.
+func (t *Tree) Sides() (sign, left, right string) {
+	if t.kind != binary {
+		return "", "", ""
+	}
+	return t.text, t.args[0].String(), t.args[1].String()
+}
+
 // Format is like String, but replaces each dotted name.
 func (t *Tree) Format(rename func(string) string) string {
 	var args []string

@@ -21,13 +21,14 @@ type Results struct {
 type Claim struct {
 	Verdict   string     `json:"verdict"`
 	Caveats   []string   `json:"caveats"`   // a sentence for each part that does not simply hold
-	Scenarios []Scenario `json:"scenarios"` // those with a main rule on the claim, the shortest first
+	Scenarios []Scenario `json:"scenarios"` // those with a main rule on the claim, and the shortest with any; the shortest first
 }
 
 // A Scenario is a built-in scenario, with the time that all its trials take.
 type Scenario struct {
 	Name    string  `json:"name"`
 	Minutes float64 `json:"minutes"`
+	Main    bool    `json:"main"` // otherwise its rules only support the verdict
 }
 
 // A Place identifies a point in the first figure of a main scenario.

@@ -52,11 +52,12 @@ func outcomeOf(c *report.Claim) published.Claim {
 	_, caveats := report.Overall(c.Parts)
 	outcome := published.Claim{Verdict: c.Verdict, Caveats: append([]string{}, caveats...)}
 	for _, s := range c.By {
-		if slices.ContainsFunc(c.Parts, func(p report.Part) bool { return p.Main && p.Scenario == s.Name }) {
-			outcome.Scenarios = append(outcome.Scenarios, published.Scenario{Name: s.Name, Minutes: s.Minutes})
-		}
+		isMain := slices.ContainsFunc(c.Parts, func(p report.Part) bool { return p.Main && p.Scenario == s.Name })
+		outcome.Scenarios = append(outcome.Scenarios, published.Scenario{Name: s.Name, Minutes: s.Minutes, Main: isMain})
 	}
 	slices.SortStableFunc(outcome.Scenarios, func(a, b published.Scenario) int { return cmp.Compare(a.Minutes, b.Minutes) })
+	cheapest := outcome.Scenarios[0]
+	outcome.Scenarios = slices.DeleteFunc(outcome.Scenarios, func(s published.Scenario) bool { return !s.Main && s != cheapest })
 	return outcome
 }
 

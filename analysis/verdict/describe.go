@@ -19,3 +19,9 @@ func (v Value) Inference() (analysis.Inference, bool) {
 	}
 	return analysis.Inference{Value: analysis.Exact(v.X), Interval: *v.Interval}, true
 }
+
+// HasInterval reports whether the measure is a statistic that has an interval, given enough trials.
+func (m *Measure) HasInterval() bool {
+	x, isStatistic := m.kind.(Statistic)
+	return isStatistic && !x.noInterval
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
+	"raftzab/experiments/plan"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/catalog/declared"
@@ -48,12 +49,15 @@ only CPU time, so a run on a busy machine takes longer.`,
 				}
 			}
 			if err == nil {
+				err = plan.All(cmd.Context(), scenarios, runner.Config{Out: runner.OwnResults, Options: flags.options, Log: cmd.ErrOrStderr()}, false)
+			}
+			if err == nil {
 				err = runner.ReserveMemory(scenarios, 0, [2]int{})
 			}
-			out, plans, total := cmd.OutOrStdout(), []plan{}, 0.0
+			out, plans, total := cmd.OutOrStdout(), []forecast{}, 0.0
 			for i := 0; err == nil && i < len(scenarios); i++ {
-				var p plan
-				p, err = planOf(cmd.Context(), scenarios[i])
+				var p forecast
+				p, err = forecastOf(cmd.Context(), scenarios[i])
 				if err != nil {
 					break
 				}
@@ -78,8 +82,8 @@ only CPU time, so a run on a busy machine takes longer.`,
 	return cmd
 }
 
-// A plan describes what a scenario would run.
-type plan struct {
+// A forecast describes what a scenario would run.
+type forecast struct {
 	Name     string            `json:"name"`
 	File     string            `json:"file"` // path, or name of a built-in scenario
 	Title    string            `json:"title"`
@@ -149,10 +153,10 @@ type problem struct {
 	Message string `json:"message"`
 }
 
-// planOf returns the plan of a scenario. It returns an error if the trials for the estimate pass a limit or
+// forecastOf returns the forecast of a scenario. It returns an error if the trials for the estimate pass a limit or
 // are interrupted.
-func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
-	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{},
+func forecastOf(ctx context.Context, s *scenario.Scenario) (forecast, error) {
+	p := forecast{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{},
 		Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(s.Figures()),
 		Warnings: problemsIn(slices.Concat(s.Warnings(), scenario.CompleteAdvice(s)))}
 	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
@@ -215,7 +219,7 @@ func problemsIn(err error) []problem {
 	return all
 }
 
-func (p *plan) print(out io.Writer) error {
+func (p *forecast) print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "%s: %s\n", escape.Line(p.File), escape.Line(p.Title))
 	printInputs(w, p.inputs)
@@ -257,7 +261,7 @@ func (p *plan) print(out io.Writer) error {
 }
 
 // printUnavailable names the live cells that a run would skip on this machine.
-func printUnavailable(out io.Writer, plans []plan) {
+func printUnavailable(out io.Writer, plans []forecast) {
 	label := "No live trial can run here. A run would skip"
 	var skipped []results.LeftOut
 	for _, p := range plans {

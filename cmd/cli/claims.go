@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -23,7 +24,8 @@ func claimsCommand() *cobra.Command {
   raftzab claims split vote
   raftzab claims R7`,
 		Long: `List the built-in claims, which textbooks and blogs often make. Each has its verdict in the reference results, and
-the commands for the scenarios that decide it. A WORD is the ID of a claim, or text that the claim must contain.
+the commands for the scenarios that test it, the shortest first. raftzab run ID runs that one. A WORD is the ID of a
+claim, or text that the claim must contain.
 
 The times cover all trials on two cores. Real servers take most of that time, and --mode sim omits them.
 raftzab report compares your own results with these verdicts.`,
@@ -76,9 +78,28 @@ func printClaims(out io.Writer, claims []listedClaim) {
 			terminal.PrintIndented(out, indent, indent+"  ", caveat)
 		}
 		for _, s := range c.Scenarios {
-			fmt.Fprintf(out, "%sraftzab run %-22s  # about %g min\n", indent, s.Name, s.Minutes)
+			role := ""
+			if !s.Main {
+				role = "; it supports the verdict"
+			}
+			fmt.Fprintf(out, "%sraftzab run %-22s  # about %g min%s\n", indent, s.Name, s.Minutes, role)
 		}
 		fmt.Fprintln(out)
 	}
 	fmt.Fprintln(out, "The verdicts are those of the reference results. To skip the real servers of a run, add --mode sim.")
+}
+
+// withClaimsResolved replaces the ID of a claim by its shortest scenario, unless a file has that name.
+func withClaimsResolved(files []string, log io.Writer) (resolved []string) {
+	for _, name := range files {
+		all := published.ClaimOf(strings.ToUpper(name)).Scenarios
+		if _, err := os.Stat(name); err != nil && all != nil {
+			fmt.Fprintf(log, "%s: the shortest test is %s; raftzab claims %[1]s lists the others\n", name, all[0].Name)
+			if name = all[0].Name; slices.Contains(resolved, name) {
+				continue
+			}
+		}
+		resolved = append(resolved, name)
+	}
+	return resolved
 }

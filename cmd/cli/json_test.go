@@ -199,7 +199,7 @@ func TestCheckJSONMatchesText(t *testing.T) {
 	writeSmallFile(t, skippingScenario)
 	text := mustRun(t, "check", "small.toml")
 	var document struct {
-		Scenarios []plan
+		Scenarios []forecast
 		Errors    []problem
 	}
 	runJSON(t, &document, "check", "small.toml")

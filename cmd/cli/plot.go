@@ -132,7 +132,7 @@ func editedScenario(dir string, d *results.Data) string {
 	if err1 != nil || err2 != nil || !file.Mode().IsRegular() || !file.ModTime().After(drawn.ModTime()) {
 		return ""
 	}
-	if text, err := textfile.Read(path); err != nil || !outline.Alike(text, []byte(d.Manifest.Text)) {
+	if text, err := textfile.Read(path); err != nil || !outline.Alike(text, []byte(outline.WithoutPlan(d.Manifest.Text))) {
 		return ""
 	}
 	return path

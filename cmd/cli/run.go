@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftzab/experiments/exit"
+	"raftzab/experiments/plan"
 	"raftzab/experiments/progress"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
@@ -78,7 +79,7 @@ headings.`,
 			if err != nil {
 				return err
 			}
-			scenarios, err := flags.load(cmd, files)
+			scenarios, err := flags.load(cmd, withClaimsResolved(files, cmd.ErrOrStderr()))
 			if err != nil {
 				return err
 			}
@@ -104,6 +105,9 @@ headings.`,
 			}
 			if liveTime > 0 {
 				config.Budget = &runner.Budget{Time: liveTime}
+			}
+			if err := plan.All(cmd.Context(), scenarios, config, shard != "" || cluster.Shards > 0); err != nil {
+				return err
 			}
 			if cluster.printScript {
 				cluster.Run = config

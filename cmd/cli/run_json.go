@@ -11,7 +11,9 @@ import (
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
+	"raftzab/plots/figure"
 	"raftzab/plots/marks"
+	"raftzab/plots/question"
 )
 
 // A scenarioResult is the output of "run --json" for one scenario. All fields come from the scenario and its
@@ -30,6 +32,7 @@ type scenarioResult struct {
 	LeftOut     []results.LeftOut    `json:"left_out"`
 	Warnings    []warning.Warning    `json:"warnings"`
 	Notes       []string             `json:"notes"`
+	question.Report
 }
 
 // A warnedSummary is a summary with the names of its warnings.
@@ -73,6 +76,8 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 		Interrupted: d.Manifest.Interrupted, Deferred: d.Run.Deferred, Violated: d.Run.Violated,
 		Safety: analysis.SafetyIn(d), Cells: []warnedSummary{},
 		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
+	file, _ := figure.Read(d.Manifest.Effective()) // it has run
+	o.Report = question.Of(figure.NewSource(d, file)).Report()
 	all = slices.Concat(all, finder.ForStored().OfVerdicts(o.Verdicts...), slices.Concat(found...))
 	for i := range cells {
 		o.Cells = append(o.Cells, warnedSummary{cells[i], nonNilCopy(found[i].Names())})

@@ -61,7 +61,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	}
 	defer printSafety(&p.before, m, p.isBrief(), p.verbose)
 	if p.isBrief() {
-		p.line = formatOneLine(m)
+		p.line = strings.Join(append([]string{formatOneLine(m)}, table.Answer(m)...), "\n")
 		return
 	}
 	if !p.verbose && table.HasPartitions(m) {

@@ -49,15 +49,22 @@ func printAdvice(out io.Writer, r *tune.Report) {
 		failover := fmt.Sprintf("%s (95%%: %s)", o.FormatFailover(o.FailoverMS.Value), o.FormatFailover(o.FailoverP95MS))
 		return terminal.Column{Header: header, Texts: []string{failover, "over " + ms(o.SafePauseMS), elections}}
 	}
-	advice := "Keep the timeout of " + ms(present.TimeoutMS)
+	advice, cost := "Keep the timeout of "+ms(present.TimeoutMS), ""
 	rows := []string{"mean failover after a silent failure", "pause that can cause an election", "elections from measured causes"}
 	columns := []terminal.Column{{Header: "predicted for " + r.For, Texts: rows}, predictions("now", present)}
 	if !chosen.Present {
 		advice = fmt.Sprintf("Change the timeout from %s to %s", ms(present.TimeoutMS), ms(chosen.TimeoutMS))
 		columns = append(columns, predictions("after the change", chosen))
 	}
+	if !chosen.Present && chosen.Downtime.Value > present.Downtime.Value && !present.Unstable {
+		cost = fmt.Sprintf("downtime rises from %s to %s a year, if unmeasured inputs are as usual.",
+			formatDowntime(r, present), formatDowntime(r, chosen))
+	}
 	columns[len(columns)-1].Texts[len(rows)-1] += tune.Assuming(r.Premises.MeasuredElections)
 	terminal.PrintHanging(out, "", advice+": "+r.Reason+".")
+	if cost != "" {
+		terminal.PrintHanging(out, "Cost: ", cost)
+	}
 	terminal.PrintHanging(out, "Cause: ", describeCause(r.Diagnosis))
 	fmt.Fprintln(out)
 	terminal.PrintColumns(out, columns)

@@ -28,18 +28,18 @@ func (j *job) addKeptCells(s *scenario.Scenario) {
 		return
 	}
 	load := func(o scenario.Options) (*scenario.Scenario, error) {
-		all, err := scenario.Load([]string{s.Path}, o)
+		all, err := scenario.LoadText(s.Path, s.Text, o)
 		if err != nil {
 			return nil, err
 		}
-		for i := range all[0].Cells { // only the programs of s have the user's permission
+		for i := range all.Cells { // only the programs of s have the user's permission
 			for _, p := range s.Programs() {
-				if cell := &all[0].Cells[i]; cell.System == p.Name {
+				if cell := &all.Cells[i]; cell.System == p.Name {
 					cell.Settings.Declared = p
 				}
 			}
 		}
-		return all[0], nil
+		return all, nil
 	}
 	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool {
 		return j.planCell(old, s, cell).action == keepCell || j.mayKeepPart(old, s, cell)

@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/model/partition"
+	"raftzab/internal/results"
 	"raftzab/internal/settings"
 )
 
@@ -258,7 +259,7 @@ func TestSelectionNeverChangesACell(t *testing.T) {
 		for _, c := range cellsOf(t, r.keys, Options{}) {
 			o := Options{Mode: string(c.Mode), Case: c.Case, Systems: []string{c.System}, Tier: Quick}
 			for _, w := range c.Swept {
-				if w.Value != "" && w.Value != omittedValue {
+				if w.Value != "" && w.Value != results.OmittedValue {
 					o.Set = append(o.Set, w.Key+"="+w.Value)
 				}
 			}

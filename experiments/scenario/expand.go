@@ -29,8 +29,11 @@ type expansion struct {
 	flagSets []assignment
 	cases    []caseSpec
 	sweep    []sweepSpec
-	quick    selection       // cases, systems and swept values of the quick tier
+	quick    selection // cases, systems and swept values of the quick tier
+	ranges   []Range
+	parts    []part
 	runOf    map[string]int  // index of the [[run]] that defines each cell
+	indexOf  map[string]int  // position of a cell in the scenario
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	requests []columnRequest
 
@@ -61,7 +64,7 @@ type sweepSpec struct {
 
 // expand decodes the file and builds its cells.
 func (f *source) expand(sets []assignment, o Options) {
-	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
+	x := &expansion{f: f, o: o, runOf: map[string]int{}, indexOf: map[string]int{}, used: map[string]bool{}}
 	x.isBuiltIn = sync.OnceValue(func() bool { return len(o.Set) == 0 && outline.IsBuiltIn(f.name, string(f.text)) })
 	root := f.root.Value.(*table)
 	if len(root.Names) == 0 {
@@ -106,7 +109,9 @@ func (f *source) expand(sets []assignment, o Options) {
 	x.readCases()
 	x.readSweep()
 	f.scenario = &Scenario{Name: f.name, Path: f.path, Title: x.doc.Title, Question: x.doc.Question, Claims: x.doc.Claims, Minutes: x.doc.Minutes, Seed: x.doc.Seed, Text: f.text, Added: results.Added}
-	f.scenario.sets = o.Set
+	f.scenario.sets, f.scenario.Goal, f.scenario.HasRanges = o.Set, x.doc.Goal, x.ranges != nil
+	f.scenario.open, x.parts = x.openParts(), x.readPlan()
+	x.checkRanges()
 	if o.Seed != nil {
 		f.scenario.Seed = *o.Seed
 	}
@@ -282,7 +287,7 @@ func (x *expansion) readSweep() {
 		x.f.r.add(x.doc.Sweep.At, `is empty; try "cluster.voters" = [3, 5], or remove it`)
 		return
 	}
-	for _, a := range x.f.assignmentsOf(t) {
+	for _, a := range x.sweepEntries(t) {
 		list, _ := a.Value.Value.([]*node)
 		switch {
 		case isAllPartitions(a):
@@ -290,7 +295,7 @@ func (x *expansion) readSweep() {
 			x.f.r.add(a.Value.At, `has no values; use "fault[0].groups" = "all", or a list of partitions`)
 			continue
 		case len(list) == 0:
-			x.f.r.add(a.Value.At, "has no values; use a list, for example [3, 5]")
+			x.f.r.add(a.Value.At, "has no values; use a list, for example [3, 5], or a range such as { from = 3, to = 9 }")
 			continue
 		case len(list) > maxCells:
 			x.f.r.add(a.Value.At, "has more than %d values; use fewer, or split them into several files", maxCells)
@@ -362,13 +367,13 @@ func (x *expansion) expandRun(i int) bool {
 		cases = x.casesOf(e, path)
 	}
 	x.f.systems, x.f.modes = append(x.f.systems, e.Systems...), append(x.f.modes, e.Mode)
-	points := 1
-	for _, s := range x.sweep {
-		points *= s.count()
-		if points*max(1, len(cases))*max(1, len(chosen)) > maxCells {
-			r.add(x.originOf("sweep", -1), "expands to more than %d cells; use fewer values, or split them into several files", maxCells)
-			return true
-		}
+	parts := slices.DeleteFunc(slices.Clone(x.parts), func(p part) bool { return p.mode != e.Mode })
+	if slices.ContainsFunc(parts, func(p part) bool { return p.points()*max(1, len(cases))*max(1, len(chosen)) > maxCells }) {
+		r.add(x.originOf("sweep", -1), "expands to more than %d cells; use fewer values, or split them into several files", maxCells)
+		return true
+	}
+	if x.o.isPilot && (mode != run.Sim || x.ranges == nil && e.Trials > 0) {
+		return true
 	}
 	for _, s := range chosen {
 		x.markUsed(s, e, cases)
@@ -378,13 +383,17 @@ func (x *expansion) expandRun(i int) bool {
 		if c.name != "" {
 			x.f.cases = append(x.f.cases, c.name)
 		}
-		for point := range points {
-			for _, s := range chosen {
-				if x.addCell(i, c, point, s) {
-					made, x.used[c.at.Key] = true, true
+		first := len(x.f.scenario.Cells)
+		for _, p := range parts {
+			for point := 0; point < p.points() && cmp.Or(p.caseName, c.name) == c.name; point++ {
+				for _, s := range chosen {
+					if x.addCell(i, c, &p, point, s) {
+						made, x.used[c.at.Key] = true, true
+					}
 				}
 			}
 		}
+		x.sortPlanned(x.f.scenario.Cells[first:])
 	}
 	return made
 }

@@ -16,7 +16,7 @@ import (
 
 // addCell builds one cell of the i-th [[run]], for the given case, sweep point and system. It reports whether
 // the file defines that cell. The result is true even if flags or the tier exclude the cell.
-func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
+func (x *expansion) addCell(i int, c caseSpec, p *part, point int, s *run.System) bool {
 	e, path := &x.doc.Runs[i], element("run", i)
 	if len(c.sets) > 0 && !slices.ContainsFunc(c.sets, func(a assignment) bool { return x.affects(a.Path, c, s, e) }) {
 		return false
@@ -28,7 +28,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	}
 	settingsOf, chosen := make([]results.Setting, len(x.sweep)), make([]int, len(x.sweep))
 	for k := len(x.sweep) - 1; k >= 0; k-- { // the last key varies fastest
-		w := &x.sweep[k]
+		w := &p.sweep[k]
 		settingsOf[k].Key, chosen[k] = w.path, point%w.count()
 		if v := w.values[chosen[k]]; x.affects(w.path, c, s, e) && !e.sweep.omits(w.path) {
 			settingsOf[k].Value = v.Text()
@@ -36,7 +36,7 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 		} else if chosen[k] > 0 {
 			return false // the key has no effect, so only its first value gets a cell
 		} else if e.sweep.omits(w.path) {
-			settingsOf[k].Value = omittedValue
+			settingsOf[k].Value = results.OmittedValue
 		}
 		point /= w.count()
 	}
@@ -55,12 +55,18 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 			put(w.path, v)
 		}
 	}
-	if !e.sweep.containsCell(settingsOf) {
+	if !e.sweep.containsCell(settingsOf) || !p.keeps.containsCell(settingsOf) {
 		return false
 	}
 	x.drawFirstLeader(tree, s)
 	id := fmt.Sprint(e.Mode, "\x00", c.name, "\x00", s.Name, "\x00", settingsOf)
-	if other, ok := x.runOf[id]; ok {
+	if other, ok := x.runOf[id]; ok && other == i { // several parts of the plan have it
+		if k, exists := x.indexOf[id]; exists {
+			cell := &x.f.scenario.Cells[k]
+			cell.Trials = max(cell.Trials, x.trialCount(e, p, cell))
+		}
+		return true
+	} else if ok {
 		x.f.r.add(x.originOf(path, -1), "has the same cell as run[%d] (%s); specify other cases or systems", other, strings.Join(nonempty(e.Mode, s.Name, c.name), ", "))
 		return true
 	}
@@ -79,7 +85,11 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 		x.noteOmitted(cell.Mode, c.name, s.Name, settingsOf)
 		return true
 	}
-	x.finishCell(&cell, newDraft(tree, s, x.programs[s.Name], cell.World()), e, path)
+	position := len(x.f.scenario.Cells)
+	x.finishCell(&cell, newDraft(tree, s, x.programs[s.Name], cell.World()), e, p, path)
+	if position < len(x.f.scenario.Cells) {
+		x.indexOf[id] = position
+	}
 	return true
 }
 
@@ -141,10 +151,10 @@ func (x *expansion) sweeps(path string, e *runSpec) bool {
 
 // finishCell decodes and validates the settings of a cell, and adds the cell to the scenario. If a setting is
 // unsupported, finishCell skips the cell or reports an error.
-func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, path string) {
+func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, p *part, path string) {
 	s, tree := dr.system, dr.tree
 	if cell.Mode == run.Conversation {
-		cell.Trials = x.trialCount(e, cell)
+		cell.Trials = x.trialCount(e, p, cell)
 		x.f.scenario.Cells = append(x.f.scenario.Cells, *cell)
 		return
 	}
@@ -158,7 +168,7 @@ func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, path strin
 			`at one server, or "leader"`)
 	}
 	cell.Settings, v.s = dr.Settings, &cell.Settings
-	cell.Trials = x.trialCount(e, cell)
+	cell.Trials = x.trialCount(e, p, cell)
 	cell.Settings.Params = d.decodeParams(tree, s.Name)
 	cell.Settings.WindowLatencies = x.hasFigure((*figure.Figure).ShowsLatencyOverTime)
 	cell.Settings.WindowColumns = x.hasFigure((*figure.Figure).ShowsColumnsOverTime)

@@ -41,7 +41,7 @@ func (x *expansion) expandConversations(i int) bool {
 		for _, name := range names {
 			if e.Cases == nil || slices.Contains(e.Cases, name) {
 				x.f.cases = append(x.f.cases, name)
-				made = x.addCell(i, caseSpec{name: name}, 0, s) || made
+				made = x.addCell(i, caseSpec{name: name}, &part{sweep: x.sweep}, 0, s) || made
 			}
 		}
 	}

@@ -24,7 +24,7 @@ func (s *Scenario) Figures() []figure.Figure {
 
 // withoutTrials returns results that have only the cells, as the manifest will have them.
 func (s *Scenario) withoutTrials() *results.Data {
-	d := &results.Data{Manifest: results.Manifest{Added: s.Added}}
+	d := &results.Data{Manifest: results.Manifest{Added: s.Added, Text: string(Effective(s))}}
 	for i := range s.Cells {
 		c, _ := StoredCell(&s.Cells[i]) // the runner reports the error when the cell runs
 		d.Manifest.Cells = append(d.Manifest.Cells, c)
@@ -46,8 +46,7 @@ func (x *expansion) hasStyle() bool {
 // checkStyle reports the errors in the style keys.
 func (x *expansion) checkStyle() {
 	s := x.f.scenario
-	file, _ := figure.Read(string(Effective(s))) // the text has been decoded without errors
-	for _, p := range figure.NewSource(s.withoutTrials(), file).CheckStyle(s.Figures()) {
+	for _, p := range Source(s).CheckStyle(s.Figures()) {
 		path := join("style", p.Key)
 		if p.Figure >= 0 {
 			path = join(element("figure", p.Figure), p.Key)

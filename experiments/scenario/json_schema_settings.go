@@ -30,7 +30,7 @@ func (b *schemaBuilder) tableOfSettings(name string) *shape {
 		return b.assignments()
 	case "sweep":
 		return pathTable(settingsType, "", b.sweptValues)
-	case "run.sweep", "run.quick_sweep":
+	case "run.sweep", "run.quick_sweep", "plan.sweep":
 		return pathTable(settingsType, "", b.selectedValues)
 	case "quick":
 		s := pathTable(settingsType, "", b.selectedValues)
@@ -61,10 +61,13 @@ func (b *schemaBuilder) caseSection() *shape {
 
 // sweptValues returns the shape of a setting in [sweep].
 func (b *schemaBuilder) sweptValues(f field, name string) *shape {
-	s := &shape{Type: "array", Items: b.key(f, name)}
+	other := closedTable()
+	other.Properties["from"], other.Properties["to"] = b.key(f, name), b.key(f, name)
+	other.Required = []string{"from", "to"}
 	if name == "fault.groups" {
-		s = &shape{AnyOf: []*shape{{Enum: []string{"all"}}, s}}
+		other = &shape{Enum: []string{"all"}}
 	}
+	s := &shape{AnyOf: []*shape{{Type: "array", Items: b.key(f, name)}, other}}
 	s.Description = describeKey(f)
 	return b.define("swept."+name, s)
 }

@@ -23,7 +23,8 @@ type Options struct {
 	Tier    string   // Quick or Full; empty means Full
 	Network string   // "switch" or "relay", for live cells; empty chooses the switch where it is available
 
-	added []string // set by Unfiltered
+	added   []string // set by Unfiltered
+	isPilot bool     // set by Pilot
 }
 
 // parseSets parses the flags --set key=value.

@@ -8,11 +8,12 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/text/tomltree"
 	"raftzab/plots/figure"
+	"raftzab/plots/question"
 )
 
 // compileRules compiles the rules of an expanded file and checks its figures.
 func (f *source) compileRules(o Options) {
-	if len(f.r.errors) > 0 || !f.expansion.hasRulesOrFigures() {
+	if len(f.r.errors) > 0 || o.isPilot || !f.expansion.hasRulesOrFigures() {
 		return
 	}
 	if o.Tier != Quick && o.Mode == "" && o.Case == "" && len(o.Systems)+len(o.Set) == 0 {
@@ -27,7 +28,7 @@ func (f *source) compileRules(o Options) {
 }
 
 func (x *expansion) hasRulesOrFigures() bool {
-	return len(x.doc.Verdicts)+len(x.doc.Claims)+len(x.doc.Figures) > 0 || x.hasStyle()
+	return len(x.doc.Verdicts)+len(x.doc.Claims)+len(x.doc.Figures) > 0 || x.hasStyle() || x.doc.Goal != ""
 }
 
 // compileWhole is like compile, for a new expansion with all cells of the file. Rules and figures may name a cell that a flag
@@ -90,6 +91,9 @@ func (f *source) compile(o Options) {
 	if len(f.r.errors) == 0 {
 		x.checkTrials(o)
 		x.warnOfGaps()
+	}
+	if _, err := question.CompileGoal(x.doc.Goal, scope); err != nil {
+		f.r.add(x.originOf("goal", -1), "%v", err)
 	}
 	f.compileVerdicts(scope)
 	for i, id := range x.doc.Claims {

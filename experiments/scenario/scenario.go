@@ -28,6 +28,8 @@ type Scenario struct {
 	Path      string
 	Title     string // equal to Name if the file has no title
 	Question  string // "" if the file has no question
+	Goal      string // "" if the file has none
+	HasRanges bool
 	Claims    []string
 	Minutes   float64 // duration of a full run on two cores; 0 if not specified
 	Seed      uint64
@@ -47,6 +49,7 @@ type Scenario struct {
 	AllPartitions string // swept key that has all partitions as its values, or ""
 
 	stored   *results.Manifest // nil unless the scenario comes from FromResults
+	open     *Open             // see OpenParts
 	inputs   []Input
 	skipped  []results.Skipped
 	warnings Problems

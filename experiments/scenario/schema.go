@@ -26,6 +26,7 @@ type document struct {
 	Seed     uint64             `toml:"seed" default:"1" doc:"random seed for all trials"`
 	Systems  []string           `toml:"systems" example:"[\"raft\", \"zab\"]" doc:"[systems](systems.md) of each [[run]] that names none; default: raft and zab"`
 	Trials   int                `toml:"trials" example:"1000" least:"1" doc:"trials per cell of each [[run]] that gives no number; default: see [[run]]"`
+	Goal     string             `toml:"goal" example:"\"quantile(outage_ms, 0.99) < 2000\"" doc:"a [condition](../questions.md#whether-a-goal-is-met) that each cell meets or misses. Without trials, raftzab chooses enough to decide it. Default: none"`
 	Runs     []runSpec          `toml:"run" doc:"what to run, and in which mode. Without this section, the systems run in the simulator"`
 	Programs []declared.Program `toml:"system" doc:"a [server program](programs.md) that live runs can name in systems. It starts only with --allow-commands"`
 	variableKeys
@@ -34,7 +35,8 @@ type document struct {
 	Style    figure.Style    `toml:"style" doc:"the [look of all figures](../figures.md#style). A key in a [[figure]] overrides the same key here"`
 	Verdicts []verdictSpec   `toml:"verdict" doc:"a [rule](../verdicts.md) that tests a part of a claim. Each claim of the scenario needs at least one rule"`
 	Quick    *node           `toml:"quick" doc:"cases, systems and swept values of the quick tier: cases = [names], systems = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
-	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
+	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none. With a [range](../questions.md), such as { from = 3, to = 9 }, raftzab chooses the values"`
+	Plan     []planSpec      `toml:"plan" doc:"the values and trials for ranges and a goal. raftzab [adds these sections](../questions.md#the-plan) unless the file has them"`
 }
 
 // variableKeys holds the keys that cases, sweeps and flags can vary. The function fieldsOf adds one
@@ -171,7 +173,7 @@ func isList(t reflect.Type) bool    { return t.Kind() == reflect.Slice && isSect
 
 // isFileLevel reports whether a section is the same for all cells. No case or sweep can supply its required keys.
 func isFileLevel(t reflect.Type) bool {
-	return slices.Contains([]reflect.Type{documentType, runSpecType, verdictSpecType, figureType, programType, programFileType}, t)
+	return slices.Contains([]reflect.Type{documentType, runSpecType, reflect.TypeFor[planSpec](), verdictSpecType, figureType, programType, programFileType}, t)
 }
 
 // fieldAt returns the field that path names in t. The path must name a single key, not a section.

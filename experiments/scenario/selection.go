@@ -12,15 +12,11 @@ import (
 // that key are selected.
 type selection map[string][]string
 
-// omittedValue is the swept value of a cell whose run omits the key. An empty value would match every value in figures and
-// rules, which would then mix these trials with those of other runs.
-const omittedValue = "none"
-
 // containsCell reports whether the selection includes all swept values of a cell.
 func (s selection) containsCell(swept []results.Setting) bool {
 	return !slices.ContainsFunc(swept, func(w results.Setting) bool {
 		values, ok := s[w.Key]
-		return ok && w.Value != "" && w.Value != omittedValue && !slices.Contains(values, w.Value)
+		return ok && w.Value != "" && w.Value != results.OmittedValue && !slices.Contains(values, w.Value)
 	})
 }
 

@@ -30,9 +30,11 @@ func (x *expansion) isInTier(e *runSpec, cell *run.Cell) bool {
 }
 
 // trialCount returns the number of trials in a cell that has its settings.
-func (x *expansion) trialCount(e *runSpec, cell *run.Cell) int {
-	full := cmp.Or(e.Trials, defaultTrials(cell))
+func (x *expansion) trialCount(e *runSpec, p *part, cell *run.Cell) int {
+	full := cmp.Or(e.Trials, p.trials, defaultTrials(cell))
 	switch {
+	case x.o.isPilot:
+		return cmp.Or(p.trials, defaultTrials(cell))
 	case x.o.Trials > 0 && cell.Mode != run.Conversation:
 		return x.o.Trials
 	case x.o.Tier == Quick && e.Quick != nil:

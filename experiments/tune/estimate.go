@@ -86,11 +86,17 @@ func (e *estimator) failovers(cell *analysis.Cell, column string) ([]float64, Tr
 
 // outage returns the time from a failure of the given kind until a write succeeds: its mean, and its 95th percentile
 // in the worst placement.
-func (e *estimator) outage(kind string) (mean Estimate, p95 float64, all Trials) {
+func (e *estimator) outage(kind string) (mean, p95 Estimate, all Trials) {
 	for i, at := range e.placements {
-		values, n := e.failovers(e.cells[e.caseName(kind, i)], "outage_ms")
+		cell := e.cells[e.caseName(kind, i)]
+		values, n := e.failovers(cell, "outage_ms")
 		mean = mean.plus(meanOf(values).times(exactly(at.weight)))
-		p95 = max(p95, metric.NewSample(values).Quantile(0.95))
+		own := Estimate{Value: metric.NewSample(values).Quantile(0.95), High: math.Inf(1)}
+		if sample := cell.Sample("outage_ms"); sample.N() >= results.LeastForInterval {
+			ends := sample.InferQuantile(0.95).Interval
+			own.Low, own.High = ends.Low/1000, ends.High/1000
+		}
+		p95 = Estimate{max(p95.Value, own.Value), max(p95.Low, own.Low), max(p95.High, own.High)}
 		all = Trials{all.Exact + n.Exact, all.Unfinished + n.Unfinished, all.LeftOut + n.LeftOut}
 	}
 	return mean, p95, all
@@ -145,7 +151,7 @@ type response struct {
 	unmeasured    bool       // the outage after a silent failure is unknown
 	trials        Trials     // of that outage
 	silent, crash Estimate   // outage after a failure
-	slowFailover  float64    // 95th percentile of the outage after a silent failure
+	slowFailover  Estimate   // 95th percentile of the outage after a silent failure
 	network       Estimate   // elections per day without any fault
 	deposed       []Estimate // for each length of a pause, the probability of an election
 	outages       []float64  // for each length of a pause, the mean outage if there is an election

@@ -26,6 +26,21 @@ func (c *conditions) readGoals() (err error) {
 	return err
 }
 
+const met, missed, undecided = "met", "missed", "undecided"
+
+// judgeFailover compares the interval of a 95th percentile with --max-failover. It returns "" without that flag.
+func (c *conditions) judgeFailover(p95 Estimate) string {
+	switch goal := c.MaxFailover.Seconds(); {
+	case goal == 0:
+		return ""
+	case p95.High <= goal:
+		return met
+	case p95.Low > goal:
+		return missed
+	}
+	return undecided
+}
+
 // missesGoal reports whether measurements show that the present setting has too many elections.
 func (j *judge) missesGoal() bool {
 	d := &j.diagnosis
@@ -40,11 +55,12 @@ func (j *judge) decideByFailover(r *Report) int {
 	for _, q := range j.gaps {
 		r.Questions = append(r.Questions, q.because("This shows how often a stall would cause an election."))
 	}
-	goal, fallback := formatTime(j.MaxFailover), j.now
+	goal, fallback, doubt := formatTime(j.MaxFailover), j.now, ""
+	defer func() { r.Reason += doubt }()
 	for i, o := range slices.Backward(r.Settings) {
 		switch {
 		case o.Excluded != "":
-		case o.FailoverP95MS <= milliseconds(j.MaxFailover):
+		case o.Goal == met:
 			r.Reason = "it is the longest tried timeout with which 95% of the failovers end within " + goal
 			if j.goal != nil && o.MostElections > j.goal.perDay() {
 				r.Reason += ", but it may miss your goal for elections"
@@ -53,7 +69,10 @@ func (j *judge) decideByFailover(r *Report) int {
 			}
 			return i
 		default:
-			r.Reason = fmt.Sprintf("no timeout meets your goal of %s; even with a timeout of %s, a failover can take %s",
+			if o.Goal == undecided {
+				doubt = ". With " + formatTime(o.setting.timeout) + ", the trials are too close to your goal to decide it"
+			}
+			r.Reason = fmt.Sprintf("no timeout is shown to meet your goal of %s; even with a timeout of %s, a failover can take %s",
 				goal, formatTime(o.setting.timeout), FormatMilliseconds(o.FailoverP95MS))
 			if r.Present().Excluded != "" {
 				fallback = i

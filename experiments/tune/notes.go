@@ -99,7 +99,8 @@ func (c *conditions) remarks(r *Report) []string {
 	switch {
 	case chosen.Present:
 	case chosen == &r.Settings[0]:
-		notes = append(notes, "No shorter timeout was tried, because the simulator does not model CPU contention.")
+		why := cmp.Or(c.whyTooShort(timeoutBelow(chosen.setting.timeout)), "it is the shortest that tune knows")
+		notes = append(notes, "No shorter timeout was tried: "+why+".")
 	case chosen == &r.Settings[len(r.Settings)-1]:
 		notes = append(notes, "No longer timeout was tried. Check the inputs: failures are very rare, or disturbances very long.")
 	}

@@ -223,9 +223,12 @@ type draft struct {
 }
 
 // newDraft begins a scenario. Its figure is a table with the given measure of each case.
-func (p *plan) newDraft(title, question, measure string, minutes float64) *draft {
+func (p *plan) newDraft(title, question, measure, goal string, minutes float64) *draft {
 	d := &draft{plan: p}
 	fmt.Fprintf(&d.head, scenarioHead, title, p.For, question, minutes*p.effort()*float64(p.voters)/3)
+	if goal != "" {
+		fmt.Fprintf(&d.head, "goal = %q\n", goal)
+	}
 	p.writeCluster(&d.head)
 	fmt.Fprintf(&d.head, "\n[disk]\nfsync = %s\n", tomlValue(p.fsync.text))
 	fmt.Fprintf(&d.head, scenarioFigure, measure)
@@ -241,9 +244,12 @@ func (d *draft) addCase(name string, k *candidate, at placement, keys string) {
 	}
 }
 
-// addRun adds a run of the cases since the last run.
+// addRun adds a run of the cases since the last run. With 0 trials, package plan chooses enough for the goal.
 func (d *draft) addRun(trials int) {
-	fmt.Fprintf(&d.runs, "\n[[run]]\nmode = \"sim\"\nsystems = [%q]\ntrials = %d\ncases = %s\n", d.product.system, trials, tomlValue(d.names))
+	fmt.Fprintf(&d.runs, "\n[[run]]\nmode = \"sim\"\nsystems = [%q]\ncases = %s\n", d.product.system, tomlValue(d.names))
+	if trials > 0 {
+		fmt.Fprintf(&d.runs, "trials = %d\n", trials)
+	}
 	d.names = nil
 }
 
@@ -251,8 +257,12 @@ func (d *draft) text() []byte { return slices.Concat(d.head.Bytes(), d.runs.Byte
 
 // faultsScenario returns the scenario with failures and pauses of the leader.
 func (p *plan) faultsScenario() []byte {
+	goal := ""
+	if p.MaxFailover > 0 {
+		goal = fmt.Sprintf("quantile(outage_ms, 0.95) <= %v", milliseconds(p.MaxFailover))
+	}
 	d := p.newDraft("Failures and pauses", "How long does a failover take with each timeout, and which pauses cause an election?",
-		`share(outcome == "ok")`, 0.15)
+		`share(outcome == "ok")`, goal, 0.15)
 	d.head.WriteString(leaderFault)
 	for i := range p.candidates {
 		k := &p.candidates[i]
@@ -261,8 +271,12 @@ func (p *plan) faultsScenario() []byte {
 			for j, at := range p.placements {
 				d.addCase(k.caseName(kind, j), k, at, p.faultKeys(k.setting, kind, warmup)+probeKey(k.setting))
 			}
+			trials := max(20, k.trials*failureTrials/pauseTrials/len(p.placements))
+			if goal != "" && kind == "power-off" {
+				trials = 0
+			}
+			d.addRun(trials)
 		}
-		d.addRun(max(20, k.trials*failureTrials/pauseTrials/len(p.placements)))
 		for j, length := range k.pauses {
 			d.addCase(k.caseName("pause", j), k, p.placements[0], p.faultKeys(k.setting, "pause", warmup)+pauseKeys(length))
 		}
@@ -276,7 +290,7 @@ const oneRead = "\n[[request]]\nat = \"1s\"\nto = \"node:1\"\nread = \"local\"\n
 
 // calmScenario returns the scenario without faults.
 func (p *plan) calmScenario() []byte {
-	d := p.newDraft("Network and latency", "How many elections does the network cause, and how long do reads and writes take?", "mean(leader_changes)", 0.05)
+	d := p.newDraft("Network and latency", "How many elections does the network cause, and how long do reads and writes take?", "mean(leader_changes)", "", 0.05)
 	d.head.WriteString(oneRead)
 	for i := range p.candidates {
 		if k := &p.candidates[i]; k.idle > 0 {

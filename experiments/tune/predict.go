@@ -76,7 +76,7 @@ func (c *conditions) predict(r *response, g guess, servers [][]stall) Outcome {
 		setting: r.setting, TimeoutMS: milliseconds(r.timeout), HeartbeatMS: milliseconds(r.heartbeat), Present: r.setting == c.present.setting,
 		Unstable: r.unstable, FailoverMS: r.silent.times(exactly(1000)), Elections: r.electionsAfter(perDay).plus(other),
 		FailoverTrials: r.trials, unmeasured: r.unmeasured,
-		FailoverP95MS: 1000 * r.slowFailover, SafePauseMS: milliseconds(r.pauses[0]),
+		FailoverP95MS: 1000 * r.slowFailover.Value, Goal: c.judgeFailover(r.slowFailover), SafePauseMS: milliseconds(r.pauses[0]),
 		Downtime: total.times(exactly(daysPerYear)), FromFailures: failure.Value * daysPerYear,
 		FromElections: max(0, total.Value-failure.Value-waited) * daysPerYear, FromWaiting: waited * daysPerYear,
 	}

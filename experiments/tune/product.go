@@ -74,6 +74,14 @@ func (p *product) defaultSetting() setting {
 // timeouts lists the candidates, in ms. All products accept them.
 var timeouts = []time.Duration{200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000, 7000, 10_000, 20_000}
 
+// timeoutBelow returns the next shorter candidate, or half of the shortest one.
+func timeoutBelow(t time.Duration) time.Duration {
+	if i, _ := slices.BinarySearch(timeouts, (t+ms-1)/ms); i > 0 {
+		return timeouts[i-1] * ms
+	}
+	return t / 2
+}
+
 // minRoundTrips is the shortest timeout that is tried, in round trips between the most distant voters.
 const minRoundTrips = 5
 

@@ -13,6 +13,7 @@ import (
 	"raftzab/analysis"
 	"raftzab/bench/run"
 	"raftzab/experiments/exit"
+	planner "raftzab/experiments/plan"
 	"raftzab/experiments/runner"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/files/owned"
@@ -175,7 +176,11 @@ func (c *conditions) run(ctx context.Context, dir string, names ...string) (map[
 	cells := map[string]*analysis.Cell{}
 	for _, s := range scenarios {
 		config := runner.Config{Out: dir, Jobs: c.Jobs, Log: c.Log, Terse: true, Expected: time.Duration(s.Minutes * float64(time.Minute))}
-		dirs, err := runner.Run(ctx, []*scenario.Scenario{s}, config)
+		one := []*scenario.Scenario{s}
+		if err := planner.All(ctx, one, config, false); err != nil {
+			return nil, err
+		}
+		dirs, err := runner.Run(ctx, one, config)
 		if err != nil {
 			return nil, err
 		}

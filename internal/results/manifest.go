@@ -125,3 +125,7 @@ func Versions() map[string]string {
 	}
 	return versions
 }
+
+// OmittedValue is the swept value of a cell whose run omits the key. An empty value would match every value in figures and
+// rules, which would then mix these trials with those of other runs.
+const OmittedValue = "none"

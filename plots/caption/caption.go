@@ -75,7 +75,8 @@ type Remarks struct {
 	PublishedBeyond   [][2]float64 // the published values that lie outside the axes
 	PublishedOfOthers int          // how many belong to no series of the figure
 
-	Gaps figure.Gaps
+	Gaps   figure.Gaps
+	Answer []string // sentences on a crossing, a boundary or a ranking
 }
 
 // A Caption holds the texts that accompany a figure.

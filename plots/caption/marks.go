@@ -62,11 +62,15 @@ func (c *draft) addMark() {
 		c.addVisibility()
 	case figure.Map:
 		c.addStatistics(t, wording{statistics: t.plain()})
+	case figure.Boundary, figure.Effects:
 	default: // such as a table
 		if len(c.Panels) > 0 && c.Panels[0].Columns != nil && len(c.Panels[0].Parts) == 1 {
 			c.addf("Values: %s", c.Panels[0].Parts[0])
 		}
 		c.addStatistics(t, wording{statistics: t.withIntervals()})
+	}
+	for _, sentence := range c.Remarks.Answer {
+		c.addf("%s", sentence)
 	}
 	c.addLeftOutTrials(t, c.irregularCells())
 }

@@ -115,7 +115,8 @@ func InOrder(key string, values []string) []string {
 	})
 }
 
-func isShareKey(key string) bool {
+// IsShareKey reports whether the values of a key are fractions.
+func IsShareKey(key string) bool {
 	field, _ := settings.FieldOrProductsField(key)
 	return field.Tag.Get("unit") == "probability"
 }
@@ -123,6 +124,15 @@ func isShareKey(key string) bool {
 // Size returns the number that represents a value of a swept key. Durations are in milliseconds. Size returns
 // NaN if the value is not numeric.
 func Size(value string) float64 { return axisOfKey("", []string{value}).place(value) }
+
+// AxisOf returns the name of an axis with some values of a key, and what places a value on it. That is nil for categories.
+func AxisOf(key string, values []string) (name string, place func(string) float64) {
+	a := axisOfKey(key, values)
+	if a.values == nil {
+		return a.name, nil
+	}
+	return a.name, a.place
+}
 
 // An axis places the values of a dimension. Its name says what the positions are.
 type axis struct {
@@ -184,7 +194,7 @@ func (s *Source) axisOf(key string, placements []placement) axis {
 		}
 	}
 	a := axisOfKey(key, slices.Sorted(maps.Keys(values)))
-	a.name = s.withOwner(key, a.name)
+	a.name = s.WithOwner(key, a.name)
 	if len(placements) > 0 {
 		a.name = withServers(a.name, key, settings.Of(placements[0].series.Cell))
 	}

@@ -78,7 +78,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			addProblem(key, "%v", err)
 		}
 	}
-	for i, text := range f.expressions() {
+	for i, text := range f.Expressions() {
 		if f.Mark == Heatmap && slices.Contains(varied, text) {
 			addProblem(f.keyOf(i), `is the number in the cells, such as "median(elect_ms)"; to choose the rows, use by = %q`, text)
 			continue
@@ -121,8 +121,8 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			addProblem("where", "%v", err)
 		}
 	}
-	if f.Labels != nil && len(f.Labels) != len(f.expressions()) {
-		addProblem("labels", "has %d names for %d numbers; use one for each number", len(f.Labels), len(f.expressions()))
+	if f.Labels != nil && len(f.Labels) != len(f.Expressions()) {
+		addProblem("labels", "has %d names for %d numbers; use one for each number", len(f.Labels), len(f.Expressions()))
 	}
 	return problems
 }
@@ -181,8 +181,8 @@ func (f *Figure) Ignored() (problems []Problem) {
 		marks      []string
 	}{
 		{"x", f.X, []string{Line, Dots, Bar, Box, Heatmap, Phases, Table, Map}},
-		{"x_scale", f.XScale, []string{Line, Dots, CDF, Histogram, Visibility}},
-		{"y_scale", f.YScale, []string{Line, Dots, Bar, Box, Heatmap, CDF, Histogram, Visibility}},
+		{"x_scale", f.XScale, []string{Line, Dots, CDF, Histogram, Visibility, Boundary}},
+		{"y_scale", f.YScale, []string{Line, Dots, Bar, Box, Heatmap, CDF, Histogram, Visibility, Boundary}},
 		{"expected", f.Expected, []string{Line}},
 		{"published", f.Published, marksWithPublished},
 	} {

@@ -41,7 +41,7 @@ func (s *Source) operandsOf(text string) []verdict.Operand {
 func (s *Source) comparisonOf(f *Figure, group []int) comparison {
 	var operands []verdict.Operand
 	for _, i := range group {
-		operands = append(operands, s.operandsOf(f.expressions()[i])...)
+		operands = append(operands, s.operandsOf(f.Expressions()[i])...)
 	}
 	if f.measuresX() {
 		operands = append(operands, s.operandsOf(f.X)...)
@@ -51,12 +51,12 @@ func (s *Source) comparisonOf(f *Figure, group []int) comparison {
 	if f.Mark == Table { // each of its columns can compare another dimension, and pool the rest
 		c.relative = nil
 		for _, i := range group {
-			own := s.compare(s.operandsOf(f.expressions()[i]))
+			own := s.compare(s.operandsOf(f.Expressions()[i]))
 			c.relative = append(c.relative, slices.DeleteFunc(own.keys, own.spans)...)
 		}
 	}
 	if len(group) == 1 && slices.ContainsFunc(c.keys, c.spans) {
-		c.text = f.expressions()[group[0]]
+		c.text = f.Expressions()[group[0]]
 		c.formula = s.inNames(f, c.text, c.keys)
 	}
 	return c

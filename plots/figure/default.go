@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftzab/analysis"
+	"raftzab/analysis/outline"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
 	"raftzab/internal/lists"
@@ -42,6 +43,8 @@ type Facts struct {
 
 	asked []string // The optional columns that the scenario names, and those of the harm that a fault does.
 	data  *results.Data
+
+	question outline.Question
 }
 
 // cases says which cases of a scenario have a feature.
@@ -67,6 +70,10 @@ func casesWith(d *results.Data, has func(*results.Cell, *settings.Settings) bool
 
 // FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
+	f.question = outline.QuestionOf(&d.Manifest)
+	if f.question.Ranges != nil { // The plan has chosen its quantity before any trial.
+		d = &results.Data{Manifest: d.Manifest}
+	}
 	f.data = d
 	for _, c := range d.Manifest.Cells {
 		s := settings.Of(c.Settings)
@@ -128,7 +135,11 @@ type defaultFigure struct {
 
 // Default returns the figures for a scenario that declares no figures, the most important first. Each shows the statistic of its
 // column. A sweep is drawn as a line against the swept key, cases as rows of dots, and a single cell as a distribution.
-func Default(s verdict.Scope, facts Facts) (all []Figure) {
+func Default(s verdict.Scope, facts Facts) []Figure {
+	return facts.forQuestion(s, facts.usualFigures(s))
+}
+
+func (facts Facts) usualFigures(s verdict.Scope) (all []Figure) {
 	if key := partitionKey(s); key != "" && s.Watched && facts.Probed {
 		all = append(all, defaultMap(s))
 		if countValues(s, key) > maxPartitionRows {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 )
 
@@ -31,6 +32,8 @@ const (
 	Rate       = "rate"
 	Visibility = "visibility"
 	Map        = "map"
+	Boundary   = "boundary"
+	Effects    = "effects"
 )
 
 // A Figure is one [[figure]] section of a scenario. The variable Docs describes the keys of the section.
@@ -38,7 +41,7 @@ type Figure struct {
 	Name      string   `toml:"name" required:"true" example:"\"failover\""`
 	Title     string   `toml:"title,omitempty" example:"\"Election latency\""`
 	Caption   string   `toml:"caption,omitempty" example:"\"The leader's machine falls silent.\""`
-	Mark      string   `toml:"mark" required:"true" oneof:"line,dots,bar,box,heatmap,cdf,histogram,phases,table,timeline,rate,visibility,map"`
+	Mark      string   `toml:"mark" required:"true" oneof:"line,dots,bar,box,heatmap,cdf,histogram,phases,table,timeline,rate,visibility,map,boundary,effects"`
 	X         string   `toml:"x,omitempty" example:"\"network.delay\""`
 	Y         string   `toml:"y,omitempty" example:"\"median(elect_ms)\""`
 	Measures  []string `toml:"measures,omitempty" example:"[\"median(votes)\", \"median(messages)\"]"`
@@ -155,8 +158,11 @@ func (f *Figure) hasOwnData() bool {
 	return f.Mark == Timeline || f.Mark == Rate || f.Mark == Visibility
 }
 
-// expressions returns the expressions that the figure plots.
-func (f *Figure) expressions() []string {
+// Shows reports whether y is a statistic, in any spelling.
+func (f *Figure) Shows(statistic string) bool { return expression.Parse(f.Y).String() == statistic }
+
+// Expressions returns the expressions that the figure plots.
+func (f *Figure) Expressions() []string {
 	if f.Y != "" {
 		return []string{f.Y}
 	}
@@ -175,7 +181,7 @@ func (f *Figure) measuresX() bool { return f.Mark == Line && strings.Contains(f.
 // groups returns the positions of the expressions that share a panel.
 func (f *Figure) groups() [][]int {
 	var all []int
-	for i := range f.expressions() {
+	for i := range f.Expressions() {
 		all = append(all, i)
 	}
 	if f.Mark == Table || f.Mark == Phases || f.hasOwnData() {

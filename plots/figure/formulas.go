@@ -19,10 +19,10 @@ func (f *Figure) mispairedFormulas() (problems []Problem) {
 		}
 	}
 	var all []expression.Statistic
-	for _, text := range f.expressions() {
+	for _, text := range f.Expressions() {
 		all = append(all, expression.Parse(text).Statistics()...)
 	}
-	for i, text := range f.expressions() {
+	for i, text := range f.Expressions() {
 		tree := expression.Parse(text)
 		own := tree.Statistics()
 		if f.Mark == Line { // each panel gets the curve

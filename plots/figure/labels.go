@@ -62,11 +62,11 @@ func (s *Source) categoryName(key string) string {
 	if !slices.Contains(sweptKeys(s.scope), key) {
 		return map[string]string{"leader": "new leader", "role": "role", "region": "region"}[key]
 	}
-	return s.withOwner(key, KeyName(key))
+	return s.WithOwner(key, KeyName(key))
 }
 
-// withOwner adds the protocol of a key to the name of its axis. The election timeout needs it only beside another protocol.
-func (s *Source) withOwner(key, name string) string {
+// WithOwner adds the protocol of a key to the name of its axis. The election timeout needs it only beside another protocol.
+func (s *Source) WithOwner(key, name string) string {
 	owner := settings.WordsOf(key).Owner
 	if owner == "" || key == timeoutKey && !s.isMatchedKey(key) {
 		return name

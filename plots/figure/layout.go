@@ -98,7 +98,7 @@ func (l *layout) claimNamed(f *Figure, group []int) {
 	}
 	l.across = unlessCompared(f.Across)
 	if f.sharesPanel() {
-		l.measure = f.expressions()[group[0]]
+		l.measure = f.Expressions()[group[0]]
 	}
 }
 

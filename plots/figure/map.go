@@ -50,7 +50,7 @@ func (f *Figure) checkMap(s verdict.Scope) (problems []Problem) {
 	case f.X != "" && !groupsKey.MatchString(f.X):
 		problems = append(problems, Problem{"x", fmt.Sprintf("a map shows partitions; use %q, or remove it", partitionKey(s))})
 	}
-	if all := f.expressions(); len(all) > 1 {
+	if all := f.Expressions(); len(all) > 1 {
 		problems = append(problems, Problem{"measures", `a map shows one number; try y = "mean(up)"`})
 	} else if len(all) == 1 && !isShareOfService(all[0]) {
 		problems = append(problems, Problem{"y", `a map shows a fraction; try "mean(up)" or 'share(settled == "stable")'`})

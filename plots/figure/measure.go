@@ -43,7 +43,7 @@ func (s *Source) measurer(f *Figure, l *layout, group []int, missing *gaps) (*me
 	m := &measurer{s: s, f: f, l: l, missing: missing}
 	var texts []string
 	for _, i := range group {
-		texts, m.labels = append(texts, f.expressions()[i]), append(m.labels, s.measureLabels(f)[i])
+		texts, m.labels = append(texts, f.Expressions()[i]), append(m.labels, s.measureLabels(f)[i])
 	}
 	labels := slices.Clone(m.labels)
 	switch f.Mark {
@@ -88,12 +88,12 @@ func (s *Source) quantityOf(text, label string) (quantity, error) {
 // phaseMeasures returns the expressions of a phases figure: the means or shares of the parts, and then their sum. The labels
 // are for messages about missing values.
 func (f *Figure) phaseMeasures(parts []term) (means, labels []string) {
-	total := strings.Join(f.expressions(), " + ")
+	total := strings.Join(f.Expressions(), " + ")
 	if f.StacksShares() {
 		for _, part := range parts {
 			labels = append(labels, f.labelOf(part))
 		}
-		return append(slices.Clone(f.expressions()), total), append(labels, "")
+		return append(slices.Clone(f.Expressions()), total), append(labels, "")
 	}
 	for _, part := range parts {
 		means = append(means, meanOfPart(part.value, total))

@@ -16,13 +16,13 @@ import (
 
 // measureLabels returns the label of each expression. Default labels are as short as they can be while they differ.
 func (s *Source) measureLabels(f *Figure) []string {
-	if len(f.Labels) == len(f.expressions()) {
+	if len(f.Labels) == len(f.Expressions()) {
 		return f.Labels
 	}
-	labels := make([]string, len(f.expressions()))
+	labels := make([]string, len(f.Expressions()))
 	for _, inWords := range []func(string) string{s.Words().Measure, s.Words().ShortHeading, s.Words().Heading} {
 		shorter := slices.Clone(labels)
-		for i, text := range f.expressions() {
+		for i, text := range f.Expressions() {
 			if shorter[i] == "" || slices.Contains(slices.Delete(slices.Clone(shorter), i, i+1), shorter[i]) {
 				labels[i] = s.measureLabel(f, text, inWords)
 			}

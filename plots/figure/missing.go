@@ -151,7 +151,7 @@ func (s *Source) Foresee(f *Figure) (problems []Problem) {
 			fewest = min(fewest, p.planned)
 		}
 		for _, i := range group {
-			if need := s.leastTrials(f, f.expressions()[i]); need > max(1, fewest) {
+			if need := s.leastTrials(f, f.Expressions()[i]); need > max(1, fewest) {
 				add(f.keyOf(i), "needs %d trials for so high a quantile, and a cell has %d; use trials = %[1]d", need, fewest)
 			}
 		}

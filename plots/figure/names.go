@@ -199,7 +199,7 @@ func (s *Source) namesOf(f *Figure) (n names) {
 			add(&n.series, "series", t)
 		}
 	}
-	for _, text := range f.expressions() { // The label of a ratio has these names.
+	for _, text := range f.Expressions() { // The label of a ratio has these names.
 		for _, o := range s.operandsOf(text) {
 			for _, key := range slices.Sorted(maps.Keys(o.Fixed)) {
 				add(&n.places, "place", s.termOf(f, key, o.Fixed[key]))

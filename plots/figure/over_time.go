@@ -60,7 +60,7 @@ func inWindow(t results.Trial, w *results.Window, ofVersions bool) results.Trial
 }
 
 // ShowsMeasuresOverTime reports whether a figure has the mark rate and expressions of its own.
-func (f *Figure) ShowsMeasuresOverTime() bool { return f.Mark == Rate && len(f.expressions()) > 0 }
+func (f *Figure) ShowsMeasuresOverTime() bool { return f.Mark == Rate && len(f.Expressions()) > 0 }
 
 // scatters reports whether a figure draws each request of a measure, because that is a column of requests without a statistic.
 func (f *Figure) scatters(m *verdict.Measure) bool {
@@ -69,17 +69,17 @@ func (f *Figure) scatters(m *verdict.Measure) bool {
 
 // ShowsLatencyOverTime reports whether a figure needs the latencies of each time window.
 func (f *Figure) ShowsLatencyOverTime() bool {
-	return f.Mark == Rate && slices.ContainsFunc(f.expressions(), column.NamesRequests)
+	return f.Mark == Rate && slices.ContainsFunc(f.Expressions(), column.NamesRequests)
 }
 
 // ShowsColumnsOverTime reports whether a figure needs columns such as stale for each time window.
 func (f *Figure) ShowsColumnsOverTime() bool {
-	return f.Mark == Rate && slices.ContainsFunc(f.expressions(), func(text string) bool { return !column.NamesRequests(text) })
+	return f.Mark == Rate && slices.ContainsFunc(f.Expressions(), func(text string) bool { return !column.NamesRequests(text) })
 }
 
 // ShowsVersionsOverTime reports whether a figure needs k_max for each time window.
 func (f *Figure) ShowsVersionsOverTime() bool {
-	return f.Mark == Rate && slices.ContainsFunc(f.expressions(), column.MeasuresVersions)
+	return f.Mark == Rate && slices.ContainsFunc(f.Expressions(), column.MeasuresVersions)
 }
 
 // checkOverTime returns the problems of a figure with measures over time.
@@ -99,7 +99,7 @@ func (f *Figure) checkOverTime(s verdict.Scope) (problems []Problem) {
 		isOther := func(name string) bool { return !slices.Contains(serverColumns, name) }
 		return slices.ContainsFunc(expression.Parse(o.Statistic).Statistic().Of.Names(), isOther)
 	}
-	for i, text := range f.expressions() {
+	for i, text := range f.Expressions() {
 		switch m, err := verdict.CompileMeasure(text, s); {
 		case err != nil || m.Fits(false) != nil: // reported for every mark
 		case slices.ContainsFunc(m.Operands(), func(o verdict.Operand) bool { return len(o.Fixed) > 0 }):
@@ -143,7 +143,7 @@ func (s *Source) OverTime(f *Figure, cell *results.Cell, windows [][]*results.Wi
 	for t := range analysis.CellOf(s.Data, cell).Rows.All() {
 		trials[t.Trial] = new(*t)
 	}
-	for i, text := range f.expressions() {
+	for i, text := range f.Expressions() {
 		m, err := verdict.CompileMeasure(text, scope)
 		if err != nil {
 			return nil, err
@@ -177,12 +177,12 @@ func (s *Source) labelOverTime(f *Figure, i int) string {
 	if i < len(f.Labels) {
 		return f.Labels[i]
 	}
-	text := f.expressions()[i]
+	text := f.Expressions()[i]
 	x, label := expression.Parse(text).Statistic(), s.measureLabel(f, text, s.Words().ShortHeading)
 	differs := func(other string) bool {
 		return !column.NamesRequests(other) && expression.Parse(other).Statistic().Name != x.Name
 	}
-	if x.Name != "" && hasColumnLabel(x) && !slices.ContainsFunc(f.expressions(), differs) {
+	if x.Name != "" && hasColumnLabel(x) && !slices.ContainsFunc(f.Expressions(), differs) {
 		label = cmp.Or(s.Words().Column(x.Column), x.Column)
 	}
 	if isPerSecond(text) && x.Column != "throughput_ops_s" { // whose label says so

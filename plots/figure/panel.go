@@ -335,7 +335,7 @@ func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) s
 	if label := f.labelOf(s.placeTerm(f, l.panel, p.panel)); label != "" {
 		parts = append(parts, label)
 	}
-	if len(f.expressions()) > 1 && len(labels) == 1 && f.Mark != Table && !f.sharesPanel() {
+	if len(f.Expressions()) > 1 && len(labels) == 1 && f.Mark != Table && !f.sharesPanel() {
 		parts = append(parts, labels[0])
 	}
 	return strings.Join(parts, ": ")
@@ -364,7 +364,7 @@ func (m *measurer) newPanel(title, xAxis string) Panel {
 		panel.XIsShare = estimate.IsShare(m.x.Measure)
 	case f.Mark == Line:
 		panel.XAxis = xAxis
-		panel.XIsShare = isShareKey(m.l.x)
+		panel.XIsShare = IsShareKey(m.l.x)
 	case f.hasColumns():
 		panel.XAxis = s.categoryName(m.l.x)
 	}

@@ -15,7 +15,7 @@ import (
 
 // splitColumn returns the column that the figure splits into types of messages, or "" if the figure lists its parts.
 func (f *Figure) splitColumn() string {
-	if all := f.expressions(); len(all) == 1 && strings.HasSuffix(all[0], "_by_type") {
+	if all := f.Expressions(); len(all) == 1 && strings.HasSuffix(all[0], "_by_type") {
 		return results.ColumnOf(all[0]).Name
 	}
 	return ""
@@ -25,7 +25,7 @@ func (f *Figure) splitColumn() string {
 func (s *Source) partTerms(f *Figure, columns []string) (parts []term) {
 	sum := f.splitColumn()
 	if sum == "" {
-		for i, text := range f.expressions() {
+		for i, text := range f.Expressions() {
 			parts = append(parts, s.newTerm(f, "phase", text, func(s *Source) string { return s.measureLabels(f)[i] }))
 		}
 		return parts
@@ -61,14 +61,14 @@ func (f *Figure) StacksTimes() bool {
 	if f.StacksShares() {
 		return false
 	}
-	columns := columnsIn(strings.Join(f.expressions(), " + "))
+	columns := columnsIn(strings.Join(f.Expressions(), " + "))
 	return len(columns) == 0 || slices.ContainsFunc(columns, func(name string) bool { return results.ColumnOf(name).Unit == "ms" })
 }
 
 // StacksShares reports whether the parts of a bar are shares of the trials, such as the shares that each server wins.
 func (f *Figure) StacksShares() bool {
 	isOther := func(text string) bool { return expression.Parse(text).Leading().Name != "share" }
-	return f.Mark == Phases && len(f.expressions()) > 0 && !slices.ContainsFunc(f.expressions(), isOther)
+	return f.Mark == Phases && len(f.Expressions()) > 0 && !slices.ContainsFunc(f.Expressions(), isOther)
 }
 
 // sumLabel returns the label for the axis of bars whose parts are not times.
@@ -76,9 +76,9 @@ func (s *Source) sumLabel(f *Figure) string {
 	if f.StacksShares() {
 		return s.Words().OfTrials
 	}
-	if len(f.expressions()) == 1 {
+	if len(f.Expressions()) == 1 {
 		return s.measureLabels(f)[0]
 	}
-	first := results.ColumnOf(columnsIn(strings.Join(f.expressions(), " + "))[0])
+	first := results.ColumnOf(columnsIn(strings.Join(f.Expressions(), " + "))[0])
 	return cmp.Or(s.Words().Column(first.PartOf), first.Unit, s.Words().Count)
 }

@@ -58,7 +58,7 @@ func (s *Source) sharedAxisOverTime(f *Figure, text string) string {
 		return ""
 	}
 	sharesUnit := func(other string) bool { return other != text && axisOf(other) == axisOf(text) }
-	if !slices.Contains(f.By, measureKey) || !slices.ContainsFunc(f.expressions(), sharesUnit) {
+	if !slices.Contains(f.By, measureKey) || !slices.ContainsFunc(f.Expressions(), sharesUnit) {
 		return ""
 	}
 	return axisOf(text)
@@ -74,7 +74,7 @@ func (f *Figure) checkSharedPanel(s verdict.Scope) []Problem {
 			`remove "measure" for one panel each, or use one of these marks`}}
 	}
 	var first, axis string
-	for _, text := range f.expressions() {
+	for _, text := range f.Expressions() {
 		m, err := verdict.CompileMeasure(text, s)
 		if err != nil { // reported at its own key
 			continue
@@ -90,7 +90,7 @@ func (f *Figure) checkSharedPanel(s verdict.Scope) []Problem {
 
 // seriesLabelOf returns the label of an expression in a legend. The axis has the unit.
 func (s *Source) seriesLabelOf(f *Figure, text string) string {
-	i := slices.Index(f.expressions(), text)
+	i := slices.Index(f.Expressions(), text)
 	switch {
 	case i < 0:
 		return text

@@ -43,6 +43,32 @@ func NewSource(d *results.Data, file File) *Source {
 	return s
 }
 
+// Scope returns what the expressions of the source can name.
+func (s *Source) Scope() verdict.Scope { return s.scope }
+
+// Rows returns the trials on which they are evaluated.
+func (s *Source) Rows() *verdict.Data { return s.rows }
+
+// WithRows returns a source with the same cells, and trials that no file has yet.
+func (s *Source) WithRows(rows *verdict.Data) *Source {
+	other := *s
+	other.rows = rows
+	return &other
+}
+
+// Expressions returns those of the declared figures, or else the main ones of the default figures.
+func (s *Source) Expressions() (all []string) {
+	for _, f := range s.file.Figures {
+		all = append(all, f.Expressions()...)
+	}
+	if all == nil {
+		facts, scope := FactsOf(s.Data), verdict.ScopeOf(s.Data)
+		scope.Reads = s.scope.Reads
+		return facts.mainStatistics(facts.usualFigures(scope))
+	}
+	return all
+}
+
 // compile compiles an expression once.
 func (s *Source) compile(text string) (m *verdict.Measure, err error) {
 	if s.measures[text] == nil {

@@ -185,8 +185,8 @@ func (s *Source) misfit(f *Figure, key styleKey) string {
 		return "has no effect on a table; remove it, or choose another mark"
 	case key.marks != "" && !slices.Contains(marks, f.Mark):
 		return fmt.Sprintf("has no effect on the mark %s; remove it, or choose one of %s", f.Mark, strings.Join(marks, ", "))
-	case key.name == "digits" && len(f.Digits) > 1 && len(f.Digits) != len(f.expressions()):
-		return fmt.Sprintf("has %d numbers; use one number, or one for each of the %d measures", len(f.Digits), len(f.expressions()))
+	case key.name == "digits" && len(f.Digits) > 1 && len(f.Digits) != len(f.Expressions()):
+		return fmt.Sprintf("has %d numbers; use one number, or one for each of the %d measures", len(f.Digits), len(f.Expressions()))
 	case f.Mark == Heatmap && key.name == "legend" && strings.Contains(f.Legend, " "):
 		return `would cover cells of a heat map; use "top", "bottom", "right" or "none"`
 	case f.Mark == Map:
@@ -194,7 +194,7 @@ func (s *Source) misfit(f *Figure, key styleKey) string {
 	case f.hasColumns() && (key.name == "x_min" || key.name == "x_max"):
 		return fmt.Sprintf("has no effect on the mark %s, whose horizontal axis has no numbers; remove it, or use y%s", f.Mark, key.name[1:])
 	case key.name == "band" && f.Mark != Box:
-		for _, text := range f.expressions() {
+		for _, text := range f.Expressions() {
 			if m, err := verdict.CompileMeasure(text, s.scope); err == nil && !m.Spreads() {
 				return fmt.Sprintf("%s has no percentiles; remove band, or draw a median, mean or quantile of one column", text)
 			}

@@ -35,7 +35,7 @@ func (s *Source) eachExpression(f *Figure, visit func(key, text string, cells []
 			return
 		}
 		for _, i := range group {
-			visit(f.keyOf(i), f.expressions()[i], l.cells)
+			visit(f.keyOf(i), f.Expressions()[i], l.cells)
 		}
 		if f.measuresX() {
 			visit("x", f.X, l.cells)

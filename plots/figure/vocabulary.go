@@ -67,7 +67,7 @@ func (s *Source) Keyed(f *Figure) (*Source, *Figure) {
 	}
 	result, original, own := *f, &builtIn.Figures[i], keys.Figures[f.Name]
 	if slices.Equal(f.Labels, original.Labels) {
-		result.Labels = keysOfMeasures(f.expressions(), own.Labels)
+		result.Labels = keysOfMeasures(f.Expressions(), own.Labels)
 	}
 	if maps.Equal(f.Rename, original.Rename) {
 		result.Rename = own.Rename
@@ -86,7 +86,7 @@ func (s *Source) builtIn() File {
 }
 
 func (f *Figure) hasMeasuresOf(other Figure) bool {
-	return f.Name == other.Name && slices.Equal(f.expressions(), other.expressions())
+	return f.Name == other.Name && slices.Equal(f.Expressions(), other.Expressions())
 }
 
 func keysOfMeasures(expressions []string, keys map[string]string) (labels []string) {

@@ -54,9 +54,9 @@ var shownColumns = map[string]string{Rate: "throughput_ops_s", Visibility: "visi
 // Columns returns the columns that a figure shows.
 func (f *Figure) Columns() []string {
 	if f.ShowsMeasuresOverTime() {
-		return warning.ColumnsIn(f.expressions()...)
+		return warning.ColumnsIn(f.Expressions()...)
 	}
-	return warning.ColumnsIn(slices.Concat(f.expressions(), []string{f.X, shownColumns[f.Mark]})...)
+	return warning.ColumnsIn(slices.Concat(f.Expressions(), []string{f.X, shownColumns[f.Mark]})...)
 }
 
 func idsOf(cells []Placed) (ids []analysis.ID) {

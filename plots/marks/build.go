@@ -31,6 +31,8 @@ var builders = map[string]func(*builder) (drawn bool, err error){
 	figure.Rate:       (*builder).rate,
 	figure.Visibility: (*builder).visibility,
 	figure.Map:        (*builder).partitionMap,
+	figure.Boundary:   (*builder).boundary,
+	figure.Effects:    (*builder).effects,
 }
 
 // A builder holds the input and the results of one figure.
@@ -216,6 +218,7 @@ func (b *builder) line() bool {
 	if !b.chart.hasPositions() {
 		return false
 	}
+	b.findCrossings()
 	b.drawing = drawLines(b.chart)
 	return true
 }

@@ -29,6 +29,8 @@ type chart struct {
 	subject string // the title of the system, if all cells have the same
 
 	published []cross
+	hasRange  bool            // The values of x are not the user's, so they get no ticks.
+	crossings []crossingMarks // by panel, or nil
 
 	unmarked []string // names of the missing values that have no cross
 	notes    []string // what else the image leaves out

@@ -78,7 +78,7 @@ func (p *chart) lineScale() (xs scale, label string) {
 	limits, _ := p.f.Limits()
 	p.reportHidden(limits, places)
 	measured := p.hasMeasuredX()
-	hasOwnTicks := !measured && limits.Min == nil && limits.Max == nil
+	hasOwnTicks := !measured && !p.hasRange && limits.Min == nil && limits.Max == nil
 	for _, x := range p.published {
 		hasOwnTicks = hasOwnTicks && (x.x == math.Round(x.x) || slices.Contains(places, x.x))
 		places = append(places, x.x)
@@ -113,7 +113,7 @@ func drawLines(p *chart) drawing {
 	_, limits := p.f.Limits()
 	p.reportHidden(limits, p.allValues())
 	l := newLineChart(p)
-	g := p.grid(append(l.legend(), p.keys()...), xName, p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
+	g := p.grid(slices.Concat(l.legend(), p.keys(), p.crossingKeys()), xName, p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
 	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		ys := p.valueScale(i).withPadding(0, 0.06)
@@ -126,7 +126,8 @@ func drawLines(p *chart) drawing {
 		ys.cutLow = ys.cutLow || ys.log && !ys.zero // Intervals and theoretical values can leave the panel.
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(p.shading(xs), gridLines(false, true), axisBreaks(xs, ys), neutralLine(&p.panels[i], ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), gridLines(false, true), p.drawCrossings(i, xs, ys))
+		pl.Add(axisBreaks(xs, ys), neutralLine(&p.panels[i], ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
 			l.drawPanel(c, p.panels[i].Series, at, ys)
@@ -232,7 +233,10 @@ func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform, y
 			}
 		}
 	}
-	offsets := l.offsetsOf(c, all, at, ys)
+	var offsets pointOffsets
+	if !l.hasRange { // Markers beside their place would contradict the crossing.
+		offsets = l.offsetsOf(c, all, at, ys)
+	}
 	l.remarks.MovedMarkers = l.remarks.MovedMarkers || len(offsets) > 0
 	var signed []signedPoint
 	for i := range all {

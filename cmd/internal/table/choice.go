@@ -79,7 +79,8 @@ func (s *summary) addTail() {
 		x.rank = usual
 		isSupported := func(r reading) bool { return r.Value != nil && metric.Supports(r.N, p) }
 		isShown := func(q *quantity) bool { return q.expression == x.expression }
-		if slices.ContainsFunc(first.readings, isSupported) && !slices.ContainsFunc(s.quantities, isShown) {
+		isCommon := !s.Scenario.HasRanges || first.all(isSupported) // a plan gives many trials only to a few cells
+		if slices.ContainsFunc(first.readings, isSupported) && isCommon && !slices.ContainsFunc(s.quantities, isShown) {
 			tail = append(tail, s.read(x))
 		}
 	}

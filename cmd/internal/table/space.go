@@ -86,7 +86,7 @@ func (s *summary) shownRows(g *grid) []row {
 	for _, d := range g.down {
 		omitted := d.omitted()
 		rows = slices.DeleteFunc(rows, func(r row) bool {
-			return omitted[r.textIn(d.names)] && !slices.ContainsFunc(r.cells(), func(i int) bool { return s.isStuck[i] })
+			return omitted[r.textIn(d.names)] && !slices.ContainsFunc(r.cells(), func(i int) bool { return s.staysShown[i] })
 		})
 	}
 	return rows

@@ -13,6 +13,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/results"
 	"raftzab/plots/figure"
+	"raftzab/plots/question"
 )
 
 // Options are the options of [PrintSummary].
@@ -30,7 +31,14 @@ func PrintSummary(out io.Writer, m *runner.Measurement, o Options) (signed []str
 		return nil
 	}
 	s := newSummary(newEstimator(m), o)
+	q := questionOf(m)
+	if q != nil && len(q.Ranges) > 1 && !o.Verbose { // these cells form no grid
+		lines := slices.Concat(linesOf(q.Answer(false).Above), s.setupLines(), []string{q.Sizes() + "; --verbose shows them"})
+		fmt.Fprintln(out, strings.Join(lines, "\n"))
+		return nil
+	}
 	s.chooseQuantities()
+	s.addAnswer(q)
 	p := s.print(out)
 	p.recordWarnings()
 	return p.signed
@@ -44,10 +52,11 @@ type summary struct {
 	dimensions []*dimension
 	grids      []*grid
 	quantities []*quantity
-	unseen     []results.Column     // usual events that no trial has
-	surplus    []results.Column     // usual quantities beyond mostUsual
-	stated     []int                // by cell: the number of trials that the title states
-	isStuck    []bool               // by cell
+	unseen     []results.Column // usual events that no trial has
+	surplus    []results.Column // usual quantities beyond mostUsual
+	stated     []int            // by cell: the number of trials that the title states
+	answer     question.Answer
+	staysShown []bool               // by cell: a long table keeps its row
 	affectedBy map[string][]reading // by column; see affected
 
 	// These notes are the same on every page.
@@ -61,7 +70,7 @@ func newSummary(e *estimator, o Options) *summary {
 	s.dimensions = dimensionsOf(e.Cells, s.file.Cases)
 	s.grids = gridsOf(e.Cells, s.dimensions)
 	for _, c := range e.Cells {
-		s.isStuck = append(s.isStuck, isStuck(c))
+		s.staysShown = append(s.staysShown, isStuck(c))
 	}
 	return s
 }
@@ -74,7 +83,10 @@ func (s *summary) print(out io.Writer) *page {
 	s.setup, s.counts, s.conditions = s.setupLines(), s.countNotes(), s.conditionNotes()
 	s.explanations = slices.Concat(s.throughputNotes(), s.quantityNotes(), modelNotes(s.Cells))
 	p := s.fit()
-	fmt.Fprintln(out, strings.Join(p.lines, "\n"))
+	fmt.Fprintln(out, strings.Join(slices.Concat(linesOf(s.answer.Above), p.lines), "\n"))
+	if s.answer.Below != nil {
+		fmt.Fprintln(out, "\n"+strings.Join(linesOf(s.answer.Below), "\n"))
+	}
 	return p
 }
 

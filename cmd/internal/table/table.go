@@ -13,6 +13,7 @@
 // or replace the typical one of its subject. A quantity that is the same in all rows takes one line. A long table leaves out
 // side quantities, and then the inner values of swept keys, but never a cluster that did not recover.
 //
+//	answer.go     prints what package question finds, above and below the table
 //	choice.go     chooses the measures, such as mean(elect_ms); measures.go has their forms, and those of figures
 //	estimates.go  reads each measure in each cell; names.go does so for winners and replies
 //	grid.go       arranges the cells of a mode

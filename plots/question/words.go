@@ -1,0 +1,310 @@
+package question
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/analysis"
+	"raftzab/analysis/estimate"
+	"raftzab/internal/lists"
+	"raftzab/internal/results"
+	"raftzab/internal/settings"
+	"raftzab/internal/text/number"
+	"raftzab/internal/text/prose"
+	"raftzab/plots/figure"
+)
+
+// A Scale names the numbers of an axis or of a quantity.
+type Scale struct {
+	Name, Unit string
+	Factor     float64 // 100 for per cent
+}
+
+var nameAndUnit = regexp.MustCompile(`^(.*?)(?: \(([^()]*)\))?$`)
+
+func scaleNamed(label string, isShare bool) Scale {
+	parts := nameAndUnit.FindStringSubmatch(label)
+	if isShare {
+		return Scale{parts[1], number.Percent, 100}
+	}
+	return Scale{parts[1], parts[2], 1}
+}
+
+// KeyScale returns the scale of a swept key.
+func (q *Question) KeyScale(key string) Scale {
+	name, _ := figure.AxisOf(key, q.values[key])
+	return scaleNamed(q.source.WithOwner(key, name), figure.IsShareKey(key))
+}
+
+// QuantityScale returns the scale of a statistic.
+func (q *Question) QuantityScale(statistic string) Scale {
+	return scaleNamed(analysis.Heading(statistic), estimate.IsShare(q.measure(statistic)))
+}
+
+// Label returns the name with the unit.
+func (s Scale) Label() string { return strings.TrimSuffix(s.Name+" ("+s.Unit+")", " ()") }
+
+func (s Scale) withUnit(text string) string {
+	if s.Unit == number.Percent {
+		return text + s.Unit
+	}
+	return strings.TrimSpace(text + " " + s.Unit)
+}
+
+func (s Scale) number(x float64) string { return number.Setting(rounded(s.Factor*x, 4)) }
+
+func (s Scale) estimate(x, low, high float64, signed bool) string {
+	return number.Estimate{Value: s.Factor * x, Interval: &number.Range{Low: s.Factor * low, High: s.Factor * high}, Signed: signed}.String()
+}
+
+func (s Scale) the() string {
+	if strings.Contains(s.Name, "'s ") {
+		return s.Name
+	}
+	return "the " + s.Name
+}
+
+// valueName names the value of any key at a point.
+func (q *Question) valueName(p Point, key, value string) string {
+	if key != systemKey {
+		return q.source.LabelOf(new(figure.Figure), key, value)
+	}
+	cells := q.source.Data.Manifest.Cells
+	c := cells[slices.IndexFunc(cells, func(c results.Cell) bool { return c.System == value })]
+	c.Mode = p.Mode
+	return c.Title()
+}
+
+// PlaceName names the values of a point that not all cells have, apart from its mode.
+func (q *Question) PlaceName(p Point) string {
+	var parts []string
+	for _, s := range append([]results.Setting{{Key: systemKey, Value: p.System}, {Key: caseKey, Value: p.Case}}, p.Swept...) {
+		if s.Value != "" && (len(q.values[s.Key]) > 1 || s.Key == systemKey) {
+			parts = append(parts, q.valueName(p, s.Key, s.Value))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (q *Question) nameWithMode(p Point) string {
+	if p.Mode == "live" {
+		return strings.TrimPrefix(q.PlaceName(p)+", live", ", ")
+	}
+	return q.PlaceName(p)
+}
+
+// SideNames returns short names for Below and Above, and then for Neither.
+func (q *Question) SideNames(c Contest, at Point) [3]string {
+	if c.Across == "" {
+		return [3]string{"missed", "met", "undecided"}
+	}
+	return [3]string{q.valueName(at, c.Across, c.Rivals[0]), q.valueName(at, c.Across, c.Rivals[1]), "no difference shown"}
+}
+
+// Prize returns what a contest is about, such as "the lower mean failover time".
+func (q *Question) Prize(c Contest) string {
+	switch {
+	case c.Across == "":
+		return "the goal"
+	case isGood(c.Statistic):
+		return "the higher " + q.QuantityScale(c.Statistic).Name
+	}
+	return "the lower " + q.QuantityScale(c.Statistic).Name
+}
+
+// says returns the outcome of a line on one side, as a clause.
+func (q *Question) says(l *Line, s Side) string {
+	if l.Across == "" {
+		return q.valueName(l.At, systemKey, l.At.System) + [2]string{" misses", " meets"}[s.Index()] + " the goal"
+	}
+	return q.SideNames(l.Contest, l.At)[s.Index()] + " has " + q.Prize(l.Contest)
+}
+
+// sentence returns all that a line shows.
+func (q *Question) sentence(l *Line) string {
+	axis, names := q.KeyScale(l.Key), q.SideNames(l.Contest, l.At)
+	first, last := l.Steps[0].X, l.Steps[len(l.Steps)-1].X
+	extent := fmt.Sprintf("%s goes from %s to %s", axis.the(), axis.number(first), axis.withUnit(axis.number(last)))
+	n := len(l.Stretches)
+	hasEnds := n > 0 && l.Stretches[0].From == first && l.Stretches[n-1].To == last
+	switch {
+	case hasEnds && n == 1 && l.Across == "":
+		return q.says(l, l.Stretches[0].Side) + " throughout, as " + extent
+	case hasEnds && n == 1:
+		side := l.Stretches[0].Side
+		return fmt.Sprintf("no crossing: %s, and not %s, as %s", q.says(l, side), names[(-side).Index()], extent)
+	case hasEnds && n == 2 && len(l.Crossings) == 1 && !l.hasTie(0):
+		return q.crossingSentence(l)
+	}
+	subject := fmt.Sprintf("%s of %s", q.Prize(l.Contest), prose.List(names[:2]))
+	if l.Across == "" {
+		subject = "the goal for " + q.valueName(l.At, systemKey, l.At.System)
+	}
+	count := strings.Replace(prose.Counted(len(l.Crossings), "crossing"), "0 crossings", "no crossing", 1)
+	return fmt.Sprintf("%s in %s, as %s: %s", count, subject, extent, q.story(l))
+}
+
+func (q *Question) crossingSentence(l *Line) string {
+	axis, c, left := q.KeyScale(l.Key), l.Crossings[0], l.Stretches[0].Side
+	other := q.SideNames(l.Contest, l.At)[left.Index()] + " has"
+	if l.Across == "" {
+		other = [2]string{"it misses it", "it meets it"}[left.Index()]
+	}
+	if c.IsEstimate {
+		return fmt.Sprintf("%s if %s is above %s; below that, %s", q.says(l, -left), axis.the(),
+			axis.withUnit(axis.estimate(c.X, c.Low, c.High, false)), other)
+	}
+	return fmt.Sprintf("%s if %s is %s or more; at %s or less, %s", q.says(l, -left), axis.the(),
+		axis.withUnit(axis.number(c.High)), axis.withUnit(axis.number(c.Low)), other)
+}
+
+// hasTie reports whether so many steps without a side follow a stretch that they are more than the interval of a crossing.
+func (l *Line) hasTie(stretch int) bool {
+	return l.Stretches[stretch+1].first-l.Stretches[stretch].last > max(3, len(l.Steps)/2)
+}
+
+// story lists the parts of a line, as in "Raft up to 205 [198, 212], then Zab".
+func (q *Question) story(l *Line) string {
+	axis, names := q.KeyScale(l.Key), q.SideNames(l.Contest, l.At)
+	var parts []string
+	addTie := func(steps []Step, end string) {
+		why := names[2]
+		if !slices.ContainsFunc(steps, func(s Step) bool { return s.Why == "" }) {
+			why = "unknown (" + steps[0].Why + ")"
+		}
+		parts = append(parts, why+end)
+	}
+	next, crossings := 0, l.Crossings // the first step and the crossings that the parts lack
+	for i, s := range l.Stretches {
+		if s.first > next {
+			addTie(l.Steps[next:s.first], " up to "+axis.number(rounded(s.From, 3)))
+		}
+		text := names[s.Side.Index()]
+		next = s.last + 1
+		switch crosses := i+1 < len(l.Stretches) && l.Stretches[i+1].Side != s.Side; {
+		case crosses && !l.hasTie(i):
+			c := crossings[0]
+			if next = l.Stretches[i+1].first; c.IsEstimate {
+				text += " up to " + axis.estimate(c.X, c.Low, c.High, false)
+			} else {
+				text += " up to between " + axis.number(c.Low) + " and " + axis.number(c.High)
+			}
+			crossings = crossings[1:]
+		case crosses:
+			crossings = crossings[1:]
+			fallthrough
+		case next < len(l.Steps):
+			text += " up to " + axis.number(rounded(s.To, 3))
+		}
+		parts = append(parts, text)
+	}
+	if next < len(l.Steps) {
+		addTie(l.Steps[next:], "")
+	}
+	if len(parts) == 1 {
+		return parts[0] + " throughout"
+	}
+	return strings.Join(parts, ", then ")
+}
+
+// agreement compares the sides that real servers have with the simulated ones.
+func (q *Question) agreement(live []*Line) string {
+	var against []string
+	confirmed, predicted, agreeing, tested := map[Side]bool{}, map[Side]bool{}, 0, 0
+	for _, l := range live {
+		for _, s := range l.Steps {
+			p := with(l.At, l.Key, s.Setting)
+			p.Mode = "sim"
+			g, _ := q.GapAt(l.Contest, p)
+			if g.Side == Neither {
+				continue
+			}
+			predicted[g.Side], tested = true, tested+1
+			if s.Side == g.Side {
+				confirmed[g.Side], agreeing = true, agreeing+1
+			} else if s.Side != Neither {
+				against = append(against, q.PlaceName(Point{Mode: "live", Swept: p.Swept}))
+			}
+		}
+	}
+	count := fmt.Sprintf("%d of %d values", agreeing, tested)
+	switch {
+	case tested == 0:
+		return "real servers cannot be compared with the simulation, which has no outcome at their values"
+	case against != nil:
+		return "real servers contradict the simulation at " + strings.Join(against, "; ")
+	case len(confirmed) < len(predicted):
+		return "real servers confirm only " + count + ", and contradict none; give them more trials"
+	}
+	return "real servers agree with the simulation: they confirm " + count + ", and contradict none"
+}
+
+// Change words an effect with its interval.
+func (s Scale) Change(g Gap) string {
+	if g.Why != "" {
+		return g.Why
+	}
+	return s.estimate(g.Value, g.Low, g.High, true)
+}
+
+// KeyName names a key in a ranking.
+func (q *Question) KeyName(key string) string {
+	return q.source.WithOwner(key, settings.WordsOf(key).Name)
+}
+
+// Ends words the values between which a key changes.
+func (q *Question) Ends(key string) string {
+	values, w := q.values[key], settings.WordsOf(key)
+	from, to := w.Value(values[0]), w.Value(values[len(values)-1])
+	if i := strings.LastIndex(to, " "); i > 0 { // one unit is enough
+		from = strings.TrimSuffix(from, to[i:])
+	}
+	return from + " to " + to
+}
+
+// remarks returns what a ranking says beyond its numbers.
+func (q *Question) remarks(r Ranking) (all []string) {
+	scale := q.QuantityScale(r.Statistic)
+	change := func(g Gap) string {
+		return number.Estimate{Value: rounded(scale.Factor*g.Value, 3), Signed: true}.String()
+	}
+	for _, e := range r.Effects {
+		if e.From == Inner || e.To == Inner {
+			w := settings.WordsOf(e.Key)
+			from, to := cmp.Or(w.Value(strings.TrimPrefix(e.From, Inner)), Inner), cmp.Or(w.Value(strings.TrimPrefix(e.To, Inner)), Inner)
+			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s to %s", q.KeyName(e.Key), from, to))
+		}
+		if d := e.Depends; d != nil && !math.IsNaN(d.Low.Value+d.High.Value) {
+			all = append(all, fmt.Sprintf("the effect of %s depends on %s: %s at its lower values, %s at its higher ones",
+				q.KeyName(e.Key), q.KeyName(d.Key), change(d.Low), change(d.High)))
+		}
+	}
+	return all
+}
+
+// Subject says what a plane shows.
+func (q *Question) Subject(p *Plane) string {
+	if p.Across == "" {
+		return "where " + q.Goal.Text + " is met"
+	}
+	return "who has " + q.Prize(p.Contest)
+}
+
+// Sizes says how many simulated cells and trials there are.
+func (q *Question) Sizes() string {
+	var trials []int
+	for _, c := range q.source.Data.Manifest.Cells {
+		if c.Mode == "sim" {
+			trials = append(trials, c.Trials)
+		}
+	}
+	if trials == nil {
+		return ""
+	}
+	counts := lists.Unique([]string{number.Count(slices.Min(trials)), number.Count(slices.Max(trials))})
+	return fmt.Sprintf("%s with %s trials each", prose.Counted(len(trials), "simulated cell"), strings.Join(counts, " to "))
+}
