@@ -3,7 +3,7 @@
 //
 // The packages below it serve the commands. Of these, scenario expands a file into cells, runner runs them into a
 // directory, and store replaces results without losing any. The packages report, paper, tune and slurm are the commands of
-// those names, nemesis is raftzab swarm FILE, and conclusion summarizes a first run.
+// those names, nemesis is raftzab swarm FILE, and conclusion summarizes a first run. plan chooses the values of ranges.
 package experiments
 
 import (

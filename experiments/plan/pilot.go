@@ -81,6 +81,14 @@ func (p *planner) pilot(sections []section) (*question.Question, error) {
 	if err != nil {
 		return nil, err
 	}
+	q, err := p.measure(s)
+	if err != nil {
+		return nil, fmt.Errorf("%s: the pilot, with --seed %d: %w", s.Name, s.Seed, err)
+	}
+	return q, nil
+}
+
+func (p *planner) measure(s *scenario.Scenario) (*question.Question, error) {
 	source, rows, said := scenario.Source(s), new(verdict.Data), time.Now()
 	rows.AddCells(source.Data.Manifest.Cells...)
 	for i := range s.Cells {
@@ -91,7 +99,7 @@ func (p *planner) pilot(sections []section) (*question.Question, error) {
 		}
 		c, err := p.simulate(&s.Cells[i])
 		if err != nil {
-			return nil, fmt.Errorf("%s: the pilot, with --seed %d: %w", s.Name, s.Seed, err)
+			return nil, err
 		}
 		rows.Share(&c.rows)
 		rows.AddReads(c.others.Reads...)

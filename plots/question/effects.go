@@ -35,6 +35,7 @@ const Inner = "inner values"
 type Dependence struct {
 	Key       string
 	Low, High Gap
+	ends      [4]string // the first and the last value of Low, and those of High
 }
 
 // leastRanked is the number of swept keys from which they are ranked.
@@ -59,7 +60,8 @@ func (q *Question) Rankings() (all []Ranking) {
 	for _, statistic := range q.Quantities {
 		for _, kind := range kinds {
 			r := ranker{q, &rows, statistic, Point{Mode: "sim", Case: kind[0], System: kind[1]}}
-			if effects := r.rank(groups[kind]); slices.ContainsFunc(effects, func(e Effect) bool { return e.Why == "" || e.Why == unfinished }) {
+			effects := r.rank(groups[kind])
+			if slices.ContainsFunc(effects, func(e Effect) bool { return e.Why == "" || e.Why == unfinished }) {
 				all = append(all, Ranking{statistic, r.at, effects})
 			}
 		}
@@ -140,7 +142,13 @@ func (r ranker) effectOf(key string, cells []*verdict.Cell) Effect {
 // change subtracts the pooled cells of one value from those of another. If the chains are a sample of the ranges, its interval
 // also has the spread among them.
 func (r ranker) change(chains []chain, from, to string) Gap {
-	chains = slices.DeleteFunc(slices.Clone(chains), func(c chain) bool { return c[from] == nil || c[to] == nil })
+	isEmpty := func(c *verdict.Cell) bool { // without it, the two pools would differ in other keys too
+		err := r.read(r.statistic, Point(*c)).err
+		return err != nil && whyMissing(err) != tooFew
+	}
+	chains = slices.DeleteFunc(slices.Clone(chains), func(c chain) bool {
+		return c[from] == nil || c[to] == nil || slices.ContainsFunc(slices.Concat(c[from], c[to]), isEmpty)
+	})
 	var before, after []*verdict.Cell
 	for _, c := range chains {
 		before, after = append(before, c[from]...), append(after, c[to]...)
@@ -202,7 +210,8 @@ func (r ranker) dependence(e *Effect, chains []chain) (strongest *Dependence) {
 	const beyondDoubt = 1.25 // margins, because many pairs of keys are tried
 	most := 0.0
 	for _, key := range r.swept {
-		rank := func(c chain) int { return slices.Index(r.values[key], Point(*c[r.values[e.Key][0]][0]).Value(key)) }
+		value := func(c chain) string { return Point(*c[r.values[e.Key][0]][0]).Value(key) }
+		rank := func(c chain) int { return slices.Index(r.values[key], value(c)) }
 		sorted := slices.SortedStableFunc(slices.Values(chains), func(a, b chain) int { return rank(a) - rank(b) })
 		half := len(sorted) / 2
 		low := slices.DeleteFunc(slices.Clone(sorted[:half]), func(c chain) bool { return rank(c) == rank(sorted[half]) })
@@ -210,7 +219,8 @@ func (r ranker) dependence(e *Effect, chains []chain) (strongest *Dependence) {
 		if key == e.Key || len(low) == 0 || r.Ranges != nil && len(low) < results.LeastForInterval/2 {
 			continue
 		}
-		d := Dependence{key, r.change(low, e.From, e.To), r.change(high, e.From, e.To)}
+		d := Dependence{key, r.change(low, e.From, e.To), r.change(high, e.From, e.To),
+			[4]string{value(low[0]), value(low[len(low)-1]), value(high[0]), value(high[len(high)-1])}}
 		distance := math.Abs(d.High.Value - d.Low.Value)
 		margin := math.Hypot(d.Low.High-d.Low.Low, d.High.High-d.High.Low) / 2
 		if distance > max(most, beyondDoubt*margin, math.Abs(d.Low.Value)/2, math.Abs(d.High.Value)/2) {

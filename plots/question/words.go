@@ -1,7 +1,6 @@
 package question
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -58,7 +57,13 @@ func (s Scale) withUnit(text string) string {
 func (s Scale) number(x float64) string { return number.Setting(rounded(s.Factor*x, 4)) }
 
 func (s Scale) estimate(x, low, high float64, signed bool) string {
-	return number.Estimate{Value: s.Factor * x, Interval: &number.Range{Low: s.Factor * low, High: s.Factor * high}, Signed: signed}.String()
+	ends := &number.Range{Low: s.Factor * low, High: s.Factor * high}
+	e := number.Estimate{Value: s.Factor * x, Interval: ends, Signed: signed}
+	if ends.High-ends.Low >= 4 && !e.HasOpenEnd() {
+		ends.Low, ends.High = math.Floor(ends.Low), math.Ceil(ends.High)
+		return e.WithDecimals(0).String()
+	}
+	return e.String()
 }
 
 func (s Scale) the() string {
@@ -258,8 +263,20 @@ func (q *Question) KeyName(key string) string {
 
 // Ends words the values between which a key changes.
 func (q *Question) Ends(key string) string {
-	values, w := q.values[key], settings.WordsOf(key)
-	from, to := w.Value(values[0]), w.Value(values[len(values)-1])
+	return between(key, q.values[key][0], q.values[key][len(q.values[key])-1])
+}
+
+func between(key, first, last string) string {
+	words := func(value string) string {
+		if value == Inner {
+			return Inner
+		}
+		return settings.WordsOf(key).Value(value)
+	}
+	from, to := words(first), words(last)
+	if from == to {
+		return from
+	}
 	if i := strings.LastIndex(to, " "); i > 0 { // one unit is enough
 		from = strings.TrimSuffix(from, to[i:])
 	}
@@ -274,13 +291,11 @@ func (q *Question) remarks(r Ranking) (all []string) {
 	}
 	for _, e := range r.Effects {
 		if e.From == Inner || e.To == Inner {
-			w := settings.WordsOf(e.Key)
-			from, to := cmp.Or(w.Value(strings.TrimPrefix(e.From, Inner)), Inner), cmp.Or(w.Value(strings.TrimPrefix(e.To, Inner)), Inner)
-			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s to %s", q.KeyName(e.Key), from, to))
+			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s", q.KeyName(e.Key), between(e.Key, e.From, e.To)))
 		}
 		if d := e.Depends; d != nil && !math.IsNaN(d.Low.Value+d.High.Value) {
-			all = append(all, fmt.Sprintf("the effect of %s depends on %s: %s at its lower values, %s at its higher ones",
-				q.KeyName(e.Key), q.KeyName(d.Key), change(d.Low), change(d.High)))
+			all = append(all, fmt.Sprintf("the effect of %s depends on %s: %s at %s, but %s at %s", q.KeyName(e.Key), q.KeyName(d.Key),
+				change(d.Low), between(d.Key, d.ends[0], d.ends[1]), change(d.High), between(d.Key, d.ends[2], d.ends[3])))
 		}
 	}
 	return all
