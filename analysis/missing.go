@@ -38,3 +38,9 @@ func LacksTrials(v *results.Verdict) bool {
 	const storedUpTo16 = "the rule asks for" // must stay as it is, even if RuleAsksFor is reworded
 	return strings.HasSuffix(v.Reason, fmt.Sprintf(RuleAsksFor, v.N)) || strings.Contains(v.Reason, storedUpTo16)
 }
+
+// Lack says of what a sample has too little, or returns "" for another cause.
+func (c Cause) Lack() string {
+	return map[Cause]string{FewReads: "too few reads", NoP99: "too few requests", QuantileOfRequests: "too few requests",
+		QuantileOfTrials: "too few trials"}[c]
+}

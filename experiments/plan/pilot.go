@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -82,10 +83,10 @@ func (p *planner) pilot(sections []section) (*question.Question, error) {
 		return nil, err
 	}
 	q, err := p.measure(s)
-	if err != nil {
-		return nil, fmt.Errorf("%s: the pilot, with --seed %d: %w", s.Name, s.Seed, err)
+	if err != nil && !errors.Is(err, run.ErrInterrupted) {
+		err = fmt.Errorf("%s: the pilot, with --seed %d: %w", s.Name, s.Seed, err)
 	}
-	return q, nil
+	return q, err
 }
 
 func (p *planner) measure(s *scenario.Scenario) (*question.Question, error) {

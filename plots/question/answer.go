@@ -129,9 +129,8 @@ func (q *Question) goalBlock(all bool) Block {
 	if n := len(q.Ranges); (n == 1 || n == 2) && !all { // the lines say more
 		return b
 	}
-	headers, statistics := []string{"", "goal"}, lists.Unique(q.Goal.statistics())
-	statistics = slices.DeleteFunc(statistics, func(text string) bool { return len(q.measure(text).Operands()) == 0 })
-	for _, header := range slices.Concat(headers, statistics, []string{"trials"}) {
+	statistics := q.goalStatistics()
+	for _, header := range slices.Concat([]string{"", "goal"}, statistics, []string{"trials"}) {
 		b.Table = append(b.Table, terminal.Column{Header: header})
 	}
 	counts, decisions := map[Side]int{}, q.Decisions()
@@ -183,7 +182,7 @@ func (q *Question) planeBlock(p *Plane) Block {
 	if !slices.ContainsFunc(rows, crosses) && slices.ContainsFunc(p.Columns, crosses) {
 		rows, along, down = p.Columns, down, along
 	}
-	b := Block{Sentence: strings.TrimPrefix(q.Title(p)+": "+q.Subject(p), ": "),
+	b := Block{Sentence: strings.TrimPrefix(q.PlaceName(p.At)+": "+q.Subject(p), ": "),
 		Table: []terminal.Column{{Header: q.KeyScale(down).Label()}, {Header: "by " + q.KeyScale(along).Label()}}}
 	shown := min(len(rows), mostRows)
 	for i := range shown {
@@ -215,6 +214,9 @@ func (q *Question) rankingBlocks(all bool) (blocks []Block) {
 			if first.Side != Neither {
 				leader = q.KeyName(first.Key)
 			}
+			if slices.ContainsFunc(r.Effects, func(e Effect) bool { return e.Why != "" && e.Why != noEffect }) {
+				leader += " (but some effects are unknown)"
+			}
 			leaders = append(leaders, leader+" for "+system)
 			for _, text := range q.remarks(r) {
 				b.Notes = append(b.Notes, system+": "+text)
@@ -224,9 +226,9 @@ func (q *Question) rankingBlocks(all bool) (blocks []Block) {
 			row := []string{q.KeyName(key), q.Ends(key)}
 			for _, r := range rankings {
 				i := slices.IndexFunc(r.Effects, func(e Effect) bool { return e.Key == key })
-				rank := "   "
+				rank := "    "
 				if r.Effects[i].Side != Neither {
-					rank = fmt.Sprint(i+1, ". ")
+					rank = fmt.Sprint("#", i+1, "  ")
 				}
 				row = append(row, rank+scale.Change(r.Effects[i].Gap))
 			}

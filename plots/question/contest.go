@@ -144,10 +144,10 @@ func (q *Question) subtract(statistic string, a, b Point) Gap {
 }
 
 func whyMissing(err error) string {
-	if m, ok := errors.AsType[*analysis.MissingError](err); ok && m.Least > 0 {
-		return tooFew
+	if m, ok := errors.AsType[*analysis.MissingError](err); ok && m.Cause.Lack() != "" {
+		return m.Cause.Lack()
 	}
-	return "not measured"
+	return "no trial has a value"
 }
 
-const tooFew = "too few trials"
+var tooFew = analysis.QuantileOfTrials.Lack()

@@ -142,13 +142,21 @@ func (r ranker) effectOf(key string, cells []*verdict.Cell) Effect {
 // change subtracts the pooled cells of one value from those of another. If the chains are a sample of the ranges, its interval
 // also has the spread among them.
 func (r ranker) change(chains []chain, from, to string) Gap {
+	why := noEffect
 	isEmpty := func(c *verdict.Cell) bool { // without it, the two pools would differ in other keys too
 		err := r.read(r.statistic, Point(*c)).err
-		return err != nil && whyMissing(err) != tooFew
+		if err == nil || whyMissing(err) == tooFew {
+			return false
+		}
+		why = whyMissing(err) + " at one end"
+		return true
 	}
 	chains = slices.DeleteFunc(slices.Clone(chains), func(c chain) bool {
 		return c[from] == nil || c[to] == nil || slices.ContainsFunc(slices.Concat(c[from], c[to]), isEmpty)
 	})
+	if len(chains) == 0 {
+		return unknownGap(why)
+	}
 	var before, after []*verdict.Cell
 	for _, c := range chains {
 		before, after = append(before, c[from]...), append(after, c[to]...)

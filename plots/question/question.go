@@ -116,14 +116,22 @@ func (q *Question) Ask(expressions ...string) {
 	}
 }
 
-// LeastTrials returns how many trials a cell needs for an interval of the goal and of the first quantity.
-func (q *Question) LeastTrials() int {
-	texts := slices.Clone(q.Quantities[:min(1, len(q.Quantities))])
-	if q.Goal != nil {
-		texts = append(texts, q.Goal.statistics()...)
+// Decisive returns the statistics of the goal, and the first quantity.
+func (q *Question) Decisive() []string {
+	return lists.Unique(append(q.goalStatistics(), q.Quantities[:min(1, len(q.Quantities))]...))
+}
+
+func (q *Question) goalStatistics() []string {
+	if q.Goal == nil {
+		return nil
 	}
+	return slices.DeleteFunc(lists.Unique(q.Goal.statistics()), func(text string) bool { return len(q.measure(text).Operands()) == 0 })
+}
+
+// LeastTrials returns how many trials a cell needs for the intervals of those.
+func (q *Question) LeastTrials() int {
 	least := results.LeastForInterval
-	for _, text := range texts {
+	for _, text := range q.Decisive() {
 		for _, o := range q.measure(text).Operands() {
 			least = max(least, o.LeastTrials)
 		}

@@ -37,6 +37,8 @@ func IsWide(from, to float64) bool { return from > 0 && to >= 10*from }
 
 var numberInValue = regexp.MustCompile(`(?:[0-9.]+(?:ns|us|µs|μs|ms|s|m|h))+|[0-9.]+(?:e[-+]?[0-9]+)?`)
 
+var errSamePlace = errors.New("its ends must differ in their size, and not only in their spread; use other ends, or a list")
+
 // NewSpan returns the span between two valid values of a key. An error has a remedy.
 func NewSpan(key, from, to string) (*Span, error) {
 	s := &Span{From: from, To: to, isWhole: isWhole(key)}
@@ -50,13 +52,18 @@ func NewSpan(key, from, to string) (*Span, error) {
 	case form(from) != form(to):
 		return nil, fmt.Errorf("%s and %s have different forms; write both ends alike, such as %q", from, to, from)
 	case s.Place(from) == s.Place(to):
-		return nil, errors.New("both ends lie at the same place of an axis; use other ends, or a list")
+		return nil, errSamePlace
 	case s.Place(from) > s.Place(to):
 		return nil, errors.New("falls; exchange from and to")
 	}
 	s.form, s.from, s.to = strings.ReplaceAll(form(from), ",", ", "), amountsIn(from), amountsIn(to)
-	for s.from[s.lead].x == s.to[s.lead].x {
+	for s.lead < len(s.from)-1 && s.from[s.lead].x == s.to[s.lead].x {
 		s.lead++
+	}
+	a, b := s.from[s.lead].x, s.to[s.lead].x
+	moved := (s.Place(s.At(0.5, 0)) - s.Place(from)) / (s.Place(to) - s.Place(from))
+	if !s.isWhole && !(math.Abs(moved-(s.leadAt(0.5)-a)/(b-a)) < 0.1) {
+		return nil, errSamePlace
 	}
 	return s, nil
 }

@@ -59,7 +59,7 @@ func (s Scale) number(x float64) string { return number.Setting(rounded(s.Factor
 func (s Scale) estimate(x, low, high float64, signed bool) string {
 	ends := &number.Range{Low: s.Factor * low, High: s.Factor * high}
 	e := number.Estimate{Value: s.Factor * x, Interval: ends, Signed: signed}
-	if ends.High-ends.Low >= 4 && !e.HasOpenEnd() {
+	if ends.High-ends.Low >= 4 && !e.HasOpenEnd() && !signed {
 		ends.Low, ends.High = math.Floor(ends.Low), math.Ceil(ends.High)
 		return e.WithDecimals(0).String()
 	}
@@ -140,17 +140,16 @@ func (q *Question) sentence(l *Line) string {
 	case hasEnds && n == 1 && l.Across == "":
 		return q.says(l, l.Stretches[0].Side) + " throughout, as " + extent
 	case hasEnds && n == 1:
-		side := l.Stretches[0].Side
-		return fmt.Sprintf("no crossing: %s, and not %s, as %s", q.says(l, side), names[(-side).Index()], extent)
+		return fmt.Sprintf("no crossing of %s and %s as %s: %s", names[0], names[1], extent, q.says(l, l.Stretches[0].Side))
 	case hasEnds && n == 2 && len(l.Crossings) == 1 && !l.hasTie(0):
 		return q.crossingSentence(l)
 	}
-	subject := fmt.Sprintf("%s of %s", q.Prize(l.Contest), prose.List(names[:2]))
+	subject := q.whoHas(l.Contest, l.At)
 	if l.Across == "" {
 		subject = "the goal for " + q.valueName(l.At, systemKey, l.At.System)
 	}
 	count := strings.Replace(prose.Counted(len(l.Crossings), "crossing"), "0 crossings", "no crossing", 1)
-	return fmt.Sprintf("%s in %s, as %s: %s", count, subject, extent, q.story(l))
+	return fmt.Sprintf("%s as %s; %s: %s", count, extent, subject, q.story(l))
 }
 
 func (q *Question) crossingSentence(l *Line) string {
@@ -172,43 +171,40 @@ func (l *Line) hasTie(stretch int) bool {
 	return l.Stretches[stretch+1].first-l.Stretches[stretch].last > max(3, len(l.Steps)/2)
 }
 
-// story lists the parts of a line, as in "Raft up to 205 [198, 212], then Zab".
+// story lists the parts of a line, as in "Raft up to 205 [198, 212] ms, then Zab".
 func (q *Question) story(l *Line) string {
 	axis, names := q.KeyScale(l.Key), q.SideNames(l.Contest, l.At)
-	var parts []string
-	addTie := func(steps []Step, end string) {
-		why := names[2]
-		if !slices.ContainsFunc(steps, func(s Step) bool { return s.Why == "" }) {
-			why = "unknown (" + steps[0].Why + ")"
+	at := func(x float64) string { return axis.withUnit(axis.number(x)) }
+	tie := func(steps []Step) string {
+		reasons := lists.Distinct(steps, func(s Step) string { return s.Why })
+		if slices.Contains(reasons, "") {
+			return names[2]
 		}
-		parts = append(parts, why+end)
+		return "unknown (" + strings.Join(reasons, ", or ") + ")"
 	}
-	next, crossings := 0, l.Crossings // the first step and the crossings that the parts lack
+	var parts []string
+	next, from := 0, "" // the first step that the parts lack, and the beginning of the next part if the last one has not given it
 	for i, s := range l.Stretches {
 		if s.first > next {
-			addTie(l.Steps[next:s.first], " up to "+axis.number(rounded(s.From, 3)))
+			parts = append(parts, tie(l.Steps[next:s.first])+" up to "+at(rounded(s.From, 3)))
 		}
-		text := names[s.Side.Index()]
-		next = s.last + 1
-		switch crosses := i+1 < len(l.Stretches) && l.Stretches[i+1].Side != s.Side; {
-		case crosses && !l.hasTie(i):
-			c := crossings[0]
-			if next = l.Stretches[i+1].first; c.IsEstimate {
-				text += " up to " + axis.estimate(c.X, c.Low, c.High, false)
+		text, end := names[s.Side.Index()]+from, " up to "+at(rounded(s.To, 3))
+		next, from = s.last+1, ""
+		if k := slices.IndexFunc(l.Crossings, func(c Crossing) bool { return c.Low == s.To }); k >= 0 && !l.hasTie(i) {
+			next = l.Stretches[i+1].first
+			if c := l.Crossings[k]; c.IsEstimate {
+				end = " up to " + axis.withUnit(axis.estimate(c.X, c.Low, c.High, false))
 			} else {
-				text += " up to between " + axis.number(c.Low) + " and " + axis.number(c.High)
+				from = " from " + at(c.High)
 			}
-			crossings = crossings[1:]
-		case crosses:
-			crossings = crossings[1:]
-			fallthrough
-		case next < len(l.Steps):
-			text += " up to " + axis.number(rounded(s.To, 3))
 		}
-		parts = append(parts, text)
+		if next == len(l.Steps) {
+			end = ""
+		}
+		parts = append(parts, text+end)
 	}
 	if next < len(l.Steps) {
-		addTie(l.Steps[next:], "")
+		parts = append(parts, tie(l.Steps[next:]))
 	}
 	if len(parts) == 1 {
 		return parts[0] + " throughout"
@@ -277,8 +273,8 @@ func between(key, first, last string) string {
 	if from == to {
 		return from
 	}
-	if i := strings.LastIndex(to, " "); i > 0 { // one unit is enough
-		from = strings.TrimSuffix(from, to[i:])
+	if _, unit, _ := strings.Cut(to, " "); !strings.Contains(unit, " ") { // one unit is enough
+		from = strings.TrimSuffix(from, " "+unit)
 	}
 	return from + " to " + to
 }
@@ -306,7 +302,12 @@ func (q *Question) Subject(p *Plane) string {
 	if p.Across == "" {
 		return "where " + q.Goal.Text + " is met"
 	}
-	return "who has " + q.Prize(p.Contest)
+	return q.whoHas(p.Contest, p.At)
+}
+
+func (q *Question) whoHas(c Contest, at Point) string {
+	names := q.SideNames(c, at)
+	return fmt.Sprintf("who has %s, %s or %s", q.Prize(c), names[0], names[1])
 }
 
 // Sizes says how many simulated cells and trials there are.

@@ -36,10 +36,23 @@ func (s *summary) addAnswer(q *question.Question) {
 			}
 		}
 		q.Ask(main[:min(len(main), mostEssential+1)]...)
+	} else {
+		s.leadWith(q.Decisive())
 	}
 	s.answer = q.Answer(s.Verbose)
 	for i, c := range s.Cells {
 		s.staysShown[i] = s.staysShown[i] || slices.ContainsFunc(s.answer.Cells, func(p question.Point) bool { return p.Key() == c.Key() })
+	}
+}
+
+// leadWith puts the quantities of the answer first.
+func (s *summary) leadWith(statistics []string) {
+	for _, text := range slices.Backward(statistics) {
+		x := newMeasure(text) // its rank is essential
+		s.add(x)
+		if i := slices.IndexFunc(s.quantities, func(q *quantity) bool { return q.expression == x.expression }); i > 0 {
+			s.quantities = slices.Concat(s.quantities[i:i+1], s.quantities[:i], s.quantities[i+1:])
+		}
 	}
 }
 

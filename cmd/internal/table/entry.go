@@ -51,7 +51,7 @@ func (s *summary) entryOf(q *quantity, cell int) (x entry) {
 		}
 	}
 	if r.Value == nil {
-		x.value, x.symbols = r.words, map[string]symbol{noRecovery: lostQuorum, fewReads: tooFewReads}[r.words]
+		x.value, x.symbols = r.words, map[string]symbol{noRecovery: lostQuorum, analysis.FewReads.Lack(): tooFewReads}[r.words]
 		if strings.HasPrefix(r.words, "≤") {
 			x.symbols = noStall
 		}

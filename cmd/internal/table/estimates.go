@@ -158,7 +158,7 @@ func (s *summary) valueIn(c runner.Cell, text string, compiled *verdict.Measure)
 	}
 	v, err := compiled.Value(s.Data, verdict.SeriesOf(c.ID), s.Scenario.Seed)
 	if missing, ok := errors.AsType[*analysis.MissingError](err); ok {
-		return nil, tooFew[missing.Cause]
+		return nil, missing.Cause.Lack()
 	}
 	if err != nil || v.N == 0 {
 		return nil, ""
@@ -169,13 +169,7 @@ func (s *summary) valueIn(c runner.Cell, text string, compiled *verdict.Measure)
 const (
 	noElection = "no election"
 	noRecovery = "no recovery"
-	fewReads   = "too few reads"
 )
-
-var tooFew = map[analysis.Cause]string{
-	analysis.FewReads: fewReads, analysis.NoP99: "too few requests", analysis.QuantileOfRequests: "too few requests",
-	analysis.QuantileOfTrials: "too few trials",
-}
 
 // whyNoValue returns what happened in a cell instead of the measurement, or "".
 func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
@@ -186,7 +180,7 @@ func whyNoValue(x measure, v *verdict.Value, c runner.Cell) string {
 	case v != nil && x.isOfSpeed() && needsCPU(c):
 		return noCPU
 	case v != nil && x.column() == "t_max_ms" && inAll(isFresh) && analysis.HasFewReads(c.Begun(), &c.Spec.Settings):
-		return fewReads
+		return analysis.FewReads.Lack()
 	case x.column() == "settled" && x.isUsual && inAll(analysis.EndsWithoutMajority):
 		return noRecovery
 	case x.column() == column.Outage && x.isUsual && inAll(func(t *results.Trial) bool { return t.LeaderStayed == 1 }):

@@ -63,7 +63,7 @@ func (p *page) legend() (texts []string) {
 	}
 	explain(&texts, noStall, "≤: no stall was longer than the gaps between the writes of a healthy cluster can be")
 	explain(&texts, lostQuorum, noRecovery+": the faults left no majority running and connected")
-	explain(&texts, tooFewReads, fewReads+": "+analysis.FewReadsReason)
+	explain(&texts, tooFewReads, analysis.FewReads.Lack()+": "+analysis.FewReadsReason)
 	explain(&texts, censoredTrials, "censored: trials that ended before the measurement did, or whose value is a failed request")
 	explain(&texts, timeBounds, `≥, "to", unknown: bounds, as the trials ended first (censored); a longer limit or observe may help`)
 	if p.symbols&timeBounds == 0 {
