@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"raftzab/analysis/outline"
 	"raftzab/analysis/published"
 	"raftzab/experiments/exit"
+	"raftzab/internal/files/owned"
 	"raftzab/internal/text/terminal"
 )
 
@@ -93,9 +93,10 @@ func printClaims(out io.Writer, claims []listedClaim) {
 func withClaimsResolved(files []string, log io.Writer) (resolved []string) {
 	for _, name := range files {
 		all := published.ClaimOf(strings.ToUpper(name)).Scenarios
-		if _, err := os.Stat(name); err != nil && all != nil {
+		if all != nil && !owned.Dir(".").Exists(name) {
 			fmt.Fprintf(log, "%s: the shortest test is %s; raftzab claims %[1]s lists the others\n", name, all[0].Name)
-			if name = all[0].Name; slices.Contains(resolved, name) {
+			name = all[0].Name
+			if slices.Contains(resolved, name) {
 				continue
 			}
 		}

@@ -3,13 +3,12 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"raftzab/experiments/scenario"
 	"raftzab/internal/files/owned"
 	"raftzab/internal/results"
+	"raftzab/internal/text/tomltree"
 	"raftzab/plots/question"
 )
 
@@ -50,48 +50,41 @@ func sectionsOf(ctx context.Context, s *scenario.Scenario, c runner.Config, hasS
 		return "", err
 	}
 	id := p.identity()
-	marker, name := outline.PlanMarker+id, filepath.Join(filepath.Dir(s.Path), Folder, s.Name+"-"+id+".toml")
-	stored, _ := os.ReadFile(name) // usually missing
-	if d, err := results.Describe(filepath.Join(c.Out, s.Name)); err == nil && strings.Contains(d.Manifest.Text, marker) {
-		stored = []byte(d.Manifest.Text)
+	marker, beside, name := outline.PlanMarker+id, owned.Dir(filepath.Dir(s.Path)), path.Join(Folder, s.Name+"-"+id+".toml")
+	stored := func() string {
+		text, _ := beside.Read(name) // usually missing
+		return sectionsIn(string(text), marker)
 	}
-	_, sections, isStored := strings.Cut(string(stored), marker)
-	if !isStored {
+	sections := stored()
+	if d, err := results.Describe(filepath.Join(c.Out, s.Name)); err == nil {
+		sections = cmp.Or(sectionsIn(d.Manifest.Text, marker), sections)
+	}
+	if sections == "" {
 		chosen, err := p.choose()
 		if err != nil {
 			return "", err
 		}
-		sections = ": chosen by a pilot; see raftzab manual questions\n" + p.text(chosen)
+		sections = marker + ": chosen by a pilot; see raftzab manual questions\n" + p.text(chosen)
 	}
-	if info, err := os.Stat(s.Path); err == nil && info.Mode().IsRegular() && (hasShards || !p.isReproducible()) {
-		first, err := share(name, string(s.Text)+marker+sections)
-		if _, theirs, ok := strings.Cut(first, marker); ok {
-			sections = theirs
-		} else if c.Log != nil {
-			fmt.Fprintf(c.Log, "warning: %s: cannot store the plan, so shards may differ in it: %v\n", s.Name, err)
-		}
+	file, err := beside.Stat(filepath.Base(s.Path))
+	isShared := hasShards || !p.isReproducible() && stored() == ""
+	if !isShared || err != nil || !file.Mode().IsRegular() {
+		return sections, nil
 	}
-	return marker + sections, nil
+	err = cmp.Or(beside.MkdirAll(Folder), beside.WriteNew(name, append(slices.Clip(s.Text), sections...)))
+	if stored() == "" && c.Log != nil {
+		fmt.Fprintf(c.Log, "warning: %s: cannot store the plan, so shards may differ in it: %v\n", s.Name, err)
+	}
+	return cmp.Or(stored(), sections), nil // another shard may have been first
 }
 
-// share stores a text, unless another process was first. It returns what the file then has.
-func share(name, text string) (string, error) {
-	if stored, err := os.ReadFile(name); err == nil {
-		return string(stored), nil
+// sectionsIn returns the plan in a stored text, or "". That text can come from other people, so it may add nothing else.
+func sectionsIn(text, marker string) string {
+	_, sections, _ := strings.Cut(text, marker)
+	if tree, _, err := tomltree.Parse(marker + sections); err != nil || len(tree) != 1 || tree["plan"] == nil {
+		return ""
 	}
-	if err := errors.Join(owned.RefuseLinks(filepath.Dir(name)), owned.Dir(filepath.Dir(name)).Make()); err != nil {
-		return "", err
-	}
-	draft := fmt.Sprint(name, ".", os.Getpid(), owned.Partial)
-	defer os.Remove(draft)
-	if err := owned.WriteAtomic(draft, []byte(text)); err != nil {
-		return "", err
-	}
-	if err := os.Link(draft, name); err != nil && !errors.Is(err, fs.ErrExist) { // unlike a rename, it replaces nothing
-		return "", err
-	}
-	stored, err := os.ReadFile(name)
-	return string(stored), err
+	return marker + sections
 }
 
 // A planner makes the plan of one scenario. It ignores the flags that select cells, so that all selections share their plan.

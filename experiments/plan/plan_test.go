@@ -4,6 +4,8 @@ import (
 	"flag"
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -131,6 +133,33 @@ func TestSampledRangesRankTheKeysLikeAGrid(t *testing.T) {
 		}
 		if last := got[len(got)-1]; last.Key != c.keys[0][0] || last.Low > 0 || last.High < 0 {
 			t.Errorf("the last effect is %+v, want none of %s", last, c.keys[0][0])
+		}
+	}
+}
+
+func TestAStoredPlanIsReadButCanAddNothingElse(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "wait.toml")
+	text := crash + "trials = 10\nsweep.zab.finalize_wait = { from = \"100ms\", to = \"200ms\" }\n"
+	planned := func() string {
+		all, err := scenario.Load([]string{file}, scenario.Options{})
+		if err == nil {
+			err = All(t.Context(), all, runner.Config{Out: t.TempDir()}, true)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(all[0].Text)
+	}
+	os.WriteFile(file, []byte(text), 0o666)
+	first := planned()
+	stored, _ := filepath.Glob(filepath.Join(filepath.Dir(file), Folder, "*"))
+	if len(stored) != 1 {
+		t.Fatalf("the stored plans are %q, want one", stored)
+	}
+	for added, isRead := range map[string]bool{"[[plan]]\n": true, "[network]\nloss = 0.5\n": false} {
+		os.WriteFile(stored[0], []byte(first+added), 0o666)
+		if got := planned(); got == first == isRead {
+			t.Errorf("with %q in the stored plan, the scenario is:\n%s", added, got)
 		}
 	}
 }

@@ -120,11 +120,11 @@ target = "leader"
 	{`a sweep of no values`, `[sweep]
 "network.loss" = []
 `,
-		`x.toml:11: sweep."network.loss": has no values; use a list, for example [3, 5]`},
+		`x.toml:11: sweep."network.loss": has no values; use a list, for example [3, 5], or a range such as { from = 3, to = 9 }`},
 	{`a sweep of one value without brackets`, `[sweep]
 "network.loss" = 0.5
 `,
-		`x.toml:11: sweep."network.loss": has no values; use a list, for example [3, 5]`},
+		`x.toml:11: sweep."network.loss": has no values; use a list, for example [3, 5], or a range such as { from = 3, to = 9 }`},
 	{`the same value twice`, `[sweep]
 "network.loss" = [0, 0.0]
 `,

@@ -7,7 +7,6 @@ import (
 	"raftzab/analysis/outline"
 	"raftzab/bench/run"
 	"raftzab/internal/lists"
-	"raftzab/internal/text/spelling"
 	"raftzab/plots/figure"
 	"raftzab/plots/question"
 )
@@ -96,8 +95,8 @@ func (x *expansion) readPlan() (parts []part) {
 		if one.mode == "" {
 			one.mode = string(run.Sim)
 		}
-		if cases := x.selectableValues("cases"); p.Case != "" && !slices.Contains(cases, p.Case) {
-			x.f.r.add(x.originOf(element("plan", i)+".case", -1), "unknown case %q; the closest match is %s", p.Case, spelling.Nearest(p.Case, cases))
+		if p.Case != "" && !slices.Contains(x.selectableValues("cases"), p.Case) {
+			x.f.r.add(x.originOf(element("plan", i)+".case", -1), "unknown case %q; use the name of a [[case]], or remove it", p.Case)
 		}
 		if p.Sweep != nil {
 			x.readPart(&one, p.Sweep)

@@ -63,7 +63,7 @@ func CellSets(sets []string) []string {
 func changesCells(set string) bool {
 	key, _, _ := strings.Cut(set, "=")
 	path, err := tomltree.ParsePath(key)
-	return err != nil || !slices.Contains([]string{"claims", "verdict", "figure", "style"}, path[0].Name)
+	return err != nil || !slices.Contains([]string{"claims", "goal", "verdict", "figure", "style"}, path[0].Name)
 }
 
 // compile compiles the rules and checks the figures against the cells of f. The argument has the user's flags.

@@ -27,7 +27,7 @@ var everySection = map[string]string{
 	"request[0].at": `"500ms"`, "request[0].to": `"leader"`, "request[0].write": "1",
 	"figure[0].name": `"f"`, "figure[0].mark": `"dots"`, "figure[0].y": `"mean(elect_ms)"`,
 	"verdict[0].claim": `"H1"`, "verdict[0].says": `"x"`, "verdict[0].n": "6", "verdict[0].holds": `"mean(zab.rounds) > 0"`,
-	"system[0].name": `"mine"`, "system[0].client": `"maelstrom"`, "system[0].command": `["true"]`,
+	"plan[0].trials": "6", "system[0].name": `"mine"`, "system[0].client": `"maelstrom"`, "system[0].command": `["true"]`,
 	"system[0].file[0].name": `"a"`, "system[0].file[0].text": `"b"`,
 }
 

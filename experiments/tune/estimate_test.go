@@ -51,7 +51,7 @@ func predict(t *testing.T, c *conditions) Outcome {
 // section has the fault or request.
 func countElections(t *testing.T, c *conditions, hours int, section string) Estimate {
 	t.Helper()
-	d := newPlan(c).newDraft("Hours", "How many elections?", "mean(leader_changes)", 1)
+	d := newPlan(c).newDraft("Hours", "How many elections?", "mean(leader_changes)", "", 1)
 	d.head.WriteString(section)
 	d.addCase("all", &candidate{setting: c.present.setting}, placement{}, "warmup = '1m'\nobserve = '1h'\nlimit = '2h'\n"+noProbes)
 	d.addRun(hours)

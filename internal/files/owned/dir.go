@@ -1,6 +1,7 @@
 package owned
 
 import (
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -165,6 +166,19 @@ func (d Dir) CheckLinks(subfolder string) error {
 // its new content. The caller must have checked that the file may be replaced.
 func (d Dir) Write(name string, text []byte) error {
 	return writeAll(map[string][]byte{name: text}, func(string) (Dir, string) { return d, name })
+}
+
+// WriteNew is like Write, but leaves an existing file as it is, also if another process writes it at the same time.
+func (d Dir) WriteNew(name string, text []byte) error {
+	draft := name + "." + rand.Text()
+	if err := d.Write(draft, text); err != nil {
+		return err
+	}
+	defer d.Remove(draft)
+	if err := d.do("link", name, func(r *os.Root) error { return r.Link(draft, name) }); !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return nil
 }
 
 // writing is held for reading while temporary files exist.
