@@ -49,7 +49,8 @@ only CPU time, so a run on a busy machine takes longer.`,
 				}
 			}
 			if err == nil {
-				err = plan.All(cmd.Context(), scenarios, runner.Config{Out: runner.OwnResults, Options: flags.options, Log: cmd.ErrOrStderr()}, false)
+				config := runner.Config{Out: runner.OwnResults, Options: flags.options, Log: cmd.ErrOrStderr()}
+				err = plan.All(cmd.Context(), scenarios, config, false)
 			}
 			if err == nil {
 				err = runner.ReserveMemory(scenarios, 0, [2]int{})

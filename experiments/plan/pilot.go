@@ -130,8 +130,9 @@ func (p *planner) simulate(cell *run.Cell) (*pilotCell, error) {
 		for i := range t.Rows {
 			c.rows.Add(&t.Rows[i])
 		}
-		x := &c.others
-		x.Reads, x.Regions, x.Latencies = append(x.Reads, t.Reads...), append(x.Regions, t.Regions...), append(x.Latencies, t.Latencies...)
+		c.others.Reads = append(c.others.Reads, t.Reads...)
+		c.others.Regions = append(c.others.Regions, t.Regions...)
+		c.others.Latencies = append(c.others.Latencies, t.Latencies...)
 	}
 	p.piloted[id.Key()] = c
 	return c, nil

@@ -87,7 +87,8 @@ func TestTheIntervalContainsTheCrossing(t *testing.T) {
 				return truth < found[0].Low || truth > found[0].High
 			})
 			slices.Sort(widths)
-			t.Logf("the crossing is at %.1f; margins: median %.1f%%, widest %.1f%%", truth, widths[len(widths)/2], widths[len(widths)-1])
+			t.Logf("the crossing is at %.1f; margins: median %.1f%%, widest %.1f%%",
+				truth, widths[len(widths)/2], widths[len(widths)-1])
 		})
 	}
 }
@@ -104,7 +105,12 @@ case = [{ name = "early", "fault[0].at" = "uniform(3s, 4s)" }, { name = "late", 
 func TestAGoalAtItsThresholdStaysUndecided(t *testing.T) {
 	need.Slow(t)
 	const text = "systems = [\"raft\"]\nobserve = \"0s\"\ngoal = \"share(leader == 1) < 0.333333\""
-	countSeeds(t, text, 0.05, func(q *question.Question) bool { return q.Decisions()[0].Side != question.Neither })
+	states := map[string]int{}
+	countSeeds(t, text, 0.05, func(q *question.Question) bool {
+		states[q.Decisions()[0].State()]++
+		return q.Decisions()[0].Side != question.Neither
+	})
+	t.Log(states)
 }
 
 func TestSampledRangesRankTheKeysLikeAGrid(t *testing.T) {

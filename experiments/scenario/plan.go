@@ -168,13 +168,15 @@ func (x *expansion) checkRanges() {
 			continue
 		}
 		isSimulated := func(system string) bool {
-			return slices.ContainsFunc(x.doc.Runs, func(o runSpec) bool { return o.Mode == string(run.Sim) && slices.Contains(o.Systems, system) })
+			return slices.ContainsFunc(x.doc.Runs, func(o runSpec) bool {
+				return o.Mode == string(run.Sim) && slices.Contains(o.Systems, system)
+			})
 		}
 		switch at := x.originOf(element("run", i), -1); {
 		case len(x.ranges) > 2:
 			x.f.r.add(at, "real servers can check one or two ranges, but there are %d; remove this run, or some ranges", len(x.ranges))
 		case !slices.ContainsFunc(e.Systems, isSimulated):
-			x.f.r.add(at, `real servers check what a simulation has found in a range; add a run of these systems with mode = "sim", or use a list`)
+			x.f.r.add(at, `real servers only check a simulated range; add a run of these systems with mode = "sim", or use a list`)
 		}
 	}
 }

@@ -173,7 +173,7 @@ func isList(t reflect.Type) bool    { return t.Kind() == reflect.Slice && isSect
 
 // isFileLevel reports whether a section is the same for all cells. No case or sweep can supply its required keys.
 func isFileLevel(t reflect.Type) bool {
-	return slices.Contains([]reflect.Type{documentType, runSpecType, reflect.TypeFor[planSpec](), verdictSpecType, figureType, programType, programFileType}, t)
+	return slices.Contains([]reflect.Type{documentType, runSpecType, verdictSpecType, figureType, programType, programFileType}, t)
 }
 
 // fieldAt returns the field that path names in t. The path must name a single key, not a section.

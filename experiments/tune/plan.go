@@ -290,7 +290,8 @@ const oneRead = "\n[[request]]\nat = \"1s\"\nto = \"node:1\"\nread = \"local\"\n
 
 // calmScenario returns the scenario without faults.
 func (p *plan) calmScenario() []byte {
-	d := p.newDraft("Network and latency", "How many elections does the network cause, and how long do reads and writes take?", "mean(leader_changes)", "", 0.05)
+	d := p.newDraft("Network and latency", "How many elections does the network cause, and how long do reads and writes take?",
+		"mean(leader_changes)", "", 0.05)
 	d.head.WriteString(oneRead)
 	for i := range p.candidates {
 		if k := &p.candidates[i]; k.idle > 0 {

@@ -19,7 +19,8 @@ func (facts Facts) forQuestion(s verdict.Scope, usual []Figure) []Figure {
 		return usual
 	case 1:
 		if goal != "" {
-			usual = slices.Insert(usual, 0, withDefaultMark(s, Figure{Name: "goal", Title: "The goal " + facts.question.Goal}, "", goal))
+			f := Figure{Name: "goal", Title: "The goal " + facts.question.Goal}
+			usual = slices.Insert(usual, 0, withDefaultMark(s, f, "", goal))
 		}
 		for i, f := range usual {
 			if f.Mark == Line && strings.Contains(ranges[0], "timeout") && isMilliseconds(f.Y, "") { // Short times must stay visible.
@@ -39,8 +40,8 @@ func (facts Facts) mainStatistics(figures []Figure) (all []string) {
 	const most = 3
 	for i, f := range figures {
 		text := append(f.Expressions(), results.ColumnOf(analysis.LongestWait).Statistic)[0]
-		isAsked := slices.ContainsFunc(expression.Parse(text).Columns(), func(name string) bool { return slices.Contains(facts.asked, name) })
-		if f.Mark != Phases && (i < most || isAsked) {
+		isAsked := func(name string) bool { return slices.Contains(facts.asked, name) }
+		if f.Mark != Phases && (i < most || slices.ContainsFunc(expression.Parse(text).Columns(), isAsked)) {
 			all = append(all, text)
 		}
 	}

@@ -113,7 +113,8 @@ func drawLines(p *chart) drawing {
 	_, limits := p.f.Limits()
 	p.reportHidden(limits, p.allValues())
 	l := newLineChart(p)
-	g := p.grid(slices.Concat(l.legend(), p.keys(), p.crossingKeys()), xName, p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
+	legend := slices.Concat(l.legend(), p.keys(), p.crossingKeys())
+	g := p.grid(legend, xName, p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
 	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		ys := p.valueScale(i).withPadding(0, 0.06)

@@ -163,7 +163,7 @@ func (b *builder) boundary() (drawn bool, err error) {
 	if slices.ContainsFunc(planes, func(p *question.Plane) bool { return p.Live != nil }) {
 		legend = append(legend, markKey("real servers", 6, marker{color: darkGrey, shape: circle, filled: true}.draw))
 	}
-	p.remarks.Answer = append(p.remarks.Answer, "Between the tested lines, which the dots show, the boundary is interpolated", q.Sizes())
+	p.remarks.Answer = append(p.remarks.Answer, "The boundary is interpolated between the lines of dots", q.Sizes())
 	xName, yName := q.KeyScale(q.Axes()[0]), q.KeyScale(q.Axes()[1])
 	g := p.grid(legend, cmp.Or(b.f.XLabel, xName.Label()), cmp.Or(b.f.YLabel, yName.Label()), p.panelHeight())
 	scaleFor := func(tracks []question.Track, s question.Scale, kind string) scale {
@@ -239,8 +239,11 @@ func drawAreaName(c draw.Canvas, name string, own, others []vg.Point) {
 		}
 		return least
 	}
-	p, style := slices.MaxFunc(own, func(a, b vg.Point) int { return cmp.Compare(room(a), room(b)) }), textStyle(normal, black, text.XCenter, text.YCenter)
-	c.FillText(style, vg.Point{X: centred(p.X, style.Width(name)+4, c.Min.X, c.Max.X), Y: centred(p.Y+6, normal+4, c.Min.Y, c.Max.Y)}, name)
+	p := slices.MaxFunc(own, func(a, b vg.Point) int { return cmp.Compare(room(a), room(b)) })
+	style := textStyle(normal, black, text.XCenter, text.YCenter)
+	p.X = centred(p.X, style.Width(name)+4, c.Min.X, c.Max.X)
+	p.Y = centred(p.Y+6, normal+4, c.Min.Y, c.Max.Y)
+	c.FillText(style, p, name)
 }
 
 func (b *builder) effects() (drawn bool, err error) {
@@ -259,11 +262,13 @@ func (b *builder) effects() (drawn bool, err error) {
 		for _, r := range groups[id] {
 			if !slices.Contains(systems, r.At.System) {
 				systems = append(systems, r.At.System)
-				legend = append(legend, markKey(q.PlaceName(question.Point{Mode: "sim", System: r.At.System}), 8, effectStyle(r, systems).marker.draw))
+				name := q.PlaceName(question.Point{Mode: "sim", System: r.At.System})
+				legend = append(legend, markKey(name, 8, effectStyle(r, systems).marker.draw))
 			}
 			for i, e := range r.Effects {
-				rows = append(rows, slices.Concat([]string{r.Statistic, r.At.Case, r.At.System, fmt.Sprint(i + 1), e.Key, e.From, e.To},
-					plainFields(e.Value, e.Low, e.High), []string{cmp.Or(e.Depends, new(question.Dependence)).Key}))
+				row := []string{r.Statistic, r.At.Case, r.At.System, fmt.Sprint(i + 1), e.Key, e.From, e.To}
+				row = append(row, plainFields(e.Value, e.Low, e.High)...)
+				rows = append(rows, append(row, cmp.Or(e.Depends, new(question.Dependence)).Key))
 			}
 		}
 	}
@@ -273,8 +278,8 @@ func (b *builder) effects() (drawn bool, err error) {
 	for _, key := range keys {
 		ends = append(ends, q.KeyName(key)+" "+q.Ends(key))
 	}
-	p.remarks.Answer = []string{"Each key goes from its first to its last value, over the values of the others: " + strings.Join(ends, ", "),
-		"Bars: 95% intervals. A star: the effect depends strongly on another key, or turns round; the CSV file has the details", q.Sizes()}
+	p.remarks.Answer = []string{"Each key changes over all values of the others: " + strings.Join(ends, ", "),
+		"Bars: 95% intervals. A star: the effect depends strongly on another key, or turns round", q.Sizes()}
 	height := vg.Length(len(keys))*max(rowHeight, vg.Length(5*len(systems)+3)) + axisHeight
 	g := p.grid(legend, cmp.Or(b.f.XLabel, "change from the first to the last value"), "", height)
 	if len(order) == 3 && b.f.PerRow == nil { // The names of the keys need room.

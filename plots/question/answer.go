@@ -85,7 +85,8 @@ func (a *Answer) addOrders(q *Question, all bool) {
 		texts, groups := lists.GroupBy(lines, q.sentence)
 		for i, text := range texts {
 			if i == few && !all {
-				a.Above = append(a.Above, Block{Sentence: fmt.Sprint("--verbose has ", prose.Counted(len(texts)-few, "more such line"))})
+				more := prose.Counted(len(texts)-few, "more such line")
+				a.Above = append(a.Above, Block{Sentence: "--verbose has " + more})
 				break
 			}
 			var places []string
@@ -237,8 +238,8 @@ func (q *Question) rankingBlocks(all bool) (blocks []Block) {
 		if len(b.Notes) > fewNotes && !all {
 			b.Notes = append(b.Notes[:fewNotes-1], fmt.Sprint("--verbose has ", len(b.Notes)-fewNotes+1, " more such notes"))
 		}
-		place := q.PlaceName(Point{Mode: "sim", Case: id[1]})
-		b.Sentence = strings.TrimPrefix(fmt.Sprintf("%s: what matters most for the %s: %s", place, scale.Name, prose.List(leaders)), ": ")
+		text := fmt.Sprintf("what matters most for the %s: %s", scale.Name, prose.List(leaders))
+		b.Sentence = strings.TrimPrefix(q.PlaceName(Point{Mode: "sim", Case: id[1]})+": "+text, ": ")
 		blocks = append(blocks, b)
 	}
 	return blocks

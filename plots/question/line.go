@@ -75,7 +75,8 @@ func (q *Question) Lines(key string) (all []*Line) {
 				}
 			}
 			n := len(l.Steps)
-			if n > 1 && (q.Ranges == nil || p.Mode == "live" || l.Steps[0].Setting == values[0] && l.Steps[n-1].Setting == values[len(values)-1]) {
+			hasEnds := n > 1 && l.Steps[0].Setting == values[0] && l.Steps[n-1].Setting == values[len(values)-1]
+			if hasEnds || n > 1 && (q.Ranges == nil || p.Mode == "live") {
 				l.findStretches()
 				all = append(all, l)
 			}

@@ -287,7 +287,8 @@ func (q *Question) remarks(r Ranking) (all []string) {
 	}
 	for _, e := range r.Effects {
 		if e.From == Inner || e.To == Inner {
-			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s", q.KeyName(e.Key), between(e.Key, e.From, e.To)))
+			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s",
+				q.KeyName(e.Key), between(e.Key, e.From, e.To)))
 		}
 		if d := e.Depends; d != nil && !math.IsNaN(d.Low.Value+d.High.Value) {
 			all = append(all, fmt.Sprintf("the effect of %s depends on %s: %s at %s, but %s at %s", q.KeyName(e.Key), q.KeyName(d.Key),

@@ -41,7 +41,8 @@ func (s *summary) addAnswer(q *question.Question) {
 	}
 	s.answer = q.Answer(s.Verbose)
 	for i, c := range s.Cells {
-		s.staysShown[i] = s.staysShown[i] || slices.ContainsFunc(s.answer.Cells, func(p question.Point) bool { return p.Key() == c.Key() })
+		isSame := func(p question.Point) bool { return p.Key() == c.Key() }
+		s.staysShown[i] = s.staysShown[i] || slices.ContainsFunc(s.answer.Cells, isSame)
 	}
 }
 
