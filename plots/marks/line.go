@@ -14,6 +14,7 @@ import (
 	"raftzab/analysis/estimate"
 	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
+	"raftzab/plots/question"
 )
 
 // A lineChart plots series against a swept key. Series normally have both lines and markers. In a chart with
@@ -84,6 +85,9 @@ func (p *chart) lineScale() (xs scale, label string) {
 		places = append(places, x.x)
 	}
 	kind, _ := p.f.Scales()
+	if p.hasRange && question.IsWide(slices.Min(places), slices.Max(places)) {
+		kind = cmp.Or(kind, "log")
+	}
 	xs = scaleWithin(places, kind, limits)
 	for _, x := range ends {
 		xs = xs.including(x)
