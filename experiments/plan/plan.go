@@ -104,7 +104,8 @@ func newPlanner(ctx context.Context, s *scenario.Scenario, c runner.Config) (*pl
 	p := &planner{Open: scenario.OpenParts(s), ctx: ctx, jobs: c.Jobs, log: c.Log, piloted: map[string]*pilotCell{},
 		options: scenario.Options{Set: c.Options.Set, Seed: new(s.Seed)}}
 	var err error
-	if p.ends, err = scenario.LoadText(s.Path, s.Text, p.options); err != nil {
+	p.ends, err = scenario.LoadText(s.Path, s.Text, p.options)
+	if err != nil {
 		return nil, err
 	}
 	usual, err := scenario.Pilot(s, "", p.options)

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/results"
 	"raftzab/internal/testenv/rowtest"
 	"raftzab/plots/figure"
+	"raftzab/plots/question"
 )
 
 // Zab keeps its long timeout, because its candidates would refuse all reads and leave a gap.
@@ -73,7 +74,7 @@ func TestEveryMarkDrawsOrMarksEachCellAndRole(t *testing.T) {
 		"a position": func(_ string, swept []results.Setting) bool { return isSlow(swept) },
 	}
 	for _, mark := range slices.Sorted(maps.Keys(builders)) {
-		if figuresOfMark[mark] == nil {
+		if figuresOfMark[mark] == nil && mark != figure.Boundary && mark != figure.Effects { // see the next test
 			t.Errorf("the mark %s has no figure in this test", mark)
 		}
 		for _, keys := range figuresOfMark[mark] {
@@ -102,6 +103,32 @@ func TestEveryMarkDrawsOrMarksEachCellAndRole(t *testing.T) {
 			for name, hit := range parts {
 				check("no value for "+name, withValue(*d, math.NaN(), hit), true)
 			}
+		}
+	}
+}
+
+// These marks show comparisons instead of cells.
+func TestAMissingValueGivesNoEffectAndNoWinner(t *testing.T) {
+	const text = `trials = 10
+observe = "3s"
+fault = [{kind = "crash", target = "leader"}]
+sweep = {"network.delay" = ["1ms", "2ms"], "disk.fsync" = ["1ms", "3ms"]}
+[[figure]]
+name = "f"
+y = "mean(up)"
+`
+	whole := measured(t, text+"mark = 'dots'")
+	lacking := withValue(*whole, math.NaN(), func(system string, swept []results.Setting) bool {
+		return system == "raft" && strings.Contains(fmt.Sprint(swept), "2ms")
+	})
+	for d, isLacking := range map[*results.Data]bool{whole: false, lacking: true} {
+		b, _ := build(t, d, text+"mark = 'effects'")
+		if got := textOf(b); strings.Contains(got, "at one end") != isLacking {
+			t.Errorf("the effects have the text %q, want a reason for a gap: %t", got, isLacking)
+		}
+		b, _ = build(t, d, text+"mark = 'boundary'")
+		if side := b.question().Planes()[0].Rows[0].SideAt(2); (side == question.Neither) != isLacking {
+			t.Errorf("the side at 2 ms is %d, want none: %t", side, isLacking)
 		}
 	}
 }

@@ -280,7 +280,7 @@ func (b *builder) effects() (drawn bool, err error) {
 	}
 	p.remarks.Answer = []string{"Each key changes over all values of the others: " + strings.Join(ends, ", "),
 		"Bars: 95% intervals. A star: the effect depends strongly on another key, or turns round", q.Sizes()}
-	height := vg.Length(len(keys))*max(rowHeight, vg.Length(5*len(systems)+3)) + axisHeight
+	height := vg.Length(len(keys))*max(rowHeight, small*vg.Length(len(systems))+2) + axisHeight
 	g := p.grid(legend, cmp.Or(b.f.XLabel, "change from the first to the last value"), "", height)
 	if len(order) == 3 && b.f.PerRow == nil { // The names of the keys need room.
 		g.columns, g.rows, g.width = 1, 3, min(g.width, oneColumn/p.magnification())
@@ -318,9 +318,13 @@ func effectsPanel(q *question.Question, rankings []question.Ranking, systems []s
 		c.StrokeLine2(crossingLine, x(0), c.Min.Y, x(0), c.Max.Y)
 		for i, r := range rankings {
 			style := effectStyle(r, systems)
-			for _, e := range slices.DeleteFunc(slices.Clone(r.Effects), func(e question.Effect) bool { return e.Why != "" }) {
-				level := y(float64(slices.Index(keys, e.Key))) + 5*(vg.Length(len(rankings)-1)/2-vg.Length(i))
+			for _, e := range r.Effects {
+				level := y(float64(slices.Index(keys, e.Key))) + small*(vg.Length(len(rankings)-1)/2-vg.Length(i))
 				at := func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: level} }
+				if e.Why != "" {
+					c.FillText(textStyle(small, style.line.Color, text.XRight, text.YCenter), vg.Point{X: c.Max.X, Y: level}, e.Why)
+					continue
+				}
 				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, at(e.Low), at(e.High))
 				style.marker.draw(c, at(e.Value))
 				if e.Depends != nil || e.From == question.Inner || e.To == question.Inner {

@@ -17,7 +17,7 @@ var notDrawn = map[string][]string{
 	"repeats a key of [raft]": {"node[0].disconnect_timeout"},
 	"is only for a model":     {"zab.shared_cores"},
 	"does not change a trial": {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
-	"selects cells or trials": {"run[0].quick", "run[0].cases", "run[0].unsupported"},
+	"selects cells or trials": {"run[0].quick", "run[0].cases", "run[0].unsupported", "goal", "plan[0]."},
 	"is for live runs":        {"run[0].turns", "run[0].boots", "run[0].loopback", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup", "zab.warm_jvm", "system[0]."},
 	"is for live products": {"clients.library", "clients.deadline", "clients.session_timeout",
 		"clients.keepalive", "clients.keepalive_timeout",
