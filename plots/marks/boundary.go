@@ -1,0 +1,144 @@
+package marks
+
+import (
+	"cmp"
+	"image/color"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/text"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/internal/catalog"
+	"raftzab/internal/lists"
+	"raftzab/internal/text/escape"
+	"raftzab/plots/figure"
+	"raftzab/plots/question"
+)
+
+// sideFills returns the colours of the two sides. One is darker, so that they differ in grey.
+func sideFills(c question.Contest) [2]color.RGBA {
+	fills := [2]color.RGBA{catalog.Vermilion, catalog.Blue}
+	if a, b := catalog.Of(c.Rivals[0]).Look.Color, catalog.Of(c.Rivals[1]).Look.Color; c.Across == "system" && a != b && a.A*b.A != 0 {
+		fills = [2]color.RGBA{a, b}
+	}
+	return [2]color.RGBA{blend(fills[0], white, 0.45), blend(fills[1], white, 0.7)}
+}
+
+func fillKeyOf(name string, fill color.Color) legendEntry {
+	return markKey(name, 9, func(c draw.Canvas, at vg.Point) {
+		fillBox(c, darkGrey, at.X-4.3, at.X+4.3, at.Y-3.3, at.Y+3.3)
+		fillBox(c, fill, at.X-4, at.X+4, at.Y-3, at.Y+3)
+	})
+}
+
+func (b *builder) boundary() (drawn bool, err error) {
+	q, p := b.question(), b.chart
+	planes := q.Planes()
+	if planes == nil {
+		b.missing = []string{"it needs two ranges or lists of numbers, and a goal or two systems"}
+		return false, nil
+	}
+	rows := [][]string{{"panel", "along", "at", "before", "after", "value", "low", "high"}}
+	var legend []legendEntry
+	for _, plane := range planes {
+		names := q.SideNames(plane.Contest, plane.At)
+		p.panels = append(p.panels, figure.Panel{Title: q.Title(plane)})
+		for _, t := range slices.Concat(plane.Rows, plane.Columns) {
+			for _, c := range t.Crossings {
+				before := c.Steps[0].Side
+				rows = append(rows, slices.Concat([]string{q.Title(plane), t.Key}, plainFields(t.Level),
+					[]string{names[before.Index()], names[(-before).Index()]}, plainFields(c.X, c.Low, c.High)))
+			}
+		}
+		p.remarks.Answer = lists.AppendNew(p.remarks.Answer, "Colours show "+q.Subject(plane))
+	}
+	b.table = escape.CSV(rows)
+	legend = append(legend, fillKeyOf("undecided at 95%", white), lineKey("boundary", crossingLine))
+	if slices.ContainsFunc(planes, func(p *question.Plane) bool { return p.Live != nil }) {
+		legend = append(legend, markKey("real servers", 6, marker{color: darkGrey, shape: circle, filled: true}.draw))
+	}
+	p.remarks.Answer = append(p.remarks.Answer, "The boundary is interpolated between the lines of dots", q.Sizes())
+	xName, yName := q.KeyScale(q.Axes()[0]), q.KeyScale(q.Axes()[1])
+	g := p.grid(legend, cmp.Or(b.f.XLabel, xName.Label()), cmp.Or(b.f.YLabel, yName.Label()), p.panelHeight())
+	scaleFor := func(tracks []question.Track, s question.Scale, kind string) scale {
+		low, high := tracks[0].Level, tracks[len(tracks)-1].Level
+		isLog := kind == "log" && low > 0 || kind == "" && question.IsWide(low, high)
+		return scale{log: isLog, low: low, high: high, per: 1 / s.Factor}
+	}
+	b.drawing = p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
+		pl := newPanel()
+		xs, ys := scaleFor(planes[i].Columns, xName, b.f.XScale), scaleFor(planes[i].Rows, yName, b.f.YScale)
+		xs.applyTo(&pl.X, g.tileWidth()-30)
+		ys.applyTo(&pl.Y, 0)
+		pl.Add(plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+			x, y := pl.Transforms(&c)
+			drawPlane(c, planes[i], q.SideNames(planes[i].Contest, planes[i].At), func(a, b float64) vg.Point {
+				return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))}
+			})
+		}))
+		return pl
+	})
+	return true, nil
+}
+
+func drawPlane(c draw.Canvas, plane *question.Plane, names [3]string, at transform) {
+	points := func(spots []question.Spot) (all []vg.Point) {
+		for _, s := range spots {
+			all = append(all, at(s.X, s.Y))
+		}
+		return all
+	}
+	areas, boundary := plane.Outline()
+	fills := sideFills(plane.Contest)
+	for _, a := range areas {
+		c.FillPolygon(fills[a.Side.Index()], points(a.Corners))
+		if len(a.Corners) > 2 { // It hides the seams between the squares.
+			c.StrokeLines(draw.LineStyle{Color: fills[a.Side.Index()], Width: 0.3}, points(append(a.Corners, a.Corners[0])))
+		}
+	}
+	for _, piece := range boundary {
+		c.StrokeLines(crossingLine, points(piece))
+	}
+	var corners [3][]vg.Point // of the grid, by side
+	for _, row := range plane.Rows {
+		for _, column := range plane.Columns {
+			p, side := at(column.Level, row.Level), row.SideAt(column.Level)
+			corners[side+1] = append(corners[side+1], p)
+			c.DrawGlyphNoClip(draw.GlyphStyle{Color: darkGrey, Radius: 0.45, Shape: draw.CircleGlyph{}}, p)
+		}
+	}
+	for _, side := range []question.Side{question.Below, question.Above} {
+		drawAreaName(c, names[side.Index()], corners[side+1], slices.Concat(corners[1], corners[1-side]))
+	}
+	for _, t := range plane.Live {
+		for _, s := range t.Steps {
+			m := marker{color: darkGrey, shape: circle, filled: s.Side != question.Neither}
+			if m.filled {
+				m.color = blend(fills[s.Side.Index()], black, 0.45)
+			}
+			m.draw(c, at(s.X, t.Level))
+		}
+	}
+}
+
+// drawAreaName writes a name at the one of its own points that is farthest from the others and from the edges.
+func drawAreaName(c draw.Canvas, name string, own, others []vg.Point) {
+	if own == nil {
+		return
+	}
+	room := func(p vg.Point) vg.Length {
+		least := min(p.X-c.Min.X, c.Max.X-p.X, p.Y-c.Min.Y, c.Max.Y-p.Y) + 2*normal
+		for _, o := range others {
+			least = min(least, vg.Length(math.Hypot(float64(p.X-o.X), float64(p.Y-o.Y))))
+		}
+		return least
+	}
+	p := slices.MaxFunc(own, func(a, b vg.Point) int { return cmp.Compare(room(a), room(b)) })
+	style := textStyle(normal, black, text.XCenter, text.YCenter)
+	p.X = centred(p.X, style.Width(name)+4, c.Min.X, c.Max.X)
+	p.Y = centred(p.Y+6, normal+4, c.Min.Y, c.Max.Y)
+	c.FillText(style, p, name)
+}
