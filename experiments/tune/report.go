@@ -56,7 +56,7 @@ type Outcome struct {
 
 	FailoverTrials    Trials   `json:"failover_trials"`
 	FailoverP95MS     float64  `json:"failover_p95_ms"`
-	Goal              string   `json:"goal"`             // for --max-failover: met, missed or undecided, by the interval
+	Goal              string   `json:"goal"`                       // for --max-failover: met, missed or undecided, by the interval
 	SafePauseMS       float64  `json:"safe_pause_ms"`              // a longer pause of the leader can cause an election
 	MeasuredElections *float64 `json:"measured_elections_per_day"` // without assumed stalls; nil if no cause is measured
 
