@@ -6,10 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"gonum.org/v1/gonum/mat"
-	"gonum.org/v1/gonum/stat/distmv"
-	"gonum.org/v1/gonum/stat/samplemv"
-
 	"raftzab/bench/run"
 	"raftzab/experiments/scenario"
 	"raftzab/internal/lists"
@@ -94,14 +90,16 @@ func (p *planner) forGoal() ([]section, error) {
 
 // forRanking needs no pilot. The other keys stay as they are while one moves, so a key without any effect shows none.
 func (p *planner) forRanking() (chosen []section) {
-	random := rand.NewPCG(p.ends.Seed, pilotSeed)
-	places := mat.NewDense(samples, len(p.Ranges), nil)
-	samplemv.LatinHypercube{Q: distmv.NewUnitUniform(len(p.Ranges), random), Src: random}.Sample(places)
+	random := rand.New(rand.NewPCG(p.ends.Seed, pilotSeed))
+	var strata [][]int // a Latin hypercube; that of gonum would add a module to each program that imports raftzab
+	for range p.Ranges {
+		strata = append(strata, random.Perm(samples))
+	}
 	for i := range samples {
 		for _, moved := range p.Ranges {
 			s := section{trials: p.stated(within(float64(p.fraction(5)), 0, math.MaxInt32)), values: map[string][]string{}}
 			for k, r := range p.Ranges {
-				s.values[r.Key] = []string{r.At(places.At(i, k), 0.25/samples)}
+				s.values[r.Key] = []string{r.At((float64(strata[k][i])+0.5)/samples, 0.5/samples)}
 			}
 			s.values[moved.Key] = lists.Unique([]string{moved.From, s.values[moved.Key][0], moved.To})
 			chosen = append(chosen, s)
