@@ -92,6 +92,13 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	var declaring map[string][]any
 	runJSON(t, &declaring, "check", filepath.Join(top, "examples", "etcd", "etcd.toml"))
 	documents["check"]["scenarios"] = append(documents["check"]["scenarios"].([]any), declaring["scenarios"]...)
+	clitest.WriteFile(t, "asking.toml", `fault = [{ kind = "crash", target = "leader" }]
+trials = 20
+goal = "mean(outage_ms) < 1000"
+sweep.zab.finalize_wait = ["200ms", "3s"]`)
+	var asking map[string][]any
+	runJSON(t, &asking, "run", "asking.toml")
+	documents["run"]["scenarios"] = append(documents["run"]["scenarios"].([]any), asking["scenarios"]...)
 	for _, row := range rows {
 		listed := strings.Split(strings.Trim(row[3], "`"), "`, `")
 		slices.Sort(listed)
