@@ -96,9 +96,11 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 trials = 20
 goal = "mean(outage_ms) < 1000"
 sweep.zab.finalize_wait = ["200ms", "3s"]`)
-	var asking map[string][]any
+	var asking map[string][]map[string]any
 	runJSON(t, &asking, "run", "asking.toml")
-	documents["run"]["scenarios"] = append(documents["run"]["scenarios"].([]any), asking["scenarios"]...)
+	for _, list := range []string{"crossings", "goals"} {
+		documents["run"]["scenarios"].([]any)[0].(map[string]any)[list] = asking["scenarios"][0][list]
+	}
 	for _, row := range rows {
 		listed := strings.Split(strings.Trim(row[3], "`"), "`, `")
 		slices.Sort(listed)
