@@ -72,8 +72,11 @@ func (j *judge) decideByFailover(r *Report) int {
 			if o.Goal == undecided {
 				doubt = ". With " + formatTime(o.setting.timeout) + ", the trials are too close to your goal to decide it"
 			}
-			r.Reason = fmt.Sprintf("no timeout is shown to meet your goal of %s; even with a timeout of %s, a failover can take %s",
+			r.Reason = fmt.Sprintf("no timeout meets your goal of %s; even with a timeout of %s, a failover can take %s",
 				goal, formatTime(o.setting.timeout), FormatMilliseconds(o.FailoverP95MS))
+			if doubt != "" {
+				r.Reason = "no timeout is shown to meet your goal of " + goal
+			}
 			if r.Present().Excluded != "" {
 				fallback = i
 			}
