@@ -26,8 +26,8 @@ import (
 // Folder, beside a scenario, has the plans that another process could not make again.
 const Folder = "plans"
 
-// All replaces each scenario that needs a plan. The results keep their plan, so a repeated run needs no pilot. A plan is also stored
-// in the Folder if it is for shards, or if a system would give another one each time.
+// All replaces each scenario that needs a plan. The results keep their plan, so a repeated run needs no pilot. A plan is also
+// stored in the Folder if it is for shards, or if a system would give another one each time.
 func All(ctx context.Context, scenarios []*scenario.Scenario, c runner.Config, hasShards bool) error {
 	for i, s := range scenarios {
 		if scenario.OpenParts(s) == nil {

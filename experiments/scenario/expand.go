@@ -109,7 +109,8 @@ func (f *source) expand(sets []assignment, o Options) {
 	x.readCases()
 	x.readSweep()
 	f.scenario = &Scenario{Name: f.name, Path: f.path, Title: x.doc.Title, Question: x.doc.Question, Claims: x.doc.Claims, Minutes: x.doc.Minutes, Seed: x.doc.Seed, Text: f.text, Added: results.Added}
-	f.scenario.sets, f.scenario.Goal, f.scenario.HasRanges = o.Set, x.doc.Goal, x.ranges != nil
+	f.scenario.sets = o.Set
+	f.scenario.Goal, f.scenario.HasRanges = x.doc.Goal, x.ranges != nil
 	f.scenario.open, x.parts = x.openParts(), x.readPlan()
 	x.checkRanges()
 	if o.Seed != nil {

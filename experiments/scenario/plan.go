@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -182,7 +183,7 @@ func (x *expansion) checkRanges() {
 }
 
 func (x *expansion) plans(mode run.Mode) bool {
-	return slices.ContainsFunc(x.doc.Plan, func(p planSpec) bool { return p.Mode == string(mode) || p.Mode == "" && mode == run.Sim })
+	return slices.ContainsFunc(x.doc.Plan, func(p planSpec) bool { return cmp.Or(run.Mode(p.Mode), run.Sim) == mode })
 }
 
 // A Range is a swept key with two ends.
@@ -219,8 +220,8 @@ func (x *expansion) openParts() *Open {
 // OpenParts returns nil unless a scenario still needs a plan.
 func OpenParts(s *Scenario) *Open { return s.open }
 
-// Pilot returns the simulated cells of a scenario with some [[plan]] sections, whose numbers of trials overrule all others. It has
-// no rules, which could name other cells. Without a range, it omits the runs that state their trials.
+// Pilot returns the simulated cells of a scenario with some [[plan]] sections, whose numbers of trials overrule all others.
+// It has no rules, which could name other cells. Without a range, it omits the runs that state their trials.
 func Pilot(s *Scenario, sections string, o Options) (*Scenario, error) {
 	o.isPilot = true
 	return LoadText(s.Path, append(slices.Clip(s.Text), sections...), o)

@@ -21,7 +21,8 @@ import (
 // sideFills returns the colours of the two sides. One is darker, so that they differ in grey.
 func sideFills(c question.Contest) [2]color.RGBA {
 	fills := [2]color.RGBA{catalog.Vermilion, catalog.Blue}
-	if a, b := catalog.Of(c.Rivals[0]).Look.Color, catalog.Of(c.Rivals[1]).Look.Color; c.Across == "system" && a != b && a.A*b.A != 0 {
+	a, b := catalog.Of(c.Rivals[0]).Look.Color, catalog.Of(c.Rivals[1]).Look.Color
+	if c.Across == "system" && a != b && a.A*b.A != 0 {
 		fills = [2]color.RGBA{a, b}
 	}
 	return [2]color.RGBA{blend(fills[0], white, 0.45), blend(fills[1], white, 0.7)}

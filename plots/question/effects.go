@@ -100,7 +100,7 @@ func (r ranker) rank(cells []*verdict.Cell) (all []Effect) {
 	return all
 }
 
-// A chain has the cells that differ only in one key, by their values or else as Inner. So no other key can cause its changes.
+// A chain has the cells that differ only in one key, by their values or else as Inner. No other key can cause its changes.
 type chain map[string][]*verdict.Cell
 
 func (r ranker) effectOf(key string, cells []*verdict.Cell) Effect {

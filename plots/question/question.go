@@ -125,7 +125,8 @@ func (q *Question) goalStatistics() []string {
 	if q.Goal == nil {
 		return nil
 	}
-	return slices.DeleteFunc(lists.Unique(q.Goal.statistics()), func(text string) bool { return len(q.measure(text).Operands()) == 0 })
+	isConstant := func(text string) bool { return len(q.measure(text).Operands()) == 0 }
+	return slices.DeleteFunc(lists.Unique(q.Goal.statistics()), isConstant)
 }
 
 // LeastTrials returns how many trials a cell needs for the intervals of those.
