@@ -129,7 +129,7 @@ func TestSampledRangesRankTheKeysLikeAGrid(t *testing.T) {
 			ranges += fmt.Sprintf("%q = { from = %s, to = %s }\n", k[0], k[1], k[3])
 			grid += fmt.Sprintf("%q = [%s]\n", k[0], strings.Join(k[1:], ", "))
 		}
-		got, want := ask(t, ranges, 1).Rankings()[0].Effects, ask(t, grid, 2).Rankings()[0].Effects
+		got, want := ask(t, ranges, 1).Rankings()[0][0].Effects, ask(t, grid, 2).Rankings()[0][0].Effects
 		for i, e := range got {
 			w := want[i]
 			t.Logf("%s: %.0f [%.0f, %.0f]; grid, %s: %.0f [%.0f, %.0f]", e.Key, e.Value, e.Low, e.High, w.Key, w.Value, w.Low, w.High)

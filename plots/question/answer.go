@@ -178,11 +178,13 @@ func (q *Question) Title(p *Plane) string {
 
 func (q *Question) planeBlock(p *Plane) Block {
 	const mostRows = 9
-	rows, along, down := p.Rows, q.Axes()[0], q.Axes()[1]
+	rows := p.Rows
 	crosses := func(t Track) bool { return t.Crossings != nil }
 	if !slices.ContainsFunc(rows, crosses) && slices.ContainsFunc(p.Columns, crosses) {
-		rows, along, down = p.Columns, down, along
+		rows = p.Columns
 	}
+	along := rows[0].Key
+	down := q.Axes()[1-slices.Index(q.Axes(), along)]
 	b := Block{Sentence: strings.TrimPrefix(q.PlaceName(p.At)+": "+q.Subject(p), ": "),
 		Table: []terminal.Column{{Header: q.KeyScale(down).Label()}, {Header: "by " + q.KeyScale(along).Label()}}}
 	shown := min(len(rows), mostRows)
@@ -203,9 +205,8 @@ func (q *Question) planeBlock(p *Plane) Block {
 // rankingBlocks returns a table for each quantity and case, with a column for each system.
 func (q *Question) rankingBlocks(all bool) (blocks []Block) {
 	const fewNotes = 4
-	order, groups := lists.GroupBy(q.Rankings(), func(r Ranking) [2]string { return [2]string{r.Statistic, r.At.Case} })
-	for _, id := range order {
-		scale, rankings := q.QuantityScale(id[0]), groups[id]
+	for _, rankings := range q.Rankings() {
+		scale := q.QuantityScale(rankings[0].Statistic)
 		b := Block{Table: []terminal.Column{{Header: strings.TrimSuffix("change in "+scale.Unit, " in ")}, {Header: "from"}}}
 		var leaders []string
 		for _, r := range rankings {
@@ -239,7 +240,7 @@ func (q *Question) rankingBlocks(all bool) (blocks []Block) {
 			b.Notes = append(b.Notes[:fewNotes-1], fmt.Sprint("--verbose has ", len(b.Notes)-fewNotes+1, " more such notes"))
 		}
 		text := fmt.Sprintf("what matters most for the %s: %s", scale.Name, prose.List(leaders))
-		b.Sentence = strings.TrimPrefix(q.PlaceName(Point{Mode: "sim", Case: id[1]})+": "+text, ": ")
+		b.Sentence = strings.TrimPrefix(q.PlaceName(Point{Mode: "sim", Case: rankings[0].At.Case})+": "+text, ": ")
 		blocks = append(blocks, b)
 	}
 	return blocks

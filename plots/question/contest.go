@@ -144,10 +144,14 @@ func (q *Question) subtract(statistic string, a, b Point) Gap {
 }
 
 func whyMissing(err error) string {
-	if m, ok := errors.AsType[*analysis.MissingError](err); ok && m.Cause.Lack() != "" {
-		return m.Cause.Lack()
+	switch m, ok := errors.AsType[*analysis.MissingError](err); {
+	case !ok || m.Cause.Lack() == "":
+		return "no trial has a value"
+	case m.Cause == analysis.QuantileOfTrials:
+		return tooFew
+	default:
+		return m.Cause.Lack() + "; raise observe or workload.rate"
 	}
-	return "no trial has a value"
 }
 
-var tooFew = analysis.QuantileOfTrials.Lack()
+var tooFew = analysis.QuantileOfTrials.Lack() + "; raise trials"

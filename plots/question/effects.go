@@ -31,6 +31,9 @@ type Effect struct {
 // Inner stands for the values between the ends of a key.
 const Inner = "inner values"
 
+// Turns reports whether the quantity is lowest or highest between the ends.
+func (e Effect) Turns() bool { return e.From == Inner || e.To == Inner }
+
 // A Dependence gives an effect at the lower and at the higher values of another key.
 type Dependence struct {
 	Key       string
@@ -46,8 +49,8 @@ func (q *Question) IsRanked() bool {
 	return len(q.Ranges) >= leastRanked || q.Ranges == nil && len(q.swept) >= leastRanked
 }
 
-// Rankings returns one for each quantity, case and system of the simulation.
-func (q *Question) Rankings() (all []Ranking) {
+// Rankings returns a list for each quantity and case, with a ranking for each simulated system.
+func (q *Question) Rankings() (all [][]Ranking) {
 	var cells []*verdict.Cell
 	for i, c := range q.scope.Cells {
 		if c.Mode == "sim" {
@@ -57,14 +60,19 @@ func (q *Question) Rankings() (all []Ranking) {
 	kinds, groups := lists.GroupBy(cells, func(c *verdict.Cell) [2]string { return [2]string{c.Case, c.System} })
 	rows := *q.source.Rows()
 	rows.Warnings = nil // those of the single cells suffice
+	var found []Ranking
 	for _, statistic := range q.Quantities {
 		for _, kind := range kinds {
 			r := ranker{q, &rows, statistic, Point{Mode: "sim", Case: kind[0], System: kind[1]}}
 			effects := r.rank(groups[kind])
 			if slices.ContainsFunc(effects, func(e Effect) bool { return e.Why == "" || e.Why == unfinished }) {
-				all = append(all, Ranking{statistic, r.at, effects})
+				found = append(found, Ranking{statistic, r.at, effects})
 			}
 		}
+	}
+	order, tables := lists.GroupBy(found, func(r Ranking) [2]string { return [2]string{r.Statistic, r.At.Case} })
+	for _, id := range order {
+		all = append(all, tables[id])
 	}
 	return all
 }
@@ -148,7 +156,7 @@ func (r ranker) change(chains []chain, from, to string) Gap {
 		if err == nil || whyMissing(err) == tooFew {
 			return false
 		}
-		why = whyMissing(err) + " at one end"
+		why = "at one end, " + whyMissing(err)
 		return true
 	}
 	chains = slices.DeleteFunc(slices.Clone(chains), func(c chain) bool {

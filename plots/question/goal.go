@@ -63,7 +63,7 @@ func CompileGoal(text string, scope verdict.Scope) (*Goal, error) {
 	case isConstant[0] && isConstant[1]:
 		return nil, errors.New(`measures nothing; try "quantile(outage_ms, 0.99) < 2000"`)
 	case isConstant[0]:
-		g.sign, g.left, g.right = mirrored[sign], right, left
+		return &Goal{Text: g.Text, sign: mirrored[sign], left: right, right: left}, nil
 	}
 	return g, nil
 }

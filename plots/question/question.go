@@ -227,7 +227,8 @@ func (q *Question) read(text string, p Point) reading {
 	key := [2]string{text, p.Key()}
 	if _, isKnown := q.readings[key]; !isKnown {
 		series := verdict.SeriesOf(p)
-		series.Where, series.Cell, series.Live = nil, cell.Settings, p.Mode == "live"
+		series.Where = nil
+		series.Cell, series.Live = cell.Settings, p.Mode == "live"
 		v, err := m.Value(q.source.Rows(), series, 0)
 		q.readings[key] = reading{v, err}
 	}

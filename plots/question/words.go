@@ -286,7 +286,7 @@ func (q *Question) remarks(r Ranking) (all []string) {
 		return number.Estimate{Value: rounded(scale.Factor*g.Value, 3), Signed: true}.String()
 	}
 	for _, e := range r.Effects {
-		if e.From == Inner || e.To == Inner {
+		if e.Turns() {
 			all = append(all, fmt.Sprintf("the effect of %s turns round, so it is given from %s",
 				q.KeyName(e.Key), between(e.Key, e.From, e.To)))
 		}
