@@ -137,15 +137,15 @@ func (q *Question) goalBlock(all bool) Block {
 	counts, decisions := map[Side]int{}, q.Decisions()
 	for _, d := range decisions {
 		counts[d.Side]++
-		row := []string{q.nameWithMode(d.Cell), d.State()}
+		row, trials := []string{q.nameWithMode(d.Cell), d.State()}, 0 // an interrupted cell has fewer than planned
 		for _, text := range statistics {
 			value := "-"
 			if r := q.read(text, d.Cell); r.err == nil {
-				value = estimate.OfValue(r.Value).String()
+				value, trials = estimate.OfValue(r.Value).String(), max(trials, r.N)
 			}
 			row = append(row, value)
 		}
-		b.addRow(append(row, number.Count(d.Trials))...)
+		b.addRow(append(row, number.Count(trials))...)
 	}
 	b.Sentence = fmt.Sprintf("the goal %s is met in %d of %s, missed in %d, and undecided in %d", q.Goal.Text,
 		counts[Above], prose.Counted(len(decisions), "cell"), counts[Below], counts[Neither])

@@ -148,7 +148,7 @@ func (q *Question) sentence(l *Line) string {
 	if l.Across == "" {
 		subject = "the goal for " + q.valueName(l.At, systemKey, l.At.System)
 	}
-	count := strings.Replace(prose.Counted(len(l.Crossings), "crossing"), "0 crossings", "no crossing", 1)
+	count := strings.Replace(prose.Counted(len(l.Crossings), "crossing"), "0 crossings", "no crossing found", 1)
 	return fmt.Sprintf("%s as %s; %s: %s", count, extent, subject, q.story(l))
 }
 
@@ -171,24 +171,28 @@ func (l *Line) hasTie(stretch int) bool {
 	return l.Stretches[stretch+1].first-l.Stretches[stretch].last > max(3, len(l.Steps)/2)
 }
 
-// story lists the parts of a line, as in "Raft up to 205 [198, 212] ms, then Zab".
+// story lists the parts of a line, as in "Raft up to 205 [198, 212] ms, then Zab". Only a crossing lies between tested values.
 func (q *Question) story(l *Line) string {
 	axis, names := q.KeyScale(l.Key), q.SideNames(l.Contest, l.At)
 	at := func(x float64) string { return axis.withUnit(axis.number(x)) }
 	tie := func(steps []Step) string {
-		reasons := lists.Distinct(steps, func(s Step) string { return s.Why })
-		if slices.Contains(reasons, "") {
-			return names[2]
-		}
-		return "unknown (" + strings.Join(reasons, ", or ") + ")"
+		return strings.Join(lists.Distinct(steps, func(s Step) string {
+			if s.Why == "" {
+				return names[2]
+			}
+			return "unknown (" + s.Why + ")"
+		}), " or ")
 	}
 	var parts []string
 	next, from := 0, "" // the first step that the parts lack, and the beginning of the next part if the last one has not given it
 	for i, s := range l.Stretches {
 		if s.first > next {
-			parts = append(parts, tie(l.Steps[next:s.first])+" up to "+at(rounded(s.From, 3)))
+			parts = append(parts, tie(l.Steps[next:s.first])+" below "+at(l.Steps[s.first].X))
 		}
-		text, end := names[s.Side.Index()]+from, " up to "+at(rounded(s.To, 3))
+		text, end := names[s.Side.Index()]+from, " up to "+at(l.Steps[s.last].X)
+		if from != "" && s.first == s.last {
+			text, end = names[s.Side.Index()], " at "+at(l.Steps[s.last].X)
+		}
 		next, from = s.last+1, ""
 		if k := slices.IndexFunc(l.Crossings, func(c Crossing) bool { return c.Low == s.To }); k >= 0 && !l.hasTie(i) {
 			next = l.Stretches[i+1].first
