@@ -31,6 +31,10 @@ type Config struct {
 	// after this time has passed without a notification. FinalizeWait may be 0.
 	FinalizeWait Time
 
+	// MaxTimeToWaitForEpoch lets a new leader resign before InitLimit. If no quorum has connected within this time, it
+	// resigns at the next vote of a LOOKING voter. 0 switches it off, as is ZooKeeper's default.
+	MaxTimeToWaitForEpoch Time
+
 	// FinalizeEarly ends FinalizeWait as soon as all voters agree, except the previous leader. ZooKeeper does
 	// not have this option.
 	FinalizeEarly bool
@@ -116,6 +120,7 @@ func (c *Config) Validate() error {
 	check(c.InitLimit > 0, "InitLimit is %d ticks; it must be positive", c.InitLimit)
 	check(c.SyncLimit > 0, "SyncLimit is %d ticks; it must be positive", c.SyncLimit)
 	check(c.FinalizeWait >= 0, "FinalizeWait is negative: %d ns", c.FinalizeWait)
+	check(c.MaxTimeToWaitForEpoch >= 0, "MaxTimeToWaitForEpoch is negative: %d ns", c.MaxTimeToWaitForEpoch)
 	check(c.MinNotificationInterval > 0, "MinNotificationInterval is %d ns; it must be positive", c.MinNotificationInterval)
 	check(c.MaxNotificationInterval >= c.MinNotificationInterval, "MaxNotificationInterval %d ns is below MinNotificationInterval %d ns",
 		c.MaxNotificationInterval, c.MinNotificationInterval)

@@ -202,6 +202,7 @@ type leaderState struct {
 	// epochSeq is the sequence number of the pending write of acceptedEpoch or currentEpoch, or 0.
 	epochSeq uint64
 
+	electedAt      Time          // the end of its election
 	quorumDeadline Time          // time at which the leader resigns if the current phase has no quorum
 	pingAt         Time          // time of the next ping
 	halfTick       bool          // toggles with each ping; two pings make a tick
@@ -262,7 +263,7 @@ const (
 func (r *Replica) becomeLeader(now Time, out *Output) {
 	ls := &r.leaderState
 	ls.reset()
-	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
+	ls.electedAt, ls.quorumDeadline = now, now+r.ticks(r.cfg.InitLimit)
 	ls.learners[r.cfg.ID] = learnerHandler{stage: connected}
 	r.inviteNewVoters(out)
 	r.raiseEpoch(r.acceptedEpoch)
@@ -300,6 +301,12 @@ func (r *Replica) epochQuorumPossible() bool {
 func (r *Replica) isOutvoted(v Vote) bool {
 	ls := &r.leaderState
 	return ls.epochChosen && ls.tick == 0 && r.prefers(v, r.proposedVote) && !r.quorumReached(connected)
+}
+
+// hasWaitedTooLong reports whether a new leader should resign because some voter is LOOKING, as in Leader.reportLookingSid.
+func (r *Replica) hasWaitedTooLong(now Time) bool {
+	limit, ls := r.cfg.MaxTimeToWaitForEpoch, &r.leaderState
+	return limit > 0 && !ls.epochChosen && now-ls.electedAt > limit
 }
 
 // closeLearners closes the connections to all learners and clears the leader's deadlines.

@@ -141,7 +141,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 // answerWithResult tells a LOOKING voter who leads. The answer only names the leader, so it need not wait for a disk write.
 func (r *Replica) answerWithResult(now Time, from NodeID, n ballot, out *Output) {
 	r.sendNotification(from, r.newNotification(r.currentVote), out)
-	if r.role == protocols.Leader && r.isOutvoted(n.vote) {
+	if r.role == protocols.Leader && (r.isOutvoted(n.vote) || r.hasWaitedTooLong(now)) {
 		r.returnToElection(now, out)
 	}
 }

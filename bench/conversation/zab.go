@@ -48,7 +48,8 @@ func recoveredDisk(epoch uint64, epochs []uint64) protocols.Recovered {
 // zabOption applies an option of a conversation to c.
 func zabOption(c *zab.Config, o protocoltest.Option) (err error) {
 	times := map[string]*zab.Time{"tick": &c.Tick, "finalize_wait": &c.FinalizeWait, "min_notification_interval": &c.MinNotificationInterval,
-		"max_notification_interval": &c.MaxNotificationInterval, "connect_retry": &c.ConnectRetry, "observer_delay": &c.ObserverElectionDelay}
+		"max_notification_interval": &c.MaxNotificationInterval, "connect_retry": &c.ConnectRetry, "observer_delay": &c.ObserverElectionDelay,
+		"max_epoch_wait": &c.MaxTimeToWaitForEpoch}
 	numbers := map[string]*int{"init_limit": &c.InitLimit, "sync_limit": &c.SyncLimit, "committed_log": &c.CommittedLog}
 	switch {
 	case times[o.Key] != nil:

@@ -109,6 +109,7 @@ var samples = map[string]sample{
 	"raft.caught_up":                {"true", []string{`raft.max_stale = "200ms"`}},
 	"raft.backtrack":                {value: `"one"`},
 	"zab.max_notification_interval": {value: `"30s"`},
+	"zab.max_epoch_wait":            {value: `"1s"`},
 	"zab.sync":                      {value: `"quorum"`},
 	"zab.jvm":                       {value: `["-Xmx64m"]`},
 	"zab.jvm_warmup":                {`"1s"`, clients},

@@ -37,6 +37,7 @@ func zabConfig(s *settings.Settings) zab.Config {
 	cfg.FinalizeWait, cfg.FinalizeEarly, cfg.ConnectedCandidates = x.FinalizeWait.Time(), x.FinalizeEarly, x.Connected
 	cfg.MinNotificationInterval, cfg.MaxNotificationInterval = x.MinNotification.Time(), x.MaxNotification.Time()
 	cfg.ConnectRetry, cfg.ObserverElectionDelay = x.ConnectRetry.Time(), x.ObserverDelay.Time()
+	cfg.MaxTimeToWaitForEpoch = x.MaxEpochWait.Time()
 	if x.CommittedLog != nil {
 		cfg.CommittedLog = *x.CommittedLog
 	}

@@ -106,6 +106,9 @@ func zookeeperConfig(s *settings.Settings) zookeeper.Config {
 	if x := time.Duration(s.Zab.MaxNotification); x != 60*time.Second {
 		cfg.Properties["zookeeper.fastleader.maxNotificationInterval"] = fmt.Sprint(x.Milliseconds())
 	}
+	if x := time.Duration(s.Zab.MaxEpochWait); x > 0 {
+		cfg.Properties["zookeeper.leader.maxTimeToWaitForEpoch"] = fmt.Sprint(x.Milliseconds())
+	}
 	if x := time.Duration(s.Zab.ObserverDelay); x != 200*time.Millisecond {
 		cfg.Properties["zookeeper.observer.election.DelayMs"] = fmt.Sprint(x.Milliseconds())
 	}

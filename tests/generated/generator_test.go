@@ -304,6 +304,7 @@ func (g *generator) drawZab(timeouts string) {
 	g.maybe(10, s, "committed_log", 0, 10)
 	g.maybe(10, s, "sync", "zookeeper", "quorum")
 	g.maybe(3, s, "last_counter", 100, 10000)
+	g.maybe(15, s, "max_epoch_wait", 50*ms, 1000*ms)
 }
 
 func (g *generator) drawNetwork() {
