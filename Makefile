@@ -77,13 +77,12 @@ bin/raftzab-%-server: FORCE
 	@echo 'building the $* server'
 	@$(OPTIMIZED) $(GO) -C bench/baseline/$*server build -ldflags=-w -o $(call quote,$(CURDIR)/$@) .
 
-# The answers should come early, so the set-up runs beside the build, and the lab is built after the real servers have run.
+# The answers should come early, so the set-up runs beside the build and the first stage, and the lab is built after the real servers have run.
 # Nothing is compiled meanwhile, because that would disturb them. Only an interruption or a wrong flag skips the last stage.
 EXPERIMENTS = $(BIN) experiments --out $(call quote,$(OUT)) --tier=$(TIER)
 
 experiments: ## answer the three main questions, and test the claims; writes into results/; TIER=quick or full runs all scenarios
-	@LAB=later $(MAKE) --no-print-directory -j2 setup-zookeeper download-and-build
-	@$(EXPERIMENTS) --stages 1
+	@LAB=later $(MAKE) --no-print-directory -j2 setup-zookeeper first-stage
 	@$(EXPERIMENTS) --stages 2; real=$$?; ((real != 2 && real < 128)) || exit $$real; \
 		[ -e cmd/cli/lab/lab.wasm.gz ] || { echo 'building the lab for the report; this takes less than a minute' && \
 			$(MAKE) --no-print-directory $(BIN); } && $(EXPERIMENTS) --stages 3 && exit $$real
@@ -309,9 +308,10 @@ setup: setup-zookeeper ## download the Go modules, and Java and ZooKeeper if the
 
 # go list downloads only the modules of the program, and unlike the build it does so silently here. If the download fails,
 # the build fails too, and says why.
-download-and-build:
+first-stage:
 	@$(GO) list -deps ./cmd/raftzab >/dev/null 2>&1 || true
 	@$(MAKE) --no-print-directory $(BIN)
+	@$(EXPERIMENTS) --stages 1
 
 # A failed set-up says why and exits with 0, because everything else works without ZooKeeper.
 setup-zookeeper:
@@ -321,4 +321,4 @@ clean: ## remove build output
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python lint-other-systems lint-unreachable portable install uninstall pages check-tag dist servers data help help-all experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup download-and-build setup-zookeeper verify answers formulas operations advice theory live clean FORCE
+.PHONY: test-all test-race slow-checks controls generated coverage evidence lint-paths lint-ci lint-python lint-other-systems lint-unreachable portable install uninstall pages check-tag dist servers data help help-all experiments reference repeated zookeeper agreement quick test compat figures gallery report paper golden bench profile swarm bugs node-bugs race fuzz lint ci smoke setup first-stage setup-zookeeper verify answers formulas operations advice theory live clean FORCE

@@ -20,15 +20,19 @@ import (
 // maxArchive bounds the memory that a faulty mirror can consume.
 const maxArchive = 200 << 20
 
-// stallTimeout ends a download that makes no progress, so a slow link still succeeds.
-var stallTimeout = 30 * time.Second
+// A download ends if it makes no progress for stallTimeout, and at the latest after timeLimit.
+var (
+	stallTimeout  = 30 * time.Second
+	timeLimit     = 5 * time.Minute
+	progressEvery = 10 * time.Second
+)
 
 // zookeeperFromApache unpacks the release from the first mirror whose archive has the pinned checksum.
 func (s *setup) zookeeperFromApache(ctx context.Context, home string) (failures error) {
 	for _, mirror := range s.mirrors {
 		url := mirror + zkinstall.ArchivePath
 		fmt.Fprintln(s.log, "downloading", url, "into", s.cache.dir)
-		archive, err := download(ctx, url)
+		archive, err := s.download(ctx, url)
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -43,7 +47,9 @@ func (s *setup) zookeeperFromApache(ctx context.Context, home string) (failures 
 	return failures
 }
 
-func download(ctx context.Context, url string) ([]byte, error) {
+func (s *setup) download(ctx context.Context, url string) ([]byte, error) {
+	ctx, stop := context.WithTimeoutCause(ctx, timeLimit, fmt.Errorf("not finished after %v; try ZOOKEEPER_MIRROR=URL", timeLimit))
+	defer stop()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stalled := fmt.Errorf("stalled for %v", stallTimeout)
@@ -63,8 +69,12 @@ func download(ctx context.Context, url string) ([]byte, error) {
 		return nil, errors.New(response.Status)
 	}
 	var archive bytes.Buffer
-	for archive.Len() < maxArchive {
+	for said := time.Now(); archive.Len() < maxArchive; {
 		timer.Reset(stallTimeout)
+		if time.Since(said) > progressEvery {
+			fmt.Fprintln(s.log, "downloading ZooKeeper:", progress(archive.Len(), response.ContentLength))
+			said = time.Now()
+		}
 		if _, err := io.CopyN(&archive, response.Body, 32<<10); err == io.EOF {
 			return archive.Bytes(), nil
 		} else if err != nil {
@@ -72,6 +82,14 @@ func download(ctx context.Context, url string) ([]byte, error) {
 		}
 	}
 	return nil, errors.New("the archive is too large")
+}
+
+// progress takes a total of -1 if the mirror has not stated one.
+func progress(done int, total int64) string {
+	if total < 0 {
+		return fmt.Sprintf("%.1f MB", float64(done)/1e6)
+	}
+	return fmt.Sprintf("%.1f of %.1f MB", float64(done)/1e6, float64(total)/1e6)
 }
 
 // extractLib extracts a release's lib directory, which contains the jars and their licences.

@@ -57,9 +57,9 @@ func release(t *testing.T) []byte {
 	var b bytes.Buffer
 	zipped := gzip.NewWriter(&b)
 	files := tar.NewWriter(zipped)
-	for _, name := range []string{"apache/lib/zookeeper-3.9.6.jar", "apache/lib/zookeeper-jute.jar"} {
+	for _, name := range []string{"apache/lib/zookeeper-3.9.7.jar", "apache/lib/zookeeper-jute.jar"} {
 		must(t, files.WriteHeader(&tar.Header{Name: name, Size: 5}))
-		fmt.Fprint(files, "3.9.6")
+		fmt.Fprint(files, "3.9.7")
 	}
 	must(t, files.Close(), zipped.Close())
 	return b.Bytes()
@@ -146,7 +146,7 @@ func TestAnExistingZooKeeperIsUsedUntilApacheIsRequested(t *testing.T) {
 	writeFiles(t, s.places.SystemJars, debianJars(t, "", "3.9.3"))
 	wantRun(t.Context(), t, s, "", "ZooKeeper 3.9.3 (Java 17)")
 	for _, s.wantApache = range []bool{true, false} {
-		wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17) is ready\n")
+		wantRun(t.Context(), t, s, "lock zookeeper-3.9.7", "ZooKeeper 3.9.7 (Java 17) is ready\n")
 	}
 }
 
@@ -166,7 +166,7 @@ func TestAptReplacesAJavaStubAndAnOldZooKeeper(t *testing.T) {
 func TestApacheReplacesAnOldPackage(t *testing.T) {
 	s := newSetup(t, serving(release(t)))
 	offerPackages(t, "3.4.13")
-	wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "3.4.13-1 is too old", "ZooKeeper 3.9.6 (Java 17)")
+	wantRun(t.Context(), t, s, "lock zookeeper-3.9.7", "3.4.13-1 is too old", "ZooKeeper 3.9.7 (Java 17)")
 }
 
 func TestAFailedDownloadInstallsNothing(t *testing.T) {
@@ -194,6 +194,18 @@ func TestAFailedDownloadInstallsNothing(t *testing.T) {
 	}
 }
 
+func TestASlowDownloadShowsItsProgressAndEnds(t *testing.T) {
+	defer func(a, b time.Duration) { timeLimit, progressEvery = a, b }(timeLimit, progressEvery)
+	timeLimit, progressEvery = time.Second, 0
+	s := newSetup(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Length", "20000000")
+		w.Write(make([]byte, 1e6))
+		<-r.Context().Done()
+	})
+	s.wantApache = true
+	wantRun(t.Context(), t, s, "lock", "0.5 of 20.0 MB", "not finished after 1s", "continuing without ZooKeeper")
+}
+
 func TestAnInterruptedSetupInstallsNothing(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
@@ -208,14 +220,14 @@ func TestConcurrentSetupsRepairTheCacheWithOneDownload(t *testing.T) {
 		w.Write(archive)
 	})
 	s.wantApache = true
-	writeFiles(t, s.cache.dir, map[string]string{"partial-killed/x": "", "zookeeper-3.9.6/lib/damaged": ""})
+	writeFiles(t, s.cache.dir, map[string]string{"partial-killed/x": "", "zookeeper-3.9.7/lib/damaged": ""})
 	var all sync.WaitGroup
 	for _, other := range []setup{s, s, s} {
 		other.log = t.Output()
 		all.Go(func() { other.run(t.Context()) })
 	}
 	all.Wait()
-	wantRun(t.Context(), t, s, "lock zookeeper-3.9.6", "ZooKeeper 3.9.6 (Java 17)")
+	wantRun(t.Context(), t, s, "lock zookeeper-3.9.7", "ZooKeeper 3.9.7 (Java 17)")
 	if n := downloads.Load(); n != 1 {
 		t.Errorf("the archive was downloaded %d times, want once", n)
 	}

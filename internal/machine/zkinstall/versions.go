@@ -11,11 +11,11 @@ const oldest = "3.6"
 
 // The release that the set-up downloads.
 const (
-	Recommended   = "3.9.6"
+	Recommended   = "3.9.7"
 	ApacheArchive = "https://archive.apache.org/dist/zookeeper"
 	ArchivePath   = "/zookeeper-" + Recommended + "/apache-zookeeper-" + Recommended + "-bin.tar.gz"
-	ArchiveSHA512 = "e999626df06de30dc8bb53bb51da9bb786b1658406adafc6b92f104d72ca25e8" +
-		"69f70a57c83a726f8b9558cc0fb519fc20f201aa5d6da09884bc4be5fe6dd3b0"
+	ArchiveSHA512 = "69ce6bf0b6df9a9ecdf080bdc15758eef97ef176a88f1408214f2327fe6e5349" +
+		"fedf738031977e6fc2f52cb636b45779653389a6bfda75be9c82dd3e72f24f25"
 )
 
 // A lossBug loses acknowledged writes in a range of versions. The range ends at the first release whose tag in ZooKeeper's
