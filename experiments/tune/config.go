@@ -22,6 +22,7 @@ type config struct {
 
 	minSession, maxSession time.Duration // 0 if ZooKeeper derives them from tickTime
 	connectLimit           int           // connectToLearnerMasterLimit, or 0
+	epochWait              int           // leader.maxTimeToWaitForEpoch in ms, or 0
 
 	votes   []bool   // for each listed server, in the order of their numbers, whether it is a voter
 	found   []string // settings that were read

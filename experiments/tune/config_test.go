@@ -140,3 +140,15 @@ func FuzzConfig(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyOneSpellingOfTheEpochWaitCounts(t *testing.T) {
+	for key, want := range map[string]int{epochWaitKey: 700, "maxTimeToWaitForEpoch": 0, "zookeeper." + epochWaitKey: 0} {
+		var c config
+		if err := c.readZooCfg("zoo.cfg", "tickTime=2000\n"+key+"=700\n"); err != nil {
+			t.Fatal(err)
+		}
+		if c.epochWait != want || strings.Contains(c.warning, "line 2") != (want == 0) {
+			t.Errorf("%s gives %d ms and the warning %q, want %d ms", key, c.epochWait, c.warning, want)
+		}
+	}
+}

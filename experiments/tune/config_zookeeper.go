@@ -16,8 +16,11 @@ var property = regexp.MustCompile(`^\s*([^\s=:#!][^\s=:]*)\s*[=:]?\s*(.*?)\s*$`)
 // unusedInZooCfg matches the settings that affect elections or latency, and that the model lacks. ZooKeeper
 // does not know a key in the wrong case, so the pattern also has the keys that tune reads.
 var unusedInZooCfg = regexp.MustCompile(`(?i)^(zookeeper\.)?(group\.|weight\.|fastleader\.|leader\.|learner\.|readonlymode|multiAddress|` +
-	`(forceSync|leaderServes|electionAlg|cnxTimeout|quorumCnxnTimeoutMs|maxTimeToWaitForEpoch|tcpKeepAlive|sslQuorum|quorum\.auth\.enableSasl|` +
+	`(forceSync|leaderServes|electionAlg|cnxTimeout|quorumCnxnTimeoutMs|tcpKeepAlive|sslQuorum|quorum\.auth\.enableSasl|` +
 	`oraclePath|flushDelay|dynamicConfigFile|tickTime|initLimit|syncLimit|m(in|ax)SessionTimeout|connectToLearnerMasterLimit)$)`)
+
+// epochWaitKey ends a stalled election. ZooKeeper prefixes a key of zoo.cfg with "zookeeper.", and reads no other spelling.
+const epochWaitKey = "leader.maxTimeToWaitForEpoch"
 
 // hiddenTimer matches a line that would lose a timer, because it begins with an unknown prefix.
 var hiddenTimer = regexp.MustCompile(`^[^#]*[^\w.#](tickTime|syncLimit)[ =]+\d`)
@@ -51,18 +54,21 @@ func (c *config) readZooCfg(file, text string) (err error) {
 	tick, syncLimit, initLimit := 3000, c.syncLimit, c.initLimit
 	var minSession, maxSession int
 	numbers := map[string]*int{"tickTime": &tick, "syncLimit": &syncLimit, "initLimit": &initLimit,
-		"minSessionTimeout": &minSession, "maxSessionTimeout": &maxSession, "connectToLearnerMasterLimit": &c.connectLimit}
+		"minSessionTimeout": &minSession, "maxSessionTimeout": &maxSession, "connectToLearnerMasterLimit": &c.connectLimit,
+		epochWaitKey: &c.epochWait}
 	votes, known := map[int]bool{}, false
 	for _, e := range readProperties(file, text) {
 		server, isServer := strings.CutPrefix(e.key, "server.")
 		switch {
-		case strings.HasSuffix(e.key, "SessionTimeout") && e.value == "-1": // the default
+		case (strings.HasSuffix(e.key, "SessionTimeout") || e.key == epochWaitKey) && e.value == "-1": // the default
 		case numbers[e.key] != nil:
 			*numbers[e.key], err = e.number()
 			if err != nil {
 				return err
 			}
 			c.found = append(c.found, e.key)
+		case strings.HasSuffix(strings.ToLower(e.key), "maxtimetowaitforepoch"):
+			c.warning = e.errorf("ZooKeeper ignores this key. Write %s instead.", epochWaitKey).Error()
 		case isServer:
 			id, err := strconv.Atoi(server)
 			if err != nil || !strings.Contains(e.value, ":") {

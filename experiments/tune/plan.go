@@ -195,6 +195,9 @@ func (c *conditions) writeCluster(b *bytes.Buffer) {
 	if c.product.name == "etcd" {
 		fmt.Fprintf(b, "\n[raft]\nprevote = %v\n", c.present.preVote)
 	}
+	if c.present.epochWait > 0 {
+		fmt.Fprintf(b, "\n[zab]\nmax_epoch_wait = \"%dms\"\n", c.present.epochWait)
+	}
 }
 
 const scenarioHead = `# Written by raftzab tune. The name of a case has the timeout and the event.
