@@ -235,7 +235,8 @@ func (c *conversation[M]) printStatus() {
 		if h.paused {
 			role = "paused, " + role
 		}
-		c.print.printNode(c.world.now, h.id, "%s%s, log to %v, committed to %v", role, formatRound(c.protocol.Epoch, s.Epoch), s.Last, s.Committed)
+		role = strings.TrimSuffix(role+formatRound(c.protocol.Epoch, s.Epoch), ",")
+		c.print.printNode(c.world.now, h.id, "%s, log to %v, committed to %v", role, s.Last, s.Committed)
 	}
 }
 
