@@ -92,8 +92,8 @@ func (c *conditions) remarks(r *Report) []string {
 	if c.product.name == "etcd" {
 		notes = append(notes, "The rates hold for a new leader. etcd keeps its random timers for a whole term, so in the long run it has fewer elections.")
 	}
-	if c.product.isZab() && c.voters > 3 && c.present.epochWait == 0 {
-		notes = append(notes, fmt.Sprintf("With more than three voters, a late vote can stall an election until initLimit expires. "+
+	if c.product.isZab() && c.voters >= 5 && c.present.epochWait == 0 {
+		notes = append(notes, fmt.Sprintf("With five or more voters, a late vote can stall an election until initLimit expires. "+
 			"%s=%d in zoo.cfg ends most such stalls early.", epochWaitKey, max(500*ms, 10*c.roundTrip).Round(100*ms)/ms))
 	}
 	if c.Live && c.product.name == "zookeeper" && c.voters > 3 {
