@@ -284,7 +284,9 @@ func (g *generator) drawZab(timeouts string) {
 			limit = pick(g, 2, 3, 10)
 			s.set("sync_limit", limit)
 		}
-		g.maybe(15, s, "init_limit", 5, 20)
+		if g.maybe(15, s, "init_limit", 5, 20) {
+			s.set("max_epoch_wait", 100*ms)
+		}
 		g.maybe(20, s, "finalize_wait", 20*ms, 100*ms)
 	}
 	if tick := pick(g, 50*ms, 100*ms, 200*ms); timeouts == "given" && g.chance(92) {
@@ -304,7 +306,6 @@ func (g *generator) drawZab(timeouts string) {
 	g.maybe(10, s, "committed_log", 0, 10)
 	g.maybe(10, s, "sync", "zookeeper", "quorum")
 	g.maybe(3, s, "last_counter", 100, 10000)
-	g.maybe(15, s, "max_epoch_wait", 50*ms, 1000*ms)
 }
 
 func (g *generator) drawNetwork() {
