@@ -32,7 +32,7 @@ type Style struct {
 	Colors map[string]string `toml:"colors,omitempty" example:"{ raft = \"#1f77b4\" }" marks:"line,dots,bar,box,heatmap,phases,cdf,histogram,rate,visibility" doc:"colours of series or phases, by names as in order; heatmap: low and high. A colour is \"#1f77b4\" or an SVG colour name, such as \"navy\""`
 
 	Formulas map[string]string `toml:"formulas,omitempty" example:"{ Tf = \"T_f\" }" doc:"words in labels that PGF output replaces with LaTeX math. Other formats keep the words"`
-	PerRow   *int              `toml:"panels_per_row" example:"2" marks:"line,dots,bar,box,heatmap,phases,cdf,histogram,rate,visibility" doc:"number of panels per row; default: what fits the width"`
+	PerRow   *int              `toml:"panels_per_row" example:"2" marks:"line,dots,bar,box,heatmap,phases,cdf,histogram,rate,visibility,boundary,effects" doc:"number of panels per row; default: what fits the width"`
 
 	Legend string    `toml:"legend,omitempty" oneof:"top,bottom,right,top left,top right,bottom left,bottom right,none" doc:"legend position; the corners are inside the first panel; default: top"`
 	Footer *bool     `toml:"footer" marks:"all" doc:"false omits the statistic, the use of probes and the versions below the figure; the caption has them too; default: true"`

@@ -37,8 +37,8 @@ func fillKeyOf(name string, fill color.Color) legendEntry {
 
 func (b *builder) boundary() (drawn bool, err error) {
 	q, p := b.question(), b.chart
-	planes := q.Planes()
-	if planes == nil {
+	planes := slices.DeleteFunc(q.Planes(), func(x *question.Plane) bool { return !b.selects(x.Contest, x.At) })
+	if len(planes) == 0 {
 		b.missing = []string{"it needs two ranges or lists of numbers, and a goal or two systems"}
 		return false, nil
 	}
@@ -127,7 +127,7 @@ func drawPlane(c draw.Canvas, plane *question.Plane, names [3]string, at transfo
 
 // drawAreaName writes a name at the one of its own points that is farthest from the others and from the edges.
 func drawAreaName(c draw.Canvas, name string, own, others []vg.Point) {
-	if own == nil {
+	if len(own) < 2 { // The name would be much larger than the area.
 		return
 	}
 	room := func(p vg.Point) vg.Length {

@@ -39,7 +39,7 @@ func (b *builder) findCrossings() {
 	for _, panel := range b.chart.panels {
 		m := crossingMarks{limit: math.NaN()}
 		for _, l := range lines {
-			if !slices.ContainsFunc(b.places, func(p figure.Placed) bool { return p.Panel == panel.Title && l.Has(p.Cell) }) {
+			if !slices.ContainsFunc(b.places, func(p figure.Placed) bool { return p.Panel == panel.Title && question.Agrees(l.At, p.Cell) }) {
 				continue
 			}
 			shown = lists.AppendNew(shown, l)

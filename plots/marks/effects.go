@@ -15,7 +15,13 @@ import (
 
 func (b *builder) effects() (drawn bool, err error) {
 	q := b.question()
-	groups := q.Rankings()
+	var groups [][]question.Ranking
+	for _, rankings := range q.Rankings() {
+		rankings = slices.DeleteFunc(rankings, func(r question.Ranking) bool { return !b.selects(question.Contest{}, r.At) })
+		if len(rankings) > 0 {
+			groups = append(groups, rankings)
+		}
+	}
 	if groups == nil {
 		b.missing = []string{"it needs simulated trials and a sweep"}
 		return false, nil

@@ -133,6 +133,24 @@ y = "mean(up)"
 	}
 }
 
+func TestWhereSelectsThePanelsOfAnAnswer(t *testing.T) {
+	const text = `trials = 10
+fault = [{kind = "crash", target = "leader"}]
+case = [{name = "three"}, {name = "five", "cluster.voters" = 5}]
+sweep = {"network.delay" = ["1ms", "2ms"], "disk.fsync" = ["1ms", "3ms"]}
+[[figure]]
+name = "f"
+y = "mean(elect_ms)"
+`
+	d := measured(t, text+"mark = 'dots'")
+	for _, mark := range []string{"boundary", "effects"} {
+		b, _ := build(t, d, text+"where = 'case == \"five\"'\nmark = '"+mark+"'")
+		if panels := b.chart.panels; len(panels) != 1 || !strings.Contains(panels[0].Title, "five") {
+			t.Errorf("%s has the panels %+v, want only that of the case five", mark, panels)
+		}
+	}
+}
+
 func TestCellsAtOnePositionStayVisible(t *testing.T) {
 	const text = `run = [{mode = "sim", systems = ["raft"], trials = 1}]
 cluster.voters = 3

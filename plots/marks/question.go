@@ -2,8 +2,10 @@ package marks
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
+	"raftzab/plots/figure"
 	"raftzab/plots/question"
 )
 
@@ -14,6 +16,13 @@ func (b *builder) question() *question.Question {
 	q := question.Of(b.source)
 	q.Ask(b.f.Expressions()...)
 	return q
+}
+
+// selects reports whether the key where leaves cells of a point, for both rivals of a contest.
+func (b *builder) selects(c question.Contest, at question.Point) bool {
+	return !slices.ContainsFunc(c.Sides(at), func(side question.Point) bool {
+		return !slices.ContainsFunc(b.cells, func(p figure.Placed) bool { return question.Agrees(side, p.Cell) })
+	})
 }
 
 // plainFields formats numbers for a CSV file.

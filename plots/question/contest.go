@@ -20,6 +20,14 @@ type Contest struct {
 	Rivals    [2]string // its values, for Below and Above
 }
 
+// Sides returns a point for each rival, or for a goal the point itself.
+func (c Contest) Sides(p Point) []Point {
+	if c.Across == "" {
+		return []Point{p}
+	}
+	return []Point{with(p, c.Across, c.Rivals[0]), with(p, c.Across, c.Rivals[1])}
+}
+
 // A Side is the outcome of a contest.
 type Side int
 

@@ -171,8 +171,8 @@ func (q *Question) Around(l *Line) (cells []Point) {
 	for i := 1; i < len(l.Stretches); i++ {
 		if left, right := l.Stretches[i-1], l.Stretches[i]; left.Side != right.Side && l.Across != "" {
 			for _, s := range []Step{l.Steps[left.last], l.Steps[right.first]} {
-				for _, rival := range l.Rivals {
-					cells = append(cells, idOf(q.cellAt(with(with(l.At, l.Key, s.Setting), l.Across, rival))))
+				for _, p := range l.Sides(with(l.At, l.Key, s.Setting)) {
+					cells = append(cells, idOf(q.cellAt(p)))
 				}
 			}
 		}
@@ -180,9 +180,9 @@ func (q *Question) Around(l *Line) (cells []Point) {
 	return slices.DeleteFunc(cells, func(p Point) bool { return p.Value(l.Key) == "" }) // such a cell is in all rows
 }
 
-// Has reports whether a cell agrees with the line in the keys that both have.
-func (l *Line) Has(c *results.Cell) bool {
+// Agrees reports whether a cell agrees with a point in the keys that both have.
+func Agrees(p Point, c *results.Cell) bool {
 	agrees := func(a, b string) bool { return a == "" || b == "" || a == b }
-	return agrees(l.At.Case, c.Case) && agrees(l.At.System, c.System) &&
-		slices.EqualFunc(l.At.Swept, c.Swept, func(a, b results.Setting) bool { return agrees(a.Value, b.Value) })
+	return agrees(p.Case, c.Case) && agrees(p.System, c.System) &&
+		(p.Swept == nil || slices.EqualFunc(p.Swept, c.Swept, func(a, b results.Setting) bool { return agrees(a.Value, b.Value) }))
 }
