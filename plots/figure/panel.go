@@ -33,6 +33,8 @@ type Panel struct {
 	SeriesAxis   string        `json:",omitempty"` // what the series of a heat map show
 	Along        string        `json:",omitempty"` // the swept key that varies along a line whose x is measured
 
+	Bound float64 `json:"-"` // raft.max_stale in ms, if the panel shows staleness over time and all its cells have that bound
+
 	Derived  bool   `json:"-"` // The values are no plain ratios or differences.
 	FullAxis string `json:"-"` // replaces Axis in a drawing
 	Shares   []bool `json:"-"` // for each of Point.Values, whether 1 means 100 %

@@ -87,6 +87,9 @@ func (s *stack) merge(o stack) {
 		s.title = o.title
 	}
 	for i := range s.panels {
+		if s.panels[i].Bound != o.panels[i].Bound {
+			s.panels[i].Bound = 0
+		}
 		s.panels[i].Series = append(s.panels[i].Series, o.panels[i].Series...)
 	}
 	s.faults = mergeFaults(s.faults, o.faults)
@@ -244,6 +247,9 @@ func (p *chart) drawRates(faults [][]faultMark) drawing {
 	if p.hasValue(isBeyondAll) {
 		legend = append(legend, markKey("failed requests", 5, func(c draw.Canvas, at vg.Point) { drawFailure(c, darkGrey, at) }))
 	}
+	if slices.ContainsFunc(p.panels, func(x figure.Panel) bool { return x.Bound > 0 }) {
+		legend = append(legend, lineKey("bound on contact", goalLine))
+	}
 	const axisRoom = 45
 	spans := make([][]faultMark, len(faults)) // also of faults that begin before the axis
 	for i := range faults {
@@ -275,6 +281,9 @@ func (p *chart) drawRates(faults [][]faultMark) drawing {
 			gridLines(false, true).Plot(c, pl)
 			series := slices.SortedStableFunc(slices.Values(p.panels[i].Series), func(a, b figure.Series) int { return cmp.Compare(a.Mode, b.Mode) })
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(a), Y: y(ys.position(b))} }
+			if bound := p.panels[i].Bound; bound > 0 {
+				strokeInside(c, goalLine, []vg.Point{at(xs.low, bound), at(xs.high, bound)})
+			}
 			below := c // Above it is the row of failures.
 			below.Max.Y = y(ys.position(ys.high))
 			var curves []curve

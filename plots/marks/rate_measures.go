@@ -9,9 +9,11 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/analysis/expression"
 	"raftzab/analysis/verdict"
 	"raftzab/internal/column"
 	"raftzab/internal/metric"
+	"raftzab/internal/settings"
 	"raftzab/plots/figure"
 )
 
@@ -30,6 +32,9 @@ func (b *builder) panelsOf(of figure.Placed, r *rate) (panels []figure.Panel, er
 		if c.Missing != "" {
 			b.lacksCurve(of, c)
 			continue
+		}
+		if slices.Contains(expression.Parse(c.Expression).Columns(), "t_max_ms") {
+			panels[k].Bound = settings.Milliseconds(settings.Of(of.Cell.Settings).Raft.MaxStale)
 		}
 		series := of.Series
 		if slices.Contains(b.f.By, "measure") {
