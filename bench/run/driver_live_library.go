@@ -31,7 +31,8 @@ func (w *liveWorker) openLibrary() error {
 		Clients: probes + population.Clients,
 		Reply:   w.servers.(replyQueue).QueueReply,
 		Options: stock.Options{Deadline: time.Duration(c.Deadline), SessionTimeout: time.Duration(c.SessionTimeout),
-			Keepalive: time.Duration(c.Keepalive), KeepaliveTimeout: time.Duration(c.KeepaliveTimeout)}})
+			Keepalive: time.Duration(c.Keepalive), KeepaliveTimeout: time.Duration(c.KeepaliveTimeout),
+			RequireLeader: s.Raft.RequireLeader}})
 	if err != nil {
 		return err
 	}

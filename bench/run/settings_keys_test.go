@@ -107,6 +107,7 @@ var samples = map[string]sample{
 	"raft.window":                   {value: "3"},
 	"raft.max_stale":                {value: `"200ms"`},
 	"raft.caught_up":                {"true", []string{`raft.max_stale = "200ms"`}},
+	"raft.require_leader":           {value: "true"},
 	"raft.backtrack":                {value: `"one"`},
 	"zab.max_notification_interval": {value: `"30s"`},
 	"zab.max_epoch_wait":            {value: `"1s"`},

@@ -29,7 +29,7 @@ func openEtcdModel(ctx context.Context, cell *Cell, emit func(*trace.Event)) (wo
 	newFactory := func(s *settings.Settings, m simMembers) factory[etcdraft.Message] {
 		configOf := etcdConfigs(s, m.voters, m.observers)
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
-			cfg := etcdraft.ServerConfig{Config: configOf(id), RequestTimeout: requestTimeout}
+			cfg := etcdraft.ServerConfig{Config: configOf(id), RequestTimeout: requestTimeout, RequireLeader: s.Raft.RequireLeader}
 			cfg.ElectionTimeout = etcdraft.Timeout{Min: least, Max: 2 * least}
 			cfg.ActivePeers = func() int { return trial.connectedPeers(id, m.voters) }
 			return etcdraft.NewServer(cfg, r, rng)

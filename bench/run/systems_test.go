@@ -78,7 +78,7 @@ func TestEveryLackedFeatureHasASetting(t *testing.T) {
 		Nodes:  []settings.Node{{Timeout: settings.Range{Min: 1, Max: 1}, Disconnect: settings.Range{Min: 1, Max: 1}}},
 		Faults: []settings.FaultSpec{{Fail: true, EmptyDisk: true}},
 		Zab:    settings.Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, MaxEpochWait: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1, FinalizeEarly: true, Connected: true},
-		Raft: settings.Raft{CommitTimeout: 1, MaxStale: 1, CaughtUp: true, Forward: true, Disconnect: settings.Range{Min: 1, Max: 1}, CandidateTimeout: settings.Range{Min: 1, Max: 1},
+		Raft: settings.Raft{CommitTimeout: 1, MaxStale: 1, CaughtUp: true, RequireLeader: true, Forward: true, Disconnect: settings.Range{Min: 1, Max: 1}, CandidateTimeout: settings.Range{Min: 1, Max: 1},
 			CheckQuorum: new(false), ClockDrift: 1, Backtrack: byOne, Window: 1, MaxEntries: 1, ChunkSize: 1, Trailing: new(1)}}
 	can := map[string]bool{}
 	for _, a := range featuresOf(&x, Sim) {

@@ -22,7 +22,7 @@ var notDrawn = map[string][]string{
 	"is for live products": {"clients.library", "clients.deadline", "clients.session_timeout",
 		"clients.keepalive", "clients.keepalive_timeout",
 		"workload.preload"},
-	"is for systems without replay": {"raft.commit_timeout", "etcd.commit_timeout", "raft.leader_lease_timeout",
+	"is for systems without replay": {"raft.require_leader", "etcd.require_leader", "raft.commit_timeout", "etcd.commit_timeout", "raft.leader_lease_timeout",
 		"etcd.leader_lease_timeout", "hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
 	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.max_stale", "etcd.caught_up", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
 }

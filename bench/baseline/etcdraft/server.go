@@ -45,6 +45,7 @@ type Server struct {
 type ServerConfig struct {
 	Config
 	RequestTimeout Time       // time after which the server gives up a request
+	RequireLeader  bool       // reject reads while no leader is known
 	ActivePeers    func() int // returns the number of peers to which the server has a connection now
 }
 

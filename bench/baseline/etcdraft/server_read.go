@@ -49,7 +49,7 @@ func (q *serverReads) confirm(states []raft.ReadState) {
 // ReadLeader. Here it is a serializable read that only a server in the role of the leader answers.
 func (s *Server) Read(now Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
 	switch q := &s.reads; {
-	case s.disk.isRestarting():
+	case s.disk.isRestarting(), s.cfg.RequireLeader && s.r.leader == protocols.None:
 		out.Refused = append(out.Refused, protocols.Refusal{ID: id})
 	case mode == protocols.ReadLocal, mode == protocols.ReadLeader && s.r.role == raft.StateLeader:
 		q.permitted = append(q.permitted, protocols.ReadState{ID: id})

@@ -95,6 +95,9 @@ func (c *stockClients) do(client *clientv3.Client, r *bench.Request) bench.Reply
 		}
 		return c.address(replyToPut(r, (*pb.PutResponse)(done)), r, done.Header.MemberId)
 	}
+	if c.RequireLeader {
+		ctx = clientv3.WithRequireLeader(ctx)
+	}
 	var options []clientv3.OpOption
 	if r.Mode == protocols.ReadLocal {
 		options = append(options, clientv3.WithSerializable())

@@ -53,7 +53,7 @@ type process struct {
 		Cluster struct{ Voters int }
 		Raft    struct {
 			ElectionTimeout, Heartbeat string
-			PreVote                    bool
+			PreVote, RequireLeader     bool
 		}
 	}
 }

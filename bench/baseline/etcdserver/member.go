@@ -71,6 +71,9 @@ func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 		}
 		return replyToPut(r, done), nil
 	}
+	if m.process.Scenario.Raft.RequireLeader && s.Lead() == 0 { // etcd's own check is in its gRPC layer, which this call skips
+		return reply, failures.ErrNoLeader
+	}
 	found, err := s.Range(ctx, &pb.RangeRequest{Key: key, Serializable: r.Mode == protocols.ReadLocal})
 	if err != nil {
 		return reply, err

@@ -16,6 +16,7 @@ type Options struct {
 	Deadline                    time.Duration // of one request
 	SessionTimeout              time.Duration // ZooKeeper
 	Keepalive, KeepaliveTimeout time.Duration // etcd
+	RequireLeader               bool          // etcd
 }
 
 // A Config describes the clients of one trial.
