@@ -18,7 +18,7 @@ var topics = []struct {
 	{"Failover", strings.Fields(`
 		election-latency election-size-delay wan-elections find-leader prevote-failover early-elections early-elections-range
 		default-failover server-failover application-failover zookeeper-failover mixed-failover hung-disk hung-disk-load
-		tail late-vote lossy-stalls`)},
+		map tail late-vote lossy-stalls`)},
 	{"Timeouts and spurious elections", strings.Fields(`
 		timeouts choose-timeout equal-risk heartbeats lossy-elections progress prevote-rejoin`)},
 	{"Votes and rounds", strings.Fields(`
