@@ -170,10 +170,12 @@ func (x *expansion) finishCell(cell *run.Cell, dr *draft, e *runSpec, p *part, p
 	cell.Settings, v.s = dr.Settings, &cell.Settings
 	cell.Trials = x.trialCount(e, p, cell)
 	cell.Settings.Params = d.decodeParams(tree, s.Name)
-	cell.Settings.WindowLatencies = x.hasFigure((*figure.Figure).ShowsLatencyOverTime)
-	cell.Settings.WindowColumns = x.hasFigure((*figure.Figure).ShowsColumnsOverTime)
-	cell.Settings.WindowVersions = x.hasFigure((*figure.Figure).ShowsVersionsOverTime)
-	cell.Settings.WindowServers = x.hasFigure((*figure.Figure).ShowsServersOverTime)
+	if cell.Settings.Workload.Window > 0 { // A new figure must not outdate the cells that record nothing over time.
+		cell.Settings.WindowLatencies = x.hasFigure((*figure.Figure).ShowsLatencyOverTime)
+		cell.Settings.WindowColumns = x.hasFigure((*figure.Figure).ShowsColumnsOverTime)
+		cell.Settings.WindowVersions = x.hasFigure((*figure.Figure).ShowsVersionsOverTime)
+		cell.Settings.WindowServers = x.hasFigure((*figure.Figure).ShowsServersOverTime)
+	}
 	for _, f := range x.doc.Figures {
 		cell.Settings.Timelines.Add(f.Trial)
 	}
