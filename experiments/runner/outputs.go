@@ -85,6 +85,7 @@ func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell, o
 	}
 	windows := func(mode, system string, keys []string) (*results.Writer[results.Window], error) {
 		var further []string
+		cell := &s.Cells[slices.IndexFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Window > 0 })] // all such agree
 		if cell.Settings.WindowVersions {
 			further = append(further, "k_max")
 		}

@@ -35,6 +35,16 @@ func fillKeyOf(name string, fill color.Color) legendEntry {
 	})
 }
 
+// liveSigns has the order of Plane.Checks.
+var liveSigns = []struct {
+	name string
+	draw func(draw.Canvas, vg.Point)
+}{
+	{"real servers disagree", cross{color: black}.draw},
+	{"real servers, undecided", marker{color: black, shape: circle}.draw},
+	{"real servers agree", marker{color: black, shape: circle, filled: true}.draw},
+}
+
 func (b *builder) boundary() (drawn bool, err error) {
 	q, p := b.question(), b.chart
 	planes := slices.DeleteFunc(q.Planes(), func(x *question.Plane) bool { return !b.selects(x.Contest, x.At) })
@@ -58,8 +68,10 @@ func (b *builder) boundary() (drawn bool, err error) {
 	}
 	b.table = escape.CSV(rows)
 	legend = append(legend, fillKeyOf("undecided at 95%", white), lineKey("boundary", crossingLine))
-	if slices.ContainsFunc(planes, func(p *question.Plane) bool { return p.Live != nil }) {
-		legend = append(legend, markKey("real servers", 6, marker{color: darkGrey, shape: circle, filled: true}.draw))
+	for agreement, sign := range liveSigns {
+		if slices.ContainsFunc(planes, func(x *question.Plane) bool { return x.Checks()[agreement] != nil }) {
+			legend = append(legend, markKey(sign.name, 6, sign.draw))
+		}
 	}
 	p.remarks.Answer = append(p.remarks.Answer, "The boundary is interpolated between the lines of dots", q.Sizes())
 	xName, yName := q.KeyScale(q.Axes()[0]), q.KeyScale(q.Axes()[1])
@@ -111,16 +123,14 @@ func drawPlane(c draw.Canvas, plane *question.Plane, names [3]string, at transfo
 			c.DrawGlyphNoClip(draw.GlyphStyle{Color: darkGrey, Radius: 0.45, Shape: draw.CircleGlyph{}}, p)
 		}
 	}
+	checks := plane.Checks()
 	for _, side := range []question.Side{question.Below, question.Above} {
-		drawAreaName(c, names[side.Index()], corners[side+1], slices.Concat(corners[1], corners[1-side]))
+		others := slices.Concat(corners[1], corners[1-side], points(slices.Concat(checks[:]...)))
+		drawAreaName(c, names[side.Index()], corners[side+1], others)
 	}
-	for _, t := range plane.Live {
-		for _, s := range t.Steps {
-			m := marker{color: darkGrey, shape: circle, filled: s.Side != question.Neither}
-			if m.filled {
-				m.color = blend(fills[s.Side.Index()], black, 0.45)
-			}
-			m.draw(c, at(s.X, t.Level))
+	for agreement, spots := range checks {
+		for _, p := range points(spots) {
+			liveSigns[agreement].draw(c, p)
 		}
 	}
 }

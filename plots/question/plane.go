@@ -60,6 +60,20 @@ func (q *Question) Planes() (all []*Plane) {
 	return slices.DeleteFunc(all, func(p *Plane) bool { return len(p.Rows) < 2 || len(p.Columns) < 2 })
 }
 
+// Checks returns the places at which real servers contradict the simulation, leave it undecided, and confirm it.
+func (p *Plane) Checks() (spots [3][]Spot) {
+	for _, t := range p.Live {
+		for _, s := range t.Steps {
+			predicted := Neither
+			if i := slices.IndexFunc(p.Rows, func(row Track) bool { return row.Level == t.Level }); i >= 0 {
+				predicted = p.Rows[i].SideAt(s.X)
+			}
+			spots[1+predicted*s.Side] = append(spots[1+predicted*s.Side], Spot{s.X, t.Level})
+		}
+	}
+	return spots
+}
+
 // An Area is a polygon in which one side is ahead.
 type Area struct {
 	Side    Side
