@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -237,7 +238,7 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 				}
 				for _, live := range figure.MeasuredIn(d, nil) {
 					want := live.Product + " " + live.Version
-					if live.Product == "" || !strings.Contains(table, live.Product) {
+					if live.Product == "" || !strings.Contains(table, live.Product) || q.hasOnlyOtherVersions(live) {
 						continue
 					}
 					named++
@@ -251,6 +252,25 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 	if named == 0 {
 		t.Error("found no table that names a live product, so no version was checked")
 	}
+}
+
+// hasOnlyOtherVersions reports whether all cells come from one figure that names its versions of a product, but not this one.
+// Cases of one scenario can have different versions.
+func (q query) hasOnlyOtherVersions(live figure.Measured) bool {
+	from := q.cellClause(q.rows[0], 0).from
+	for _, row := range q.rows {
+		for i := range q.columns {
+			if q.cellClause(row, i).from != from {
+				return false
+			}
+		}
+	}
+	if name, isMain := strings.CutSuffix(from, "/figure"); isMain {
+		from = name + "/figures/" + name + ".csv"
+	}
+	text, _ := os.ReadFile(path.Join("results/reference", from)) // other sources are no files
+	versions := regexp.MustCompile(regexp.QuoteMeta(live.Product)+` \d[\d.]*`).FindAllString(string(text), -1)
+	return versions != nil && !slices.Contains(versions, live.Product+" "+live.Version)
 }
 
 // liveScenarios returns the scenarios of all cells that are not restricted to simulated trials.
