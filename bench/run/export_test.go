@@ -39,6 +39,9 @@ func Effective(c *Cell) string {
 	for id := NodeID(1); int(id) <= s.Cluster.Servers(); id++ {
 		text += fmt.Sprintf("%+v\n", serverConfig(c.System, s, id))
 	}
+	if c.System == "etcd-server" {
+		text += fmt.Sprintln(s.Raft.RequireLeader)
+	}
 	net := networkConfig(s)
 	for id := NodeID(1); int(id) <= s.Cluster.Servers(); id++ {
 		for to := NodeID(1); int(to) <= s.Cluster.Servers(); to++ {
