@@ -149,7 +149,7 @@ func drawAreaName(c draw.Canvas, name string, own, others []vg.Point) {
 	}
 	p := slices.MaxFunc(own, func(a, b vg.Point) int { return cmp.Compare(room(a), room(b)) })
 	style := textStyle(normal, black, text.XCenter, text.YCenter)
-	p.X = centred(p.X, style.Width(name)+4, c.Min.X, c.Max.X)
-	p.Y = centred(p.Y+6, normal+4, c.Min.Y, c.Max.Y)
+	p.X = centred(p.X, style.Width(name)+10, c.Min.X, c.Max.X)
+	p.Y = centred(p.Y+6, normal+10, c.Min.Y, c.Max.Y)
 	c.FillText(style, p, name)
 }

@@ -29,7 +29,7 @@ var storedResults = flag.String("results", "", "read back the figures that are s
 // readBack reports the problems of a figure, and returns the number of values that it found.
 func readBack(t *testing.T, name string, r reader) int {
 	t.Helper()
-	if r.f.Mark == figure.Table {
+	if r.f.Mark == figure.Table || r.f.Mark == figure.Boundary { // The reader knows neither tables nor areas.
 		return 0
 	}
 	r.read()
