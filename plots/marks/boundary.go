@@ -35,6 +35,9 @@ func fillKeyOf(name string, fill color.Color) legendEntry {
 	})
 }
 
+// boundaryLine is heavier than an axis, so that it cannot be taken for one.
+var boundaryLine = draw.LineStyle{Color: black, Width: 0.9}
+
 // liveSigns has the order of Plane.Checks.
 var liveSigns = []struct {
 	name string
@@ -67,7 +70,7 @@ func (b *builder) boundary() (drawn bool, err error) {
 		p.remarks.Answer = lists.AppendNew(p.remarks.Answer, "Colours show "+q.Subject(plane))
 	}
 	b.table = escape.CSV(rows)
-	legend = append(legend, fillKeyOf("undecided at 95%", white), lineKey("boundary", crossingLine))
+	legend = append(legend, fillKeyOf("undecided at 95%", white), lineKey("boundary", boundaryLine))
 	for agreement, sign := range liveSigns {
 		if slices.ContainsFunc(planes, func(x *question.Plane) bool { return x.Checks()[agreement] != nil }) {
 			legend = append(legend, markKey(sign.name, 6, sign.draw))
@@ -113,7 +116,7 @@ func drawPlane(c draw.Canvas, plane *question.Plane, names [3]string, at transfo
 		}
 	}
 	for _, piece := range boundary {
-		c.StrokeLines(crossingLine, points(piece))
+		c.StrokeLines(boundaryLine, points(piece))
 	}
 	var corners [3][]vg.Point // of the grid, by side
 	for _, row := range plane.Rows {

@@ -19,7 +19,7 @@ import (
 
 func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
 	need.Slow(t)
-	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|cells with [1-9]|follower reads|One trial (each|per panel)`)
+	n := regexp.MustCompile(`n = [1-9]|(Means|Maxima) of [1-9]|cells with [1-9]|follower reads|One trial (each|per panel)`)
 	for _, f := range everyFigure(t) {
 		if !n.MatchString(f.caption) {
 			t.Errorf("the caption of %s does not say how many trials there are: %s", f.name, f.caption)

@@ -81,7 +81,7 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings})
+		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Trials: c.Trials, Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings})
 		level := 50 + 400*rng.Float64()
 		for i := range trials {
 			r := results.NewTrial()
