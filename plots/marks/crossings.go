@@ -39,7 +39,8 @@ func (b *builder) findCrossings() {
 	for _, panel := range b.chart.panels {
 		m := crossingMarks{limit: math.NaN()}
 		for _, l := range lines {
-			if !slices.ContainsFunc(b.places, func(p figure.Placed) bool { return p.Panel == panel.Title && question.Agrees(l.At, p.Cell) }) {
+			isOnLine := func(p figure.Placed) bool { return p.Panel == panel.Title && question.Agrees(l.At, p.Cell) }
+			if !slices.ContainsFunc(b.places, isOnLine) {
 				continue
 			}
 			shown = lists.AppendNew(shown, l)

@@ -117,7 +117,8 @@ func addSyntheticRows(d *results.Data, s *scenario.Scenario, c *run.Cell, rng *r
 		for i := range 100 {
 			w := results.NewWindow(t)
 			w.At, w.Reads, w.Writes = results.Number(100*i), rng.IntN(50), rng.IntN(50)
-			w.Length, w.DueReads, w.TimeMost = 100, results.Number(1+w.Reads), results.Number(10+10*w.Reads)
+			w.Length, w.DueReads = 100, results.Number(1+w.Reads)
+			w.TimeMost = 10 * w.DueReads
 			if i == 20 {
 				w.Faults = "crash"
 			}
